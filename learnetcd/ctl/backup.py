@@ -15,7 +15,9 @@ backup is a new member, in a cluster of its own (see `restore`).
 The v3 store is in the database of the backup, as of the last committed entry. So the log of the
 backup needs no v3 requests.
 
-A backup can be made while the member runs; a write in progress may be missing from it.
+A backup can be made while the member runs; a write in progress may be missing from it. A member
+answers its client first, and saves the new commit index a moment later. So the backup waits for the
+commit index; without that, `set` and then `backup` could lose the key.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/backup_command.go.
 
@@ -31,8 +33,10 @@ import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
+from time import sleep
 
 from learnetcd.core.member.command import is_v2
+from learnetcd.core.member.standalone import with_own_commits
 from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.entry import Entry, Stored
 from learnetcd.core.wire.etcdserverpb import Metadata, Request
@@ -44,11 +48,13 @@ from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.errors import V3Lost
 from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.real_files import RealFiles
-from learnetcd.etcd.disk.recovery import is_new, recover
+from learnetcd.etcd.disk.recovery import Recovered, is_new, recover
 from learnetcd.etcd.disk.storage import create
 
 ATTRIBUTES = re.compile(r"/0/members/[0-9a-f]{1,16}/attributes")
 """Where a member publishes its name and client URLs."""
+TRIES, PAUSE_S = 5, 0.3
+"""How often the log is read again while its commit index is behind, and after which pause."""
 
 
 def backup(call: Call) -> None:
@@ -71,11 +77,32 @@ def backup(call: Call) -> None:
 def read(files: Files, source: Directory) -> tuple[Stored, bytes]:
     """The data of a member, and its database; of one with holes in its v3 keys the v2 keys."""
     try:
-        found = recover(files, source)  # the log first: the database may be further
+        found = when_committed(files, source, with_v3=True)  # first: the database may be further
         return found.stored, v3_recovery.copy(files, source, found.v3)
     except V3Lost:
         log("saving the v2 keys only: some changes of the v3 keys are lost here")
-        return recover(files, source, with_v3=False).stored, b""
+        return when_committed(files, source, with_v3=False).stored, b""
+
+
+def when_committed(files: Files, source: Directory, *, with_v3: bool) -> Recovered:
+    """Read the data as soon as the entries that they have now are committed, or warn."""
+
+    def on_disk() -> Recovered:
+        found = recover(files, source, with_v3=with_v3)
+        return replace(found, stored=with_own_commits(found.stored, found.metadata.node_id))
+
+    found = on_disk()
+    last = found.stored.snapshot.index + len(found.stored.entries)
+    for _ in range(TRIES):
+        if found.stored.hard_state.commit_index < last:
+            sleep(PAUSE_S)
+            found = on_disk()
+    if (commit_index := found.stored.hard_state.commit_index) < last:
+        log(
+            f"the log ends at entry {last}, and is known to be committed up to entry "
+            f"{commit_index}: a restored member will lack the rest"
+        )
+    return found
 
 
 def refuse_what_is_used(files: Files, target: Directory) -> None:

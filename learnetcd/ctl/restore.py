@@ -16,7 +16,7 @@ For a cluster of three, run it once for each member, with the same backup, token
 members, and a different --name. All members then start from the same snapshot and elect a leader as
 usual.
 
-Entries that are not committed in the backup are not restored; no client has had an answer for them.
+Entries behind the commit index of the backup are not restored.
 
 Source: etcd 3.4 etcdserver/raft.go, restartAsStandaloneNode, for the four steps; clientv3/snapshot
 for the form of the single step, which etcd has only for its v3 store.
@@ -34,6 +34,7 @@ from learnetcd.core.member.effects import Apply
 from learnetcd.core.member.inputs import ApplyDue, WallClockRead
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.namespace import CLIENTS
+from learnetcd.core.member.standalone import with_own_commits
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Configuration
 from learnetcd.core.raft.entry import HardState, Snapshot, Stored
@@ -67,7 +68,8 @@ def restore(call: Call) -> None:
         raise UserError(f"--initial-cluster has no member {name!r}: choose another --name.")
     files = RealFiles()
     found = recover(files, Directory(source))
-    stored, database = found.stored, v3_recovery.copy(files, Directory(source), found.v3)
+    stored = with_own_commits(found.stored, found.metadata.node_id)  # it may be a data directory
+    database = v3_recovery.copy(files, Directory(source), found.v3)
     keys = write(files, target, own[0], members, stored, database)
     urls = ",".join(own[0].peer_urls)
     as_of = f"as of entry {stored.hard_state.commit_index} of the backup"

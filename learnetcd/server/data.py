@@ -93,6 +93,7 @@ def go_on_alone(storage: Storage, stored: Stored, settings: Settings) -> Stored:
     """Write into the log that all other members were removed."""
     member_id = storage.metadata.node_id
     urls = settings.initial_advertise_peer_urls
+    stored = standalone.with_own_commits(stored, member_id)
     alone = standalone.forced(with_all_v3(stored), member_id, urls)
     decided = max(stored.hard_state.commit_index, stored.snapshot.index)
     storage.write([one for one in alone.entries if one.index > decided], alone.hard_state)

@@ -1,6 +1,8 @@
 """Backup and restore of a data directory of ours; `tests/oracle` shows them to the real etcd."""
 
 import shutil
+from contextlib import closing
+from itertools import count
 
 import pytest
 
@@ -24,6 +26,7 @@ from tests.places import OLD_DB
 from tests.processes import OURS, Process
 
 ME = ClusterMember(identity.member_id(["http://a:1"], "t"), "a", ("http://a:1",))
+OTHER = ClusterMember(identity.member_id(["http://b:1"], "t"), "b", ("http://b:1",))
 NAMED = '{"name":"a","clientURLs":["http://a:2"]}'
 TERM = 2
 
@@ -34,21 +37,29 @@ def folder(tmp_path):
     shutil.rmtree(tmp_path)  # each log is a file of 64 MB
 
 
+@pytest.fixture(autouse=True)
+def no_member_runs(monkeypatch):
+    monkeypatch.setattr("learnetcd.ctl.backup.PAUSE_S", 0)
+
+
 @pytest.fixture
 def data(folder):
-    """A member of one that has three keys, and a fourth that is not committed."""
-    path = folder / "data"
+    return four_keys(folder / "data", ME, OTHER)
+
+
+def four_keys(path, *members):
+    """The data of a member with three keys, and a fourth one behind its commit index."""
     storage = create(RealFiles(), str(path), Metadata(ME.id, 77))
     requests = [
         Request(1, "PUT", f"/0/members/{ME.id:x}/attributes", NAMED),
         Request(2, "PUT", "/0/version", "3.4.0"),
         *(Request(3 + number, "PUT", f"/1/{number}", f"value {number}") for number in range(4)),
     ]
-    begun = Entry(2, TERM)
-    entries = [Entry(index, TERM, one.encode()) for index, one in enumerate(requests, 3)]
+    begun = Entry(len(members) + 1, TERM)
+    entries = [Entry(at, TERM, one.encode()) for at, one in enumerate(requests, begun.index + 1)]
     committed = entries[-1].index - 1
     storage.write(
-        [*bootstrap.first_entries([ME]), begun, *entries], HardState(TERM, ME.id, committed)
+        [*bootstrap.first_entries(members), begun, *entries], HardState(TERM, ME.id, committed)
     )
     storage.sync()
     storage.close()
@@ -118,7 +129,9 @@ def test_a_backup_has_no_members_and_no_gaps(data, folder):
     ended = run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
     assert (ended.code, ended.out) == (0, "")
     assert [line.partition(" I | ")[2] for line in ended.err.splitlines()] == [
-        "ignoring EntryConfChange raft entry",
+        "the log ends at entry 9, and is known to be committed up to entry 8: "
+        "a restored member will lack the rest",
+        *["ignoring EntryConfChange raft entry"] * 2,
         f"ignoring member attribute update on /0/members/{ME.id:x}/attributes",
     ]
     found = read(folder / "backup")
@@ -129,6 +142,45 @@ def test_a_backup_has_no_members_and_no_gaps(data, folder):
     ]
     assert found.stored.hard_state == HardState(TERM, ME.id, 5)
     assert found.metadata.node_id != ME.id
+
+
+def test_a_backup_waits_for_the_commit_index_of_a_running_member(data, folder, monkeypatch):
+    storage, stored = open_storage(RealFiles(), str(data))
+    indexes = count(stored.entries[-1].index)
+
+    def member_goes_on(seconds):
+        """As under load: the commit index is always one entry behind."""
+        last = next(indexes)
+        storage.write([Entry(last + 1, TERM)], HardState(TERM, ME.id, last))
+        storage.sync()
+
+    monkeypatch.setattr("learnetcd.ctl.backup.sleep", member_goes_on)
+    with closing(storage):
+        ended = run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    assert "will lack" not in ended.err
+    restored = run("restore", f"--backup-dir={folder / 'backup'}", f"--data-dir={folder / 'new'}")
+    assert restored.out.startswith("Restored 4 nodes, as of entry 6 of the backup.\n")
+
+
+@pytest.mark.parametrize("source", ["backup", "data"])
+def test_the_whole_log_of_an_only_member_is_restored(folder, source):
+    data = four_keys(folder / "data", ME)
+    run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
+    restored = run("restore", f"--backup-dir={folder / source}", f"--data-dir={folder / 'new'}")
+    assert restored.out.startswith("Restored 4 nodes")
+
+
+@pytest.mark.parametrize("source", ["backup", "data"])
+def test_the_last_write_before_a_kill_is_in_a_forced_new_cluster(folder, source):
+    server = Process(OURS, folder / "data")
+    try:
+        server.wait_until_ready().put("/last", "kept")
+        server.kill()
+        run("backup", f"--data-dir={server.data}", f"--backup-dir={folder / 'backup'}")
+        server = Process(OURS, folder / source, "--force-new-cluster")
+        assert server.wait_until_ready().value("/last") == "kept"
+    finally:
+        server.end()
 
 
 def test_the_log_may_lie_elsewhere(data, folder):

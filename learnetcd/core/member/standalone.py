@@ -61,6 +61,21 @@ def forced(stored: Stored, member_id: int, peer_urls: tuple[str, ...]) -> Stored
     return Stored(stored.snapshot, hard_state, decided + added)
 
 
+def with_own_commits(stored: Stored, member_id: int) -> Stored:
+    """Count as committed what a member has saved while it was the only voter.
+
+    Its disk was the quorum. The commit index reaches that disk only after the client's answer.
+    """
+    configuration, commit_index = stored.snapshot.configuration, stored.hard_state.commit_index
+    for entry in stored.entries:
+        if entry.index > commit_index:
+            if configuration.voters != (member_id,):
+                break
+            commit_index = entry.index
+        configuration = configuration_after(configuration, [entry])
+    return replace(stored, hard_state=replace(stored.hard_state, commit_index=commit_index))
+
+
 def configuration_after(configuration: Configuration, entries: Iterable[Entry]) -> Configuration:
     """The configuration after these entries are applied."""
     for entry in entries:

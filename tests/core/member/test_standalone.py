@@ -9,7 +9,7 @@ from learnetcd.core.member.effects import Apply, SyncWal
 from learnetcd.core.member.inputs import ApplyDue, CampaignAsked, WalSynced
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import KeyRequest, Method
-from learnetcd.core.member.standalone import forced
+from learnetcd.core.member.standalone import forced, with_own_commits
 from learnetcd.core.raft import PROFILES
 from learnetcd.core.raft.entry import Entry, HardState, Stored
 from learnetcd.core.raft.roles import Leader
@@ -77,3 +77,13 @@ def test_a_backup_that_names_nobody_is_enough():
 def test_who_is_alone_already_needs_nothing_more():
     once = forced(history(first_stored(THREE).entries, commit_index=5), 2, NEW_URL)
     assert forced(once, 2, NEW_URL) == once
+
+
+@pytest.mark.parametrize(
+    ("voters", "member_id", "known", "committed"),
+    [(1, 1, 1, 3), (1, 1, 3, 3), (1, 9, 1, 1), (2, 1, 2, 2), (2, 1, 1, 2)],
+    ids=["alone", "at rest", "another member", "one of two", "until a second one is added"],
+)
+def test_the_log_of_an_only_voter_is_committed(voters, member_id, known, committed):
+    stored = history(first_stored(THREE[:voters]).entries, commit_index=known)
+    assert with_own_commits(stored, member_id).hard_state == HardState(2, 3, committed)
