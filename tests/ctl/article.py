@@ -100,11 +100,12 @@ LINES = [
         code=1,
     ),
     # The last line: the new member counts from now on, and until it starts nothing is committed.
+    # The server dials the new address, so it is one of this machine, not the article's.
     run(
-        *("member", "add", "etcd3", "http://192.168.1.100:2380"),
+        *("member", "add", "etcd3", "http://127.0.0.1:$(spare)"),
         out="Added member named etcd3 with ID <id> to cluster\n\n"
         'ETCD_NAME="etcd3"\n'
-        'ETCD_INITIAL_CLUSTER="etcd3=http://192.168.1.100:2380,n1=http://<peer1>"\n'
+        'ETCD_INITIAL_CLUSTER="etcd3=http://<spare>,n1=http://<peer1>"\n'
         'ETCD_INITIAL_CLUSTER_STATE="existing"\n',
     ),
 ]

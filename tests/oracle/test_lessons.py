@@ -287,23 +287,23 @@ def test_the_rate_of_one_waiting_client_is_not_the_rate_of_the_server(
     assert many > 1.5 * one
 
 
-def test_etcd_computes_the_ids_that_the_article_prints(folder: Path):
-    """C2: none of the three can be reached, and still each knows the members."""
+def test_etcd_computes_the_ids_that_the_article_prints(
+    folder: Path, start_etcd: Callable[..., Process]
+):
+    """C2. A restore computes them as a first start does, and dials none of these hosts."""
     hosts = {"etcd-0-8": "172.16.0.8", "etcd-0-14": "172.16.0.14", "etcd-0-17": "172.16.0.17"}
     peers = ",".join(f"{name}=http://{host}:2380" for name, host in hosts.items())
-    etcd = Process(
-        REAL,
-        folder / "etcd",
-        "--name=etcd-0-8",
-        f"--initial-cluster={peers}",
-        "--initial-advertise-peer-urls=http://172.16.0.8:2380",
-        "--initial-cluster-token=etcd-token",
+    save = f"etcdctl --endpoints={start_etcd(folder / 'etcd').url} snapshot save copy.db"
+    subprocess.run(save.split(), cwd=folder, env=environment(), check=True, timeout=TIMEOUT_S)
+    restore = (
+        f"etcdctl snapshot restore copy.db --name=etcd-0-8 --initial-cluster={peers} "
+        "--initial-advertise-peer-urls=http://172.16.0.8:2380 --initial-cluster-token=etcd-token"
     )
-    try:
-        for id_ in ("2d2e457c6a1a76cb", "56e0b6dad4c53d42", "d2d2e9fc758e6790"):
-            etcd.wait_until_it_says(f"added member {id_}")
-    finally:
-        etcd.kill()
+    said = subprocess.check_output(
+        restore.split(), cwd=folder, env=environment(), stderr=subprocess.STDOUT, timeout=TIMEOUT_S
+    )
+    ids = re.findall(r'"added-peer-id":"(\w+)"', said.decode())
+    assert ids == ["2d2e457c6a1a76cb", "56e0b6dad4c53d42", "d2d2e9fc758e6790"]
 
 
 def test_the_articles_snapshot_has_five_rows_and_no_key(folder: Path):
