@@ -36,6 +36,9 @@ def main(words: Sequence[str] | None = None) -> int:
     except UserError as error:
         return complain(str(error), exit_code=2)
     except KeyboardInterrupt:
+        # If Ctrl+C came inside `exec`, which makes dataclasses and codecs, Python takes it for
+        # unhandled and ends by the signal. The next `exec` makes it forget that.
+        exec("")
         return 130
     except BrokenPipeError:
         streams.leave_broken_output()

@@ -153,6 +153,15 @@ def test_control_c_says_nothing(
     assert capsys.readouterr() == ("", "")
 
 
+def test_control_c_while_python_makes_a_class_has_the_same_exit_code(tmp_path: Path):
+    (tmp_path / "interrupted.py").write_text(
+        "from learnetcd.cli import entry_point\n"
+        "entry_point.carry_out = lambda words: exec('raise KeyboardInterrupt')\n"
+        "import learnetcd.__main__\n"
+    )
+    assert subprocess.call([sys.executable, "-m", "interrupted"], cwd=tmp_path) == 130
+
+
 def test_control_c_among_tasks_says_nothing_either(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ):
