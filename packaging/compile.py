@@ -18,6 +18,7 @@ import shutil
 import sys
 import sysconfig
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from hashlib import blake2b
 from importlib.metadata import version
 from pathlib import Path
@@ -42,7 +43,7 @@ LEVEL = os.environ.get("LEARNETCD_COMPILE_LEVEL", "2")
 COMPILED = """
 core/member/*  core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
 etcd/api/*  etcd/disk/*  etcd/peer/*
-simulator/clients  simulator/deciding  simulator/decisions  simulator/disk  simulator/disk_faults
+simulator/clients  simulator/deciding  simulator/decisions/*  simulator/disk  simulator/disk_faults
 simulator/file_disk  simulator/initial_disk  simulator/linearizability  simulator/machine
 simulator/moment  simulator/network  simulator/request_words  simulator/setup  simulator/timeline
 simulator/world  simulator/invariants/*
@@ -105,8 +106,11 @@ def compiled() -> Path:
     package = work / PACKAGE
     shutil.copytree(work / "source" / PACKAGE, package)
     os.chdir(work / "source")  # the compiler names modules by their paths from here
-    for extension in extensions(work):
-        build(extension, work / f"objects-{LEVEL}", package)
+    shared, *of_pages = extensions(work)  # the first has all code; the others only lead to it
+    build_one = partial(build, objects=work / f"objects-{LEVEL}", package=package)
+    build_one(shared)
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        list(pool.map(build_one, of_pages))
     (package / "stamp").write_text(stamp)
     return package
 

@@ -77,3 +77,12 @@ def test_a_dataclass_that_is_written_out_does_what_it_did(monkeypatch):
     assert theirs == module.HardState(3, 2) != replace(theirs, commit_index=1)
     assert [field.name for field in fields(theirs)] == [field.name for field in fields(ours)]
     assert [field.default for field in fields(theirs)] == [0, 0, 0]
+
+
+def test_each_page_that_is_named_for_the_compiler_exists(monkeypatch):
+    """A page that has moved would stay in plain Python, and only the speed would tell."""
+    monkeypatch.syspath_prepend(ROOT / "packaging")
+    from compile import COMPILED, LEFT_OUT
+
+    named = (COMPILED + LEFT_OUT).split()
+    assert [name for name in named if not any(ROOT.glob(f"learnetcd/{name}.py"))] == []
