@@ -45,14 +45,15 @@ def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect
         return
     is_revoke = isinstance(request, LeaseRevokeRequest)
     keys = tuple(store.leases.keys_of(request.ID)) if is_revoke else ()  # type: ignore[union-attr]
-    applied = store.apply(command.message(), entry.index)
+    written = command.message()
+    applied = store.apply(written, entry.index)
     result: Message | Refused | None = applied.answer
     member.trace(EntryApplied(entry.index, entry.term, command.request, result))
     tell_the_story(member, request, applied, keys)
     leases.note(member, request, result)
     if not isinstance(result, Refused):
         tell_of_tokens(request, result, effects)
-    if command.request_id in member.waiting and v3_clients.is_over_quota(member, command):
+    if command.request_id in member.waiting and v3_clients.is_over_quota(member, written):
         # What is committed is done, on all members. Only the next writes can be refused.
         v3_clients.raise_alarm(member)
         result = Refused(NO_SPACE)

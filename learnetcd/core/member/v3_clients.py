@@ -33,6 +33,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from learnetcd.core.member import clients, leases, proposing, v3_watching
+from learnetcd.core.member.command import remember
 from learnetcd.core.member.effects import Effect
 from learnetcd.core.member.request import Outcome, V3Answer
 from learnetcd.core.member.v3_request import Logged, V3Command, V3Request
@@ -48,6 +49,7 @@ from learnetcd.core.wire.rpcpb.errors import (
     REQUEST_TOO_LARGE,
     Refused,
 )
+from learnetcd.core.wire.rpcpb.internal import InternalRaftRequest
 from learnetcd.core.wire.rpcpb.kv import (
     DeleteRangeRequest,
     PutRequest,
@@ -198,20 +200,31 @@ def propose(member: Member, request_id: int, request: V3Request, effects: list[E
         # but etcd chooses none.
         message = replace(message, ID=request_id & (1 << 63) - 1)
     command = V3Command(request_id, V3Request(message, request.caller))
-    if is_over_quota(member, command):
+    written = command.message()
+    if is_over_quota(member, written):
         raise_alarm(member)
         clients.answer_waiting(member, request_id, Refused(NO_SPACE), effects)
         return True
-    payload = command.encode()
+    payload = written.encode()
     if len(payload) > member.config.max_request_bytes or not proposing.fits(payload):
         clients.answer_waiting(member, request_id, Refused(REQUEST_TOO_LARGE), effects)
         return False
+    if is_plain_put(request):
+        remember(payload, command)
     return proposing.propose(member, request_id, payload)
 
 
-def is_over_quota(member: Member, command: V3Command) -> bool:
+def is_plain_put(request: V3Request) -> bool:
+    """Whether it is a put that comes out of the log just as it went in."""
+    put = request.message
+    return (
+        isinstance(put, PutRequest) and abs(put.lease) < 1 << 63 and request.caller.name.isascii()
+    )
+
+
+def is_over_quota(member: Member, request: InternalRaftRequest) -> bool:
     """Whether the database has no room for what a request writes."""
-    cost = alarms.cost(command.message())
+    cost = alarms.cost(request)
     return cost > 0 and member.v3.database_bytes + cost >= member.config.quota_bytes
 
 

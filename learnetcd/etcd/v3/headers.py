@@ -14,7 +14,8 @@ Source: gRPC over HTTP2, "Requests" and "Responses".
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from functools import lru_cache
 
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 
@@ -27,6 +28,11 @@ BEGIN: Headers = ((":status", "200"), ("content-type", CONTENT_TYPE))
 UNITS_S = {"H": 3600.0, "M": 60.0, "S": 1.0, "m": 1e-3, "u": 1e-6, "n": 1e-9}
 NOT_PLAIN = re.compile(r"[^ -$&-~]")
 """What a message may not hold as it is: all but printable ASCII, and the percent sign."""
+
+
+def as_text(headers: Iterable[tuple[bytes, bytes]]) -> dict[str, str]:
+    """The headers of a request by their names; any byte is a character."""
+    return {name.decode("latin-1"): value.decode("latin-1") for name, value in headers}
 
 
 def is_grpc(headers: Mapping[str, str]) -> bool:
@@ -45,6 +51,7 @@ def timeout_s(headers: Mapping[str, str]) -> float:
     return int(written[:-1]) * UNITS_S[written[-1]]
 
 
+@lru_cache(maxsize=1)  # nearly all calls end well
 def trailers(status: Status) -> Headers:
     """The end of a call."""
     return (("grpc-status", str(int(status.code))), ("grpc-message", encoded(status.message)))

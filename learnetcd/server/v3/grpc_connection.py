@@ -47,11 +47,12 @@ from hyperframe.frame import GoAwayFrame
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Refused, Status
 from learnetcd.etcd.v3.frames import framed
-from learnetcd.etcd.v3.headers import BEGIN, is_grpc, trailers
+from learnetcd.etcd.v3.headers import BEGIN, as_text, is_grpc, trailers
 from learnetcd.etcd.v3.services import METHODS, unknown
 from learnetcd.server.connection import HEAD_S, LINGER_S, READ_BYTES, TAKING_S
 from learnetcd.server.v3.call import Handler
 from learnetcd.server.v3.grpc_call import GrpcCall
+from learnetcd.server.v3.header_cache import CachingDecoder, CachingEncoder
 from learnetcd.server.v3.keepalive import PingCount
 
 if TYPE_CHECKING:
@@ -59,8 +60,8 @@ if TYPE_CHECKING:
 
 CONFIGURATION = H2Configuration(
     client_side=False,
-    header_encoding="latin-1",  # any byte is a character
     validate_inbound_headers=False,  # we look at three of them, and pass none on
+    normalize_inbound_headers=False,
     validate_outbound_headers=False,  # ours are always the same
     normalize_outbound_headers=False,
 )
@@ -93,6 +94,7 @@ class GrpcConnection:
         self._socket = connected
         self.certificate_name = certificate_name
         self._h2 = H2Connection(CONFIGURATION)
+        self._h2.encoder, self._h2.decoder = CachingEncoder(), CachingDecoder(LARGEST_HEADERS)
         self._h2.local_settings = Settings(
             client=False,
             initial_values={
@@ -157,7 +159,7 @@ class GrpcConnection:
     def _happened(self, event: Event) -> None:
         match event:
             case RequestReceived():
-                headers = {str(name): str(value) for name, value in event.headers}
+                headers = as_text(event.headers)
                 self._begin(event.stream_id, headers, is_whole=event.stream_ended is not None)
             case DataReceived():
                 size = event.flow_controlled_length

@@ -2,10 +2,11 @@
 
 import pytest
 
-from learnetcd.core.member.command import decode_command
+from learnetcd.core.member.command import decode_command, read_command
 from learnetcd.core.member.inputs import DatabaseMeasured, RequestCancelled
 from learnetcd.core.member.request import KeyRequest, Method, Outcome
 from learnetcd.core.member.v3_request import V3Command, V3Request
+from learnetcd.core.mvcc.account_rules import Caller
 from learnetcd.core.tracing import discard
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.kv import (
@@ -393,3 +394,11 @@ def test_a_cluster_of_the_v2_interface_saves_no_v3_store(cluster):
         three.settle()
     assert three.members[1].snapshot_index > 0
     assert three.members[1].raft.log.snapshot.v3 is None
+
+
+@pytest.mark.parametrize("lease", [0, -1, 1 << 63])
+@pytest.mark.parametrize("name", ["", "alice", "\udcc3\udca9"])
+def test_a_member_that_remembers_its_own_put_applies_what_the_others_read(three, lease, name):
+    request = V3Request(PutRequest(b"a", b"1", lease), Caller(name, 1))
+    payload = V3Command(three.submit(1, request), request).encode()
+    assert decode_command(payload) == read_command(payload)
