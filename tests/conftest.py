@@ -17,6 +17,9 @@ from learnetcd import compiled
 
 IN_CI = os.environ.get("CI") == "true"
 
+# Programs that tests start run the same form as the tests, whatever `make fast` has left here.
+os.environ.setdefault(compiled.SWITCH, "0")
+
 # A shell that starts us in the background has Ctrl+C ignored, and so would all that we start.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
