@@ -259,6 +259,24 @@ def test_a_terminal_that_closed_during_the_start_ends_it():
     assert ended.returncode == 129
 
 
+def test_drawing_on_a_closed_terminal_does_not_block():
+    script = (
+        "import os, pty, sys\n"
+        "from textual.drivers._writer_thread import MAX_QUEUED_WRITES, WriterThread\n"
+        "from learnetcd_tui.recovery import drop_lost_output\n"
+        "ours, theirs = pty.openpty()\n"
+        "os.dup2(theirs, 2)\n"
+        "with drop_lost_output():\n"
+        "    writer = WriterThread(sys.__stderr__)\n"
+        "    writer.start()\n"
+        "    os.close(ours)\n"
+        "    for _ in range(3 * MAX_QUEUED_WRITES):\n"
+        "        writer.write('x' * 100_000)\n"
+        "    writer.stop()\n"
+    )
+    assert subprocess.call([sys.executable, "-c", script], timeout=TIMEOUT_S) == 0
+
+
 def test_the_last_resort_ends_it_even_if_the_run_cannot_be_kept():
     script = (
         "import os, signal\n"

@@ -248,11 +248,12 @@ def run_on_screen(
 
 def run_application(application: Application) -> int:
     """Show it until the user leaves, or a signal ends it; an unsaved run is kept."""
-    from learnetcd_tui.recovery import keep, watch
+    from learnetcd_tui.recovery import drop_lost_output, keep, watch
 
     first = application.controller.session
     watch(lambda: application.controller.session, application.end_soon, first.close)
-    code = application.run()
+    with drop_lost_output():
+        code = application.run()
     if code is None:  # its browser was closed, or a mistake of ours that Textual has shown
         application.kept = keep(application.controller.session)
         code = 70 if application.return_code else 0

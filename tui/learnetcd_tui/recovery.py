@@ -8,19 +8,24 @@ Left out: old recovery files are never deleted. They are small, and may still be
 from __future__ import annotations
 
 import contextlib
+import io
 import os
 import select
 import signal
 import sys
 import tempfile
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from datetime import datetime
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from platformdirs import user_state_path
 
 from learnetcd.session.read_only import ReadableSession
+
+if TYPE_CHECKING:
+    from _typeshed import ReadableBuffer
 
 EXIT_CODES = {
     int(number): 128 + number for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT)
@@ -36,7 +41,7 @@ def watch(
 ) -> None:
     """Let these signals end the application; if it can't end in time, close everything and exit.
 
-    A closed terminal takes no output: a program that still writes to it would wait for ever.
+    A terminal that is stuck takes no output: a program that still writes to it would wait for ever.
     """
 
     def last_resort(number: int) -> None:
@@ -75,6 +80,35 @@ def wait_for_hang_up(terminal: int) -> None:
         main = threading.main_thread().ident
         assert main is not None
         signal.pthread_kill(main, signal.SIGHUP)
+
+
+@contextlib.contextmanager
+def drop_lost_output() -> Iterator[None]:
+    """Let Textual draw without an error after the terminal is closed.
+
+    The error would end its writing thread. Then the application would wait for that thread until
+    the last resort, and real members would keep their ports and files so long.
+    """
+    plain = sys.__stderr__  # Textual draws on this very stream
+    assert plain is not None, "a screen has a terminal"
+    terminal = io.BufferedWriter(Terminal(plain.fileno(), "w", closefd=False))
+    with io.TextIOWrapper(terminal, plain.encoding, plain.errors, line_buffering=True) as stream:
+        vars(sys)["__stderr__"] = stream
+        try:
+            yield
+        finally:
+            vars(sys)["__stderr__"] = plain
+
+
+class Terminal(io.FileIO):
+    """A terminal that may be gone."""
+
+    def write(self, data: ReadableBuffer) -> int:
+        """Write bytes, or drop them."""
+        try:
+            return super().write(data)
+        except OSError:
+            return memoryview(data).nbytes
 
 
 def keep(session: ReadableSession) -> Path | None:
