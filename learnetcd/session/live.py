@@ -107,8 +107,9 @@ class LiveSession(Session):
             self._lent = LentFolder()
             folder = self._lent.path
         self._at_the_door: list[tuple[int, RequestSubmitted]] = []
-        self._shown_door: list[int] = []
-        self._shown_proxy: ProxyView | None = None
+        self._seen_door: list[int] = []
+        self._seen_proxy: ProxyView | None = None
+        self._has_news = False
         self._trouble = ""
         """What went wrong between two acts; the next act raises it."""
         try:
@@ -217,13 +218,10 @@ class LiveSession(Session):
     def view(self) -> ClusterView:
         """The whole cluster, now, with the requests that wait at the members' gates."""
         try:
-            self._catch_up()
+            self._look_for_news()
         except UserError as error:
             self._trouble = str(error)  # a view never fails: the next act raises it
-        view = super().view()
-        self._shown_door = [request.request_id for _, request in self._at_the_door]
-        self._shown_proxy = self._proxy()
-        view = replace(view, proxy=self._shown_proxy)
+        view = replace(super().view(), proxy=self._seen_proxy)
         if not self._at_the_door:
             return view
         waiting = tuple(self._lookout.at_the_door(*one) for one in self._at_the_door)
@@ -243,19 +241,24 @@ class LiveSession(Session):
 
     @locked
     def has_news(self) -> bool:
-        """Whether a client came or went, or the proxy moved, since the last picture.
+        """Whether a client came or went, or the proxy moved, since the last call.
 
         Raises what went wrong since the last act.
         """
         self._raise_trouble()
+        self._look_for_news()
+        has_news, self._has_news = self._has_news, False
+        return has_news
+
+    def _look_for_news(self) -> None:
+        """Catch up. What a view finds stays news, because a screen does not draw each view."""
         here = self._timeline.step
         self._catch_up()
-        door = [request.request_id for _, request in self._at_the_door]
-        return (
-            door != self._shown_door
-            or self._timeline.step != here
-            or self._proxy() != self._shown_proxy
-        )
+        door, proxy = [request.request_id for _, request in self._at_the_door], self._proxy()
+        has_proxy_moved = self._seen_proxy not in (None, proxy)
+        if self._timeline.step != here or door != self._seen_door or has_proxy_moved:
+            self._has_news = True
+        self._seen_door, self._seen_proxy = door, proxy
 
     def _proxy(self) -> ProxyView | None:
         if self._cluster.proxy is None:

@@ -1,7 +1,6 @@
 """Live sessions to test with, and clients with sockets of their own."""
 
 import json
-import socket
 import threading
 import time
 import urllib.error
@@ -10,7 +9,7 @@ from contextlib import contextmanager
 
 from learnetcd.session.live import LiveSession
 from learnetcd.session.session import Grain
-from tests.processes import TIMEOUT_S
+from tests.processes import TIMEOUT_S, free_ports, url_of
 
 WALL_MS = 1_784_793_600_000
 
@@ -20,10 +19,7 @@ QUESTIONS = {"local": "", "quorum": "?quorum=true", "watch": "?wait=true"}
 
 def choose_ports(folder, size):
     """Let a new cluster have ports that nobody else wants."""
-    listening = [socket.create_server(("127.0.0.1", 0)) for _ in range(2 * size)]
-    urls = [f"http://127.0.0.1:{one.getsockname()[1]}" for one in listening]
-    for one in listening:
-        one.close()
+    urls = [url_of(port) for port in free_ports(2 * size)]
     folder.mkdir(exist_ok=True)
     lines = [f"S{n + 1} {urls[2 * n]} {urls[2 * n + 1]}\n" for n in range(size)]
     (folder / "addresses").write_text("".join(lines))

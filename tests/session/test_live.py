@@ -90,6 +90,15 @@ def test_a_read_sees_what_was_written(folder):
         assert (read.status, read.said["node"]["value"]) == (200, "1")
 
 
+def test_a_client_that_came_between_two_views_of_one_picture_is_still_news(folder):
+    with ready(folder) as session:
+        drawn = session.view()
+        Curl(f"{session.client_urls[0]}/v2/keys/x", "PUT", b"value=1")
+        wait_for(lambda: len(session.view().clients) > len(drawn.clients))
+        assert session.has_news()
+        assert not session.has_news()
+
+
 def test_a_member_that_crashed_comes_back_with_what_its_files_hold(folder):
     with ready(folder) as session:
         leader = leader_of(session)
