@@ -108,8 +108,7 @@ def run_swarm(args: Namespace) -> int:
         first, count_of_seeds, seconds = args.seed, 1, inf
     elif args.seeds is not None:
         count_of_seeds, seconds = args.seeds, inf
-    if args.own and args.on:
-        raise UserError("--own and --on don't go together: your code runs on this machine only.")
+    runner.refuse_own_code_elsewhere(args.own, args.on)
     if args.own is not None:
         loaded_after_trial(Path(args.own))  # a mistake in it is reported here, not by the children
     tally = runner.Tally()

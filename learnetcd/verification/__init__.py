@@ -7,6 +7,6 @@ Pages, in reading order: `mutant`, `raft_mutants`, `disk_mutants`, `store_mutant
 `server_mutants`, `access_mutants`, `v3_mutants`, `mutants` (95 classic bugs), `patching` (how one
 gets into a program); `swarm_plans`, `v3_requests`, `random_scheduler`, `verdict`, `events`, `swarm`
 (random runs); `disk_model`, `disk_workloads`, `crashes` (crash points); `start_states`, `moves`,
-`state_key`, `model_checker`, `shrinking`, `findings` (model checking); `seeds`, `child`, `pool`,
-`workers`, `runner`, `progress_line` (the processes that run all this).
+`state_key`, `model_checker`, `shrinking`, `findings` (model checking); `searches`, `seeds`,
+`child`, `pool`, `workers`, `runner`, `progress_line` (the processes that run all this).
 """

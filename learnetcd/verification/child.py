@@ -24,7 +24,6 @@ import json
 import os
 import sys
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, TextIO
@@ -32,11 +31,9 @@ from typing import TYPE_CHECKING, TextIO
 from learnetcd.verification.mutants import MUTANTS
 from learnetcd.verification.patching import patch
 from learnetcd.verification.pool import SOUND, Report, cpu_seconds
-from learnetcd.verification.runner import SPREAD
 
 if TYPE_CHECKING:
     from learnetcd.session.student_code.file import StudentCode
-    from learnetcd.verification.model_checker import Search
 
 
 def main(words: Sequence[str]) -> int:
@@ -103,45 +100,10 @@ def seeds(check: str, words: Sequence[str], own: StudentCode | None = None) -> I
 
 
 def search(words: Sequence[str], own: StudentCode | None = None) -> Iterator[Report]:
-    """Search until an invariant breaks, no state is left, or time is up."""
-    from learnetcd.session.student_code.adapters import with_student_code
-    from learnetcd.simulator.setup import Setup
-    from learnetcd.verification.model_checker import Search, let_garbage_wait
-    from learnetcd.verification.moves import Bounds
-    from learnetcd.verification.start_states import of_scene, start_states
+    """Run the model checker."""
+    from learnetcd.verification import searches
 
-    let_garbage_wait()
-    how, rule, members, depth, seconds, seed, *scene = words
-    broken = () if rule == SOUND else (rule,)
-    setup = Setup(members=tuple(range(1, int(members) + 1)), broken_rules=broken)
-    starts = [of_scene(name, broken) for name in scene] or start_states(setup)
-    if own is not None:
-        starts = [replace(start, setup=with_student_code(start.setup, own)) for start in starts]
-    one = Search(depth=int(depth))
-    began = shown = cpu_seconds()
-    for _ in one.rounds(starts, Bounds() if how == SPREAD else None, int(seed)):
-        if cpu_seconds() > began + float(seconds):
-            break
-        if cpu_seconds() > shown + 0.5:
-            shown = cpu_seconds()
-            yield search_report(one, how)
-    report = search_report(one, how)
-    if one.found is not None:
-        found = one.found
-        report |= {
-            "found": f"{found.violation.invariant} {found.violation.name}",
-            "invariant": found.violation.invariant,
-            "sentence": str(found.violation),
-            "setup": found.setup.lines(),
-            "decisions": [decision.text() for decision in found.decisions],
-        }
-    yield report
-
-
-def search_report(one: Search, how: str) -> Report:
-    """How far a search is."""
-    report: Report = {"how": how, "states": len(one.keys), "transitions": one.transitions}
-    return report | {"complete": one.complete_to, "cpu": cpu_seconds()}
+    return searches.search(words, own)
 
 
 def scenes(names: Sequence[str]) -> Iterator[Report]:

@@ -36,6 +36,7 @@ from learnetcd.simulator.scene_runner import SceneRunner
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import code_of
 from learnetcd.simulator.timeline import Timeline
+from learnetcd.text import count
 from learnetcd.verification import runner
 from learnetcd.verification.pool import SOUND, Report
 from learnetcd.verification.progress_line import ProgressLine
@@ -72,6 +73,7 @@ def run_search(args: Namespace) -> int:
             "--own and --broken don't go together: a finding could come from your code or from the "
             "broken rule. Leave one of them out."
         )
+    runner.refuse_own_code_elsewhere(args.own, args.on)
     if args.scene:
         load_scene(args.scene)  # a mistake in it is reported here, not by the children
     own = loaded_after_trial(Path(args.own)) if args.own else None
@@ -124,6 +126,7 @@ def explore(args: Namespace, rule: str) -> runner.Explored:
         seed=args.seed,
         scene=args.scene or "",
         own=args.own or "",
+        on=args.on,
     ):
         progress.show(explored.elapsed, f"{rule}: {seen_line(explored)}")
     progress.end()
@@ -134,10 +137,12 @@ def seen_line(explored: runner.Explored) -> str:
     """The numbers so far."""
     spread, random_walk = explored.spread, explored.random_walk
     rate = explored.transitions / explored.elapsed if explored.elapsed else 0.0
+    depth, steps = spread.get("complete", 0), f"{explored.transitions:,} steps, {rate:,.0f} steps/s"
+    if explored.searches:  # they share no memory, so their distinct states can't be added up
+        return f"{count(explored.searches, 'seed')} (all states to depth {depth}); {steps}."
     return (
         f"{spread.get('states', 0):,} distinct states level by level (all of them to depth "
-        f"{spread.get('complete', 0)}), {random_walk.get('states', 0):,} in random walks; "
-        f"{explored.transitions:,} steps, {rate:,.0f} steps/s."
+        f"{depth}), {random_walk.get('states', 0):,} in random walks; {steps}."
     )
 
 

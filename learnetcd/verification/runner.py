@@ -36,6 +36,13 @@ from learnetcd.verification.pool import (
 ENDLESS = 10**18
 """More seeds than any time limit allows."""
 
+
+def refuse_own_code_elsewhere(own: str | None, on: str) -> None:
+    """The workers of a scheduler don't have a learner's file."""
+    if own and on:
+        raise UserError("--own and --on don't go together: your code runs on this machine only.")
+
+
 # -- mutants -------------------------------------------------------------------------------------
 
 
@@ -236,6 +243,9 @@ def crash(first: int, points: int, *, workloads: int = -1, on: str = "") -> Iter
 SPREAD, RANDOM_WALK = "spread", "random_walk"
 """The two ways to search, each in a child of its own."""
 
+SHORT_S = 10.0
+"""The time of one search on a worker of a scheduler: no more is lost when the worker dies."""
+
 
 @dataclass(slots=True)
 class Explored:
@@ -247,6 +257,8 @@ class Explored:
     """The same of the child with random walks."""
     elapsed: float = 0.0
     found: Report | None = None
+    searches: int = 0
+    """How many short searches the workers of a scheduler have done."""
 
     @property
     def transitions(self) -> int:
@@ -264,16 +276,38 @@ def explore(
     seed: int,
     scene: str = "",
     own: str = "",
+    on: str = "",
 ) -> Iterator[Explored]:
     """Run the model checker; yields its numbers a few times a second."""
     began = time.monotonic()
     explored = Explored()
-    rest = [rule, str(members), str(depth), str(seconds), str(seed), *filter(None, [scene])]
-    for report in heard("search", [[SPREAD, *rest], [RANDOM_WALK, *rest]], own):
+    limits = [rule, str(members), str(depth), str(min(seconds, SHORT_S) if on else seconds)]
+    scenes = [scene] if scene else []
+    if on:
+        from learnetcd.verification import workers  # of the extra `dask`
+
+        coming = workers.tried(on, "model", range(seed, seed + ENDLESS), limits, scenes)
+    else:
+        rest = [*limits, str(seed), *scenes]
+        coming = heard("search", [[SPREAD, *rest], [RANDOM_WALK, *rest]], own)
+    for report in coming:
         explored.elapsed = time.monotonic() - began
         if report:
+            if on:
+                explored.searches += 1
+                report = added(report, getattr(explored, report["how"]))
             setattr(explored, report["how"], report)
             explored.found = report if "found" in report else None
         yield explored
-        if explored.found is not None:
+        # Children end by themselves; workers go on until time is up, and both ways were tried.
+        is_over = on and explored.spread and explored.random_walk and explored.elapsed > seconds
+        if explored.found is not None or is_over:
             break
+
+
+def added(report: Report, earlier: Report) -> Report:
+    """The report of a search, with the work of earlier ones."""
+    return report | {
+        "transitions": report["transitions"] + earlier.get("transitions", 0),
+        "complete": max(report["complete"], earlier.get("complete", 0)),
+    }

@@ -10,13 +10,15 @@ runs, and any process on any machine can do the next one.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from learnetcd.session.student_code.file import StudentCode
 from learnetcd.simulator.setup import FILES
 from learnetcd.simulator.share import code_of
 from learnetcd.verification.crashes import Crashes
 from learnetcd.verification.pool import Report
+from learnetcd.verification.runner import RANDOM_WALK, SPREAD
+from learnetcd.verification.searches import search
 from learnetcd.verification.swarm import run
 from learnetcd.verification.swarm_plans import plan_of
 
@@ -52,5 +54,11 @@ def crashes(seed: int, own: StudentCode | None = None) -> Report:
     return report
 
 
-CHECKS: dict[str, Callable[..., Report]] = {"swarm": swarm, "crashes": crashes}
+def model(seed: int, limits: Sequence[str], scene: Sequence[str]) -> Report:
+    """One short search of the model checker: level by level for odd seeds, else at random."""
+    *_, last = search([SPREAD if seed % 2 else RANDOM_WALK, *limits, str(seed), *scene])
+    return last
+
+
+CHECKS: dict[str, Callable[..., Report]] = {"swarm": swarm, "crashes": crashes, "model": model}
 """The checks that try one seed after the other."""

@@ -34,7 +34,7 @@ AHEAD = 2
 """The seeds under way for each thread of a worker: it need not wait for the next one."""
 
 
-def tried(address: str, check: str, seeds: range) -> Iterator[Report]:
+def tried(address: str, check: str, seeds: range, *arguments: object) -> Iterator[Report]:
     """Try these seeds there: a report for each, and a few times a second an empty one."""
     with connected(address) as client:
         left = iter(seeds)
@@ -43,7 +43,7 @@ def tried(address: str, check: str, seeds: range) -> Iterator[Report]:
         while True:
             room = AHEAD * threads_of(client, address, checked) - len(running)
             for seed in islice(left, max(0, room)):
-                running[client.submit(CHECKS[check], seed, pure=False)] = seed
+                running[client.submit(CHECKS[check], seed, *arguments, pure=False)] = seed
             if not running:
                 return
             for future in finished(running):

@@ -12,7 +12,7 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.errors import UserError
 from learnetcd.extras import how_to_add
-from learnetcd.verification import seeds, workers
+from learnetcd.verification import runner, seeds, workers
 
 distributed = pytest.importorskip("distributed")
 
@@ -68,6 +68,32 @@ def test_a_finding_comes_home_as_a_recording(
     assert main(["check", "swarm", "--on", cluster.scheduler_address]) == 1
     assert "Seed 3 broke G1, at step 9" in capsys.readouterr().out
     assert Path("swarm-3.recording").read_text() == "it"
+
+
+def test_short_searches_of_the_model_checker_add_up(cluster: Any):
+    limits = {"members": 3, "depth": 1, "seconds": 0.5, "seed": 1}
+    steps = [0]
+    for explored in runner.explore("sound", **limits, on=cluster.scheduler_address):
+        if explored.searches == len(steps):
+            assert explored.transitions > steps[-1]
+            steps.append(explored.transitions)
+    assert (explored.found, explored.spread["complete"]) == (None, 1)
+    assert explored.random_walk["transitions"] > 0
+
+
+def test_workers_find_the_run_that_a_broken_rule_allows(
+    cluster: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(runner, "SHORT_S", 1.0)
+    assert main(["check", "model", "--broken", "own-term", "--on", cluster.scheduler_address]) == 0
+    assert "L1 own-term commit" in Path("search-own-term.recording").read_text()
+
+
+@pytest.mark.parametrize("check", ["swarm", "model"])
+def test_a_learners_code_stays_here(check: str, capsys: pytest.CaptureFixture[str]):
+    assert main(["check", check, "--own", "mine.py", "--on", "tcp://127.0.0.1:1"]) == 2
+    assert "--own and --on don't go together" in capsys.readouterr().err
 
 
 def test_a_scheduler_without_a_worker_is_told():

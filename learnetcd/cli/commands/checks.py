@@ -96,6 +96,7 @@ def add_search_options(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument("--scene", metavar="NAME", help="search from the first state of this scene")
     add_own_option(parser)
+    add_on_option(parser)
 
 
 def add_crashes_options(parser: argparse.ArgumentParser) -> None:
