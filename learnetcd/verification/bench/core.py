@@ -6,7 +6,7 @@
 
 Ratios come first: they say the same on every machine. An *event* is one decision of the simulator,
 which is nearly always one input to one member: a message, a timer, a finished sync. Times are CPU
-times of this process, so that other programs hardly matter; of three rounds the median counts.
+times of this process, so that other programs hardly matter; of several turns the median counts.
 """
 
 from __future__ import annotations
@@ -38,6 +38,9 @@ MEMBERS = (1, 2, 3)
 
 WRITE_EVERY = 40
 """Steps from one write to the next, in a run that is measured."""
+
+TURNS = 25
+"""They are many and short, so that the machine is equally fast for all that is compared."""
 
 MORE = ("learnetcd_tui.measure",)
 """Modules that have figures of their own (`figures()`), if they are there."""
@@ -115,17 +118,12 @@ def next_of(world: World) -> Decision:
     return decision
 
 
-def seconds_for(steps: int, make: Callable[[], Busy]) -> float:
-    """The median of three rounds."""
-    return median(make().go(steps) for _ in range(3))
-
-
 # -- figures -------------------------------------------------------------------------------------
 
 
 def rates() -> list[Figure]:
     """How many events a second, with and without invariants and trace events."""
-    steps = 20_000
+    steps = 5_000
     kept: list[TraceEvent] = []
 
     def keep(member: int, event: TraceEvent) -> None:
@@ -135,11 +133,10 @@ def rates() -> list[Figure]:
         kept.clear()
         return Busy(judge=Judge(), tracer=keep)
 
-    bare = steps / seconds_for(steps, Busy)
-    judged = steps / seconds_for(steps, lambda: Busy(judge=Judge(local=False)))
-    local = steps / seconds_for(steps, lambda: Busy(judge=Judge()))
-    full = steps / seconds_for(steps, watched)
-    how = f"three members, one process, {steps:,} events"
+    kinds = (Busy, lambda: Busy(judge=Judge(local=False)), lambda: Busy(judge=Judge()), watched)
+    turns = [[steps / make().go(steps) for make in kinds] for _ in range(TURNS)]
+    bare, judged, local, full = map(median, zip(*turns, strict=True))
+    how = f"three members, one process; median of {TURNS} turns of {steps:,} events"
     return [
         Figure("Cost of the invariants of the whole cluster", f"{bare / judged:.2f} x", how, True),
         Figure("Cost of every invariant and every trace event", f"{bare / full:.2f} x", how, True),
@@ -163,18 +160,13 @@ def rates() -> list[Figure]:
 def length_of_run() -> list[Figure]:
     """Whether an event costs more in a long run with a long log."""
     short, block, blocks = 20_000, 500, 20
-    busy = Busy(judge=Judge())
-
-    def pace() -> float:  # the median: one block in which the machine was busy says nothing
-        return median(busy.go(block) for _ in range(blocks))
-
-    busy.go(short - block * blocks)
-    early = pace()
-    busy.go(9 * short)
-    late = pace()
-    entries = busy.world.member(1).raft.log.last_index
+    early, late = Busy(judge=Judge()), Busy(judge=Judge())
+    early.go(short - block * blocks)
+    late.go(10 * short - block * blocks)
+    # In turns, so that the machine is equally fast for both.
+    ratio = median(late.go(block) / early.go(block) for _ in range(blocks))
+    entries = late.world.member(1).raft.log.last_index
     how = f"events {short:,} and {10 * short:,}, every invariant; {entries:,} entries in each log"
-    ratio = late / early
     return [
         Figure(
             "Cost of an event in a run ten times as long",
