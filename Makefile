@@ -82,7 +82,8 @@ fast: $(VENV)/installed
 # mark `plain` are left out: each says why.
 fast-test: $(VENV)/installed-dev fast
 	LEARNETCD_COMPILED=1 $(BIN)/python -m pytest $(SIDE_BY_SIDE) $(addprefix tests/,core etcd paper\
-	 scenarios session simulator determinism conformance) $(ARGS)
+	 scenarios session simulator determinism conformance verification/test_model_checker.py\
+	 verification/test_swarm.py) $(ARGS)
 
 # Another Python needs few packages for this.
 determinism: $(VENV)/installed

@@ -32,7 +32,7 @@ SWITCH = "LEARNETCD_COMPILED"
 SOURCE = Path(__file__).parent
 """The folder of the plain pages."""
 
-COMPILED_FROM = ("core", "etcd", "server", "simulator")
+COMPILED_FROM = ("core", "etcd", "server", "simulator", "verification")
 """The folders whose pages are compiled."""
 
 

@@ -42,15 +42,17 @@ LEVEL = os.environ.get("LEARNETCD_COMPILE_LEVEL", "2")
 
 COMPILED = """
 core/member/*  core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
-etcd/api/*  etcd/disk/*  etcd/peer/*
+etcd/api/*  etcd/disk/*  etcd/disk/bolt/*  etcd/peer/*
 simulator/clients  simulator/deciding  simulator/decisions/*  simulator/disk  simulator/disk_faults
 simulator/file_disk  simulator/initial_disk  simulator/linearizability  simulator/machine
 simulator/moment  simulator/network  simulator/request_words  simulator/setup  simulator/timeline
-simulator/world  simulator/invariants/*
+simulator/world  simulator/history  simulator/interventions  simulator/invariants/*
 server/connection  server/http_capture  server/http_reader  server/http_writer
 server/link  server/member_driver  server/poller  server/trace_fanout
+verification/model_checker  verification/moves  verification/random_scheduler
+verification/state_key  verification/swarm_plans
 """
-"""The pages that a member or a simulated cluster runs again and again."""
+"""The pages that a member, a simulated cluster or a check runs again and again."""
 
 LEFT_OUT = """
 core/wire/codegen  core/wire/proto3  core/wire/proto3_spans

@@ -36,21 +36,6 @@ class Described:
         return found
 
 
-class Attributes:
-    """What `value.__dict__` is of other objects: compiled ones have none."""
-
-    def __init__(self, value: object) -> None:
-        """Look at the attributes of `value`."""
-        self.value = value
-
-    def __setitem__(self, name: str, attribute: object) -> None:
-        setattr(self.value, name, attribute)
-
-    def items(self) -> list[tuple[str, Any]]:
-        """The names and the values."""
-        return list(self.value.__getstate__().items())  # type: ignore[attr-defined]
-
-
 class Slots(tuple[str, ...]):
     """The names of the slots, for pages that ask a class what its objects hold.
 

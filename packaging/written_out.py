@@ -13,7 +13,8 @@ as it is. `written_out` changes a text only where it must:
 
 - a dataclass gets `__init__`, `__eq__`, `__hash__`, `__match_args__`, and what `replace` looks up;
 - a plain assignment in a class (`form = "..."`, `__slots__ = ...`) is marked as one of the class;
-- each class may be made by `X.__new__(X)`, as `fork` does it.
+- each class may be made by `X.__new__(X)`, as `fork` does it;
+- a loop that copies all slots by their names becomes one assignment for each.
 """
 
 from __future__ import annotations
@@ -33,13 +34,13 @@ IMPORTS = f"""\
 from typing import Any as _Any, ClassVar as _ClassVar, Final as _Final
 from dataclasses import field as _field
 from mypy_extensions import mypyc_attr as _mypyc_attr
-from {HELPERS} import Attributes as _Attributes, Described as _Described
+from {HELPERS} import Described as _Described
 from {HELPERS} import Slots as _Slots, representation as _representation
 """
 
 WORDS = {
     # A compiled object has no dictionary, and no class of Python's to inherit from.
-    r"\b(\w+)\.__dict__": r"_Attributes(\1)",
+    r"\b(\w+)\.__dict__": r"getattr(\1, '__getstate__')()",
     r"^(class \w+)\(ABC\):": r"\1:",
     # A whole number where `float` stands would become one with a point: 1.0 in place of 1.
     r"(?<=[\[:>|,] )float\b|(?<=[\[\"])float\b": "_Any",
@@ -206,6 +207,8 @@ def edits_of(page: Page, node: ast.ClassDef) -> Iterator[tuple[int, int, str]]:
                 f"    {name}: _ClassVar = {f'_Slots({value})' if name == '__slots__' else value}\n"
             )
             yield line.lineno - 1, line.end_lineno, text
+            if name == "__slots__":
+                yield from copied_slots(node, line.value)
         elif (
             options is not None
             and isinstance(line, ast.AnnAssign)
@@ -220,6 +223,16 @@ def edits_of(page: Page, node: ast.ClassDef) -> Iterator[tuple[int, int, str]]:
         added += ["def __bool__(self) -> bool:", "    return len(self) > 0"]
     assert node.end_lineno is not None
     yield node.end_lineno, node.end_lineno, "".join(f"    {line}\n" for line in added)
+
+
+def copied_slots(node: ast.ClassDef, slots: ast.expr) -> Iterator[tuple[int, int, str]]:
+    """Write out the loop of a `fork`: a compiled attribute is slow to find by its name."""
+    loop = f"for name in {node.name}.__slots__:\n    setattr(copy, name, getattr(self, name))"
+    for line in ast.walk(node):
+        if isinstance(line, ast.For) and ast.unparse(line) == loop:
+            assert line.end_lineno is not None
+            text = "; ".join(f"copy.{name} = self.{name}" for name in ast.literal_eval(slots))
+            yield line.lineno - 1, line.end_lineno, f"{' ' * line.col_offset}{text}\n"
 
 
 def renamed_errors(function: ast.FunctionDef, lines: list[str]) -> Iterator[tuple[int, int, str]]:

@@ -57,11 +57,12 @@ Key = int
 class Facts:
     """The facts of one member."""
 
-    plain: tuple[object, ...]
+    plain: int
+    """The hash of all that names no member."""
     names: tuple[int, ...]
     """The members that it names; 0 for none."""
-    peers: dict[int, tuple[object, ...]]
-    """Its knowledge of the others, and its waiting messages to them."""
+    peers: dict[int, int]
+    """For each other member, the hash of what it knows of it, and of waiting messages to it."""
 
 
 Ghosts = tuple[tuple[object, ...], tuple[int, ...]]
@@ -94,7 +95,7 @@ def key_of(world: World, bounds: Bounds, known: Known, *, symmetric: bool) -> tu
         names = (*facts.names, *ghosts[member][1])
         parts.append((facts.plain, ghosts[member][0], tuple(place.get(n, n) for n in names)))
         parts.append(tuple(facts.peers.get(other) for other in order))
-        parts.append(tuple(tuple(letters.get((member, other), ())) for other in order))
+        parts.append(tuple(letters.get((member, other)) for other in order))
     return hash(tuple(parts)), taken
 
 
@@ -109,20 +110,19 @@ def in_order(
     members: Iterable[int],
     taken: Known,
     ghosts: dict[int, Ghosts],
-    letters: dict[tuple[int, int], list[object]],
+    letters: dict[tuple[int, int], int],
 ) -> list[int]:
     """Put members into an order that does not depend on their names."""
     sent_by: dict[int, list[int]] = {}
     coming_to: dict[int, list[int]] = {}
-    for (sender, receiver), row in letters.items():
-        mail = hash(tuple(row))
+    for (sender, receiver), mail in letters.items():
         sent_by.setdefault(sender, []).append(mail)
         coming_to.setdefault(receiver, []).append(mail)
 
     def nameless(member: int) -> int:
         sent, coming = sorted(sent_by.get(member, ())), sorted(coming_to.get(member, ()))
         facts = taken[member][1]
-        others = sorted(hash(about) for about in facts.peers.values())
+        others = sorted(facts.peers.values())
         return hash((facts.plain, ghosts[member][0], *others, 0, *sent, 0, *coming))
 
     return sorted(members, key=nameless)
@@ -137,12 +137,12 @@ def facts_of(machine: Machine) -> Facts:
     try:
         stored = disk.recovered()
     except DiskRefused:
-        return Facts(("refused",), (), {})
+        return Facts(hash("refused"), (), {})
     names = [stored.hard_state.vote]
     plain: list[object] = [stored_facts(stored)]
     member = machine.member
     if member is None:
-        return Facts(tuple(plain), tuple(names), {})
+        return Facts(hash(tuple(plain)), tuple(names), {})
     unsafe = [record for _, record in disk.last_records(disk.written - disk.synced)]
     names += [record.vote for record in unsafe if isinstance(record, HardState)]
     sync, behind = machine.sync, disk.synced
@@ -164,7 +164,8 @@ def facts_of(machine: Machine) -> Facts:
     add_configuration(raft, peers)
     add_promises(raft, plain, peers)
     add_role(raft, plain, names, peers)
-    return Facts(tuple(plain), tuple(names), {peer: tuple(all_) for peer, all_ in peers.items()})
+    of_peers = {peer: hash(tuple(about)) for peer, about in peers.items()}
+    return Facts(hash(tuple(plain)), tuple(names), of_peers)
 
 
 def stored_facts(stored: Stored) -> tuple[object, ...]:
@@ -243,13 +244,13 @@ def progress_facts(progress: Progress) -> tuple[object, ...]:
 # -- messages ------------------------------------------------------------------------------------
 
 
-def letters_of(world: World) -> dict[tuple[int, int], list[object]]:
-    """The messages on each link in their order; copies come last."""
+def letters_of(world: World) -> dict[tuple[int, int], int]:
+    """The hash of the messages on each link in their order; copies come last."""
     letters: dict[tuple[int, int], list[object]] = {}
     for sender, receiver, number, copy in sorted(world.network.packets):
         message = world.network.packets[sender, receiver, number, copy].message
         letters.setdefault((sender, receiver), []).append((copy > 0, message_facts(message)))
-    return letters
+    return {link: hash(tuple(row)) for link, row in letters.items()}
 
 
 def message_facts(message: Message) -> tuple[object, ...]:

@@ -142,6 +142,7 @@ BROKEN = {
 
 
 @pytest.mark.parametrize("name", BROKEN)
+@pytest.mark.plain("replaces functions of the disk")
 def test_a_broken_disk_is_noticed(name):
     seed, broken = BROKEN[name]
     with broken:

@@ -84,6 +84,7 @@ def test_a_lost_vote_is_not_taken_for_a_vote_never_given():
 # -- skipped moves -------------------------------------------------------------------------------
 
 
+@pytest.mark.plain("replaces a function of the model checker")
 def test_moves_that_commute_are_left_out_and_no_state_is_lost(monkeypatch: pytest.MonkeyPatch):
     bounds = Bounds(elections=2, writes=1, crashes=0)
 

@@ -12,13 +12,19 @@ multiply-and-shift on 64 bits.
 
 from __future__ import annotations
 
+from functools import lru_cache
+
 _MASK = (1 << 64) - 1
 
 
 def draw(seed: int, member: int, counter: int, below: int) -> int:
     """Draw a number from 0 to below - 1."""
-    mixed = _mix(_mix(_mix(seed) ^ member) ^ counter)
-    return mixed % below
+    return _mix(_stream(seed, member) ^ counter) % below
+
+
+@lru_cache(maxsize=1024)
+def _stream(seed: int, member: int) -> int:
+    return _mix(_mix(seed) ^ member)
 
 
 def _mix(value: int) -> int:

@@ -93,12 +93,11 @@ class Invariant(ABC):
     def fork(self) -> Self:
         """A copy that shares no ghost with this one: what a frame of a run keeps."""
         copy = self.__class__.__new__(self.__class__)
-        ghosts = copy.__dict__
         for name, ghost in self.__dict__.items():
             if isinstance(ghost, Chunks):
-                ghosts[name] = ghost.fork()
+                setattr(copy, name, ghost.fork())
             elif isinstance(ghost, dict):
-                ghosts[name] = ghost.copy()
+                setattr(copy, name, ghost.copy())
             else:
-                ghosts[name] = ghost
+                setattr(copy, name, ghost)
         return copy

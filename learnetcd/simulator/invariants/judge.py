@@ -172,8 +172,9 @@ class Judge:
     def after_crash(self, at: int, member: int) -> None:
         """A member lost everything but its disk."""
         self._pictures.pop(member, None)
-        for place in range(len(self.invariants)):
-            self._owned(place).crashed(member)
+        for place, one in enumerate(self.invariants):
+            if type(one).crashed is not Invariant.crashed:  # the others need no copy
+                self._owned(place).crashed(member)
 
     def after_panic(self, at: int, member: int, found: str) -> None:
         """A member's own assertion failed: that counts as a violation, too."""
