@@ -133,7 +133,12 @@ def rates() -> list[Figure]:
         kept.clear()
         return Busy(judge=Judge(), tracer=keep)
 
-    kinds = (Busy, lambda: Busy(judge=Judge(local=False)), lambda: Busy(judge=Judge()), watched)
+    kinds: list[Callable[[], Busy]] = [
+        Busy,
+        lambda: Busy(judge=Judge(local=False)),
+        lambda: Busy(judge=Judge()),
+        watched,
+    ]
     turns = [[steps / make().go(steps) for make in kinds] for _ in range(TURNS)]
     bare, judged, local, full = map(median, zip(*turns, strict=True))
     how = f"three members, one process; median of {TURNS} turns of {steps:,} events"
