@@ -16,7 +16,7 @@ For a cluster of three, run it once for each member, with the same backup, token
 members, and a different --name. All members then start from the same snapshot and elect a leader as
 usual.
 
-Entries behind the commit index of the backup are not restored.
+Entries after the commit index of the backup are not restored.
 
 Source: etcd 3.4 etcdserver/raft.go, restartAsStandaloneNode, for the four steps; clientv3/snapshot
 for the form of the single step, which etcd has only for its v3 store.

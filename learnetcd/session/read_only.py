@@ -70,7 +70,7 @@ class ReadableSession(Protocol):
     # -- what it shows --------------------------------------------------------------------------
 
     def has_news(self) -> bool:
-        """Whether something came from outside since the last picture."""
+        """Whether something came from outside since the last call."""
 
     def view(self) -> ClusterView:
         """The whole cluster, now."""

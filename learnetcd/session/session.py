@@ -169,7 +169,7 @@ class Session(Looking):
         raise UserError("This session is simulated already: go back in it (,).")
 
     def has_news(self) -> bool:
-        """Whether something came from outside since the last picture."""
+        """Whether something came from outside since the last call."""
         return False
 
     def close(self) -> None:

@@ -17,7 +17,7 @@ So the changes come in this order. The new member is added without an address, b
 may still belong to an old member. The old members are removed. The new member gets its address. (At
 no time may the cluster be without a voter.)
 
-What goes wrong with it: if the other members still run, there are two clusters with the same
+What can go wrong: if the other members still run, there are two clusters with the same
 history and the same ids, and each accepts the other's messages. So use it for the last member left.
 
 Source: etcd 3.4 etcdserver/raft.go, restartAsStandaloneNode, createConfigChangeEnts.
@@ -64,7 +64,7 @@ def forced(stored: Stored, member_id: int, peer_urls: tuple[str, ...]) -> Stored
 def with_own_commits(stored: Stored, member_id: int) -> Stored:
     """Count as committed what a member has saved while it was the only voter.
 
-    Its disk was the quorum. The commit index reaches that disk only after the client's answer.
+    Its disk was the quorum. The member answers its client first, and saves the commit index later.
     """
     configuration, commit_index = stored.snapshot.configuration, stored.hard_state.commit_index
     for entry in stored.entries:

@@ -24,6 +24,7 @@ def draw(seed: int, member: int, counter: int, below: int) -> int:
 
 @lru_cache(maxsize=1024)
 def _stream(seed: int, member: int) -> int:
+    """The part that all draws of a member share."""
     return _mix(_mix(seed) ^ member)
 
 

@@ -33,7 +33,7 @@ class CachingEncoder(Encoder):
         self._blocks: dict[tuple[object, ...], bytes] = {}
 
     def encode(self, headers: Iterable[Any], huffman: bool = True) -> bytes:
-        """Make a block of (name, value) pairs, in any of the forms that `hpack` takes."""
+        """Make a block of (name, value) pairs; they may be bytes or text."""
         pairs = tuple(headers)
         if pairs in self._blocks and not self.header_table.resized:
             return self._blocks[pairs]
