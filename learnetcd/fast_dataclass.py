@@ -59,6 +59,8 @@ else:
     class MadeLater:
         """Stands for a function of a dataclass until it is looked up."""
 
+        __slots__ = ("name", "owner")
+
         def __init__(self, owner: type, name: str) -> None:
             self.owner = owner
             self.name = name
@@ -66,10 +68,14 @@ else:
         def __get__(self, value: object, kind: type) -> object:
             """Let a class of the same fields have the function, and take it over."""
             is_init = self.name == "__init__"
+            # Without a docstring, Python would write one, which takes longer than all the rest.
+            namespace = {"__doc__": "The same fields."}
+            if hasattr(self.owner, "__post_init__"):
+                namespace["__post_init__"] = None
             twin = dataclasses.make_dataclass(
                 self.owner.__qualname__,
                 [(field.name, field.type, field) for field in dataclasses.fields(self.owner)],
-                namespace={"__post_init__": None} if hasattr(self.owner, "__post_init__") else {},
+                namespace=namespace,
                 init=is_init,
                 repr=False,
                 eq=not is_init,

@@ -11,7 +11,6 @@ code. An exception becomes one sentence on stderr; users see no traceback.
     141  the reader of the output is gone (`learnetcd simulate ... | head`)
 """
 
-import argparse
 import os
 import sys
 from collections.abc import Callable, Sequence
@@ -19,7 +18,6 @@ from importlib import import_module
 
 from learnetcd.cli import streams
 from learnetcd.cli.commands import COMMANDS
-from learnetcd.cli.parser import build_parser, with_new_names
 from learnetcd.errors import UserError
 from learnetcd.resource_limits import what_ran_out
 
@@ -64,6 +62,8 @@ def carry_out(words: list[str]) -> int:
             use_compiled_core(words, computes=command.computes)
             run_on_words: Callable[[list[str]], int] = work_of(command.work)
             return run_on_words(words[1:])
+    from learnetcd.cli.parser import build_parser, with_new_names  # the commands above need none
+
     parser = build_parser()
     args, unknown_words = parser.parse_known_args(with_new_names(words))
     if unknown_words:
@@ -73,7 +73,7 @@ def carry_out(words: list[str]) -> int:
         args.parser.print_help()
         return 2
     use_compiled_core(words, computes=args.computes)
-    run: Callable[[argparse.Namespace], int] = work_of(args.work)
+    run = work_of(args.work)
     try:
         return run(args)
     except BaseExceptionGroup as group:  # of tasks: report the failure of the first one

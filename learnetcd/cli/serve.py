@@ -15,13 +15,15 @@ import os
 import sys
 from collections.abc import Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from learnetcd import __version__
 from learnetcd.core.raft.overrides import OURS, Overrides
 from learnetcd.errors import UserError
 from learnetcd.resource_limits import what_ran_out
-from learnetcd.server import journal, proxy
+from learnetcd.server import journal
 from learnetcd.server.configuration import read_settings
+from learnetcd.server.data import is_proxy_wanted
 from learnetcd.server.discovery import ClusterIsFull
 from learnetcd.server.help import help_text
 from learnetcd.server.notify import tell_systemd_ready
@@ -30,8 +32,10 @@ from learnetcd.server.recording import Recorder, Start, Write
 from learnetcd.server.server import Server, end_by, serve_until_ended
 from learnetcd.server.settings import Settings
 from learnetcd.server.sources import WrongUsage
-from learnetcd.server.trace_stream import Words
 from learnetcd.text import printable_lines, read_text
+
+if TYPE_CHECKING:
+    from learnetcd.server.trace_stream import Words
 
 HELP = {"--help", "-help", "-h"}
 VERSION = {"--version", "-version"}
@@ -116,8 +120,8 @@ def serve_until_stopped(
 
 def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
     """Run a member, or a proxy; or a proxy because the cluster is full."""
-    if proxy.is_proxy_wanted(settings):
-        return proxy.serve_until_ended(settings)
+    if is_proxy_wanted(settings):
+        return serve_proxy(settings)
     try:
         if settings.record:
             return serve_and_record(settings)
@@ -126,16 +130,23 @@ def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
         if settings.discovery_fallback == "exit":
             raise
         journal.warn(f"{full} Until then, this is a proxy (--discovery-fallback).")
-        return proxy.serve_until_ended(settings)
+        return serve_proxy(settings)
+
+
+def serve_proxy(settings: Settings) -> int:
+    """Run a proxy."""
+    from learnetcd.server import proxy  # only proxies load it
+
+    return proxy.serve_until_ended(settings)
 
 
 def words_of(settings: Settings) -> Words | None:
     """The texts of the trace stream, if there is one."""
     if not settings.trace_stream:
         return None
-    from learnetcd.session.member_status import (
-        status_of,
-    )  # only servers with a trace stream load it
+    # Only servers with a trace stream load these.
+    from learnetcd.server.trace_stream import Words
+    from learnetcd.session.member_status import status_of
     from learnetcd.simulator.sentences import event_sentence
 
     return Words(event_sentence, status_of)

@@ -31,7 +31,6 @@ import re
 from argparse import Namespace
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
@@ -39,6 +38,7 @@ from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd.extras import how_to_add
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.tls import TlsFiles
 
 if TYPE_CHECKING:
@@ -59,7 +59,7 @@ USER = re.compile(r"[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,63}")
 TAKEN = ("ca", "server", "peer", "client")
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Signed:
     """A certificate and its key."""
 

@@ -27,7 +27,7 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import trio
@@ -35,6 +35,7 @@ import trio
 from learnetcd.core.member.request import Answer, Outcome
 from learnetcd.core.store.event import Event
 from learnetcd.etcd.api.http import Headers, HttpResponse, Result, SlowWork, Submission
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import http_writer
 from learnetcd.server.http_reader import HttpReader, NotHttp, Received, SpeaksHttp2
 
@@ -62,7 +63,7 @@ STOPPED = "etcdserver: server stopped"
 """The answer to waiting clients when the server stops (etcdserver/errors.go)."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Stream:
     """A response that another component writes, piece by piece; it may never end."""
 
@@ -216,7 +217,7 @@ class Connection:
                 self._send(http_writer.CONTINUE)
         except NotHttp as refused:
             self.ends = True
-            if isinstance(refused, SpeaksHttp2) and self._server.handlers:
+            if isinstance(refused, SpeaksHttp2) and self._server.has_handlers():
                 self._hand_over()
             else:
                 self._send_refusal(refused.response)

@@ -12,7 +12,8 @@ Source: etcd 3.4 etcdserver/server.go, NewServer.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from pathlib import Path
 
 from learnetcd.core.member import bootstrap, standalone
 from learnetcd.core.member.cluster import ClusterMember
@@ -25,12 +26,13 @@ from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.recovery import is_new
 from learnetcd.etcd.disk.storage import Storage, create, open_storage
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import journal
 from learnetcd.server.joining import Cluster
 from learnetcd.server.settings import Settings
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Data:
     """The data with which a member starts."""
 
@@ -50,6 +52,27 @@ class Data:
     def cluster_id(self) -> int:
         """The id of its cluster."""
         return self.storage.metadata.cluster_id
+
+
+def is_proxy_wanted(settings: Settings) -> bool:
+    """Whether to start a proxy, not a member; existing data count more than the flag."""
+    is_member = (Path(settings.data_dir) / "member").exists()
+    is_proxy = proxy_folder(settings).exists()
+    if is_member and is_proxy:
+        raise UserError(
+            f"{settings.data_dir} holds the data of a member and of a proxy. Move one of its "
+            "folders away, `member` or `proxy`."
+        )
+    if is_member and settings.proxy != "off":
+        journal.warn("ignoring --proxy: the data directory is a member's, so the member starts")
+    if is_proxy and settings.proxy == "off":
+        journal.warn("starting a proxy, not a member: the data directory is a proxy's")
+    return is_proxy or (settings.proxy != "off" and not is_member)
+
+
+def proxy_folder(settings: Settings) -> Path:
+    """The folder of a proxy."""
+    return Path(settings.data_dir) / "proxy"
 
 
 def is_first_start(files: Files, settings: Settings) -> bool:

@@ -24,7 +24,6 @@ from __future__ import annotations
 import json
 import os
 import random
-from pathlib import Path
 
 import trio
 
@@ -33,6 +32,7 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.disk.directory import PRIVATE_FOLDER
 from learnetcd.etcd.disk.real_files import open_privately
 from learnetcd.server import journal
+from learnetcd.server.data import proxy_folder
 from learnetcd.server.discovery import wait_for_cluster
 from learnetcd.server.http_client import NoAnswer
 from learnetcd.server.joining import ask
@@ -116,14 +116,9 @@ class Director:
 # -- what is kept -----------------------------------------------------------------------------
 
 
-def folder_of(settings: Settings) -> Path:
-    """The folder of a proxy."""
-    return Path(settings.data_dir) / "proxy"
-
-
 def keep(settings: Settings, peer_urls: list[str]) -> None:
     """Write the peer URLs to the file, which is complete at any moment."""
-    target = folder_of(settings) / "cluster"
+    target = proxy_folder(settings) / "cluster"
     draft = target.with_name("cluster.bak")
     try:
         with open(draft, "wb", opener=open_privately) as file:
@@ -137,7 +132,7 @@ def keep(settings: Settings, peer_urls: list[str]) -> None:
 
 async def first_peer_urls(settings: Settings) -> list[str]:
     """The peer URLs to ask first: those in the file, or else those in the settings."""
-    folder = folder_of(settings)
+    folder = proxy_folder(settings)
     try:
         folder.mkdir(PRIVATE_FOLDER, parents=True, exist_ok=True)
         text = (folder / "cluster").read_text(encoding="utf-8")

@@ -16,9 +16,9 @@ Source: etcd 3.4 etcdmain/config.go, etcdmain/help.go.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from enum import Enum, auto
 
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.settings import Settings
 from learnetcd.server.values import (
     COST,
@@ -47,7 +47,7 @@ class Fate(Enum):
     UNUSED = auto()
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Flag:
     """One setting of a server."""
 

@@ -20,12 +20,13 @@ Left out: a proxy that speaks TLS itself (`https://PROXY`).
 from __future__ import annotations
 
 from base64 import b64encode
-from dataclasses import dataclass, field
+from dataclasses import field
 from urllib.parse import unquote, urlsplit
 
 import trio
 
 from learnetcd.errors import UserError
+from learnetcd.fast_dataclass import fast_dataclass
 
 MOST_HEAD_BYTES = 1 << 14
 
@@ -34,7 +35,7 @@ class NotPassedOn(Exception):
     """The proxy refuses to connect us; the message has its answer."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class ForwardProxy:
     """The address of a proxy, and our credentials for it."""
 

@@ -29,12 +29,14 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import field
+
+from learnetcd.fast_dataclass import fast_dataclass
 
 Action = Callable[[], None]
 
 
-@dataclass(frozen=True, slots=True, eq=False)
+@fast_dataclass(frozen=True, slots=True, eq=False)
 class Waiting:
     """An action that waits at a gate. Two equal ones are still two."""
 
@@ -44,7 +46,7 @@ class Waiting:
     """The subject: a message, a request, a synced batch ..."""
 
 
-@dataclass(slots=True)
+@fast_dataclass(slots=True)
 class Gate:
     """One gate."""
 

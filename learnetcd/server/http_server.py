@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import errno
 import socket
+import sys
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, TypeAlias
 
@@ -72,10 +73,14 @@ class HttpServer:
         self.largest_body = largest_body
         self.tls = tls
         self.handlers: dict[str, Handler] = {}
-        """The calls of gRPC that are answered, by path; without any, HTTP/2 is not spoken."""
+        """The calls of gRPC that are answered, by path."""
+        self.load_handlers: Callable[[], None] = lambda: None
+        """Called before they are needed."""
         self.largest_message = LARGEST_MESSAGE
         """Bytes of a message of gRPC that a client may send."""
         self.keepalive = Keepalive()
+        self.descriptors = sys.maxsize
+        """Clients get the file descriptors below this number; the others are the member's."""
         self.connections: dict[Connection | GrpcConnection, None] = {}
         """In order of arrival."""
         self.now = 0
@@ -107,7 +112,7 @@ class HttpServer:
                 await trio.lowlevel.wait_readable(listener)
                 if self.is_stopping:
                     return  # the connection came while the server was stopping
-                connected, _ = listener.accept()
+                connected = await self._outside_reserve(listener.accept()[0])
             except (BlockingIOError, ConnectionAbortedError):
                 continue  # the client is gone already
             except trio.ClosedResourceError:
@@ -124,6 +129,19 @@ class HttpServer:
                 self.nursery.start_soon(self._shake_hands, connected)
             else:
                 self._welcome(connected)
+
+    async def _outside_reserve(self, connected: socket.socket) -> socket.socket:
+        """Let a client wait until one of the clients' file descriptors is free.
+
+        Without a reserve, many clients would end the member: it could not open the next file of
+        its log (etcd 3.4 embed/etcd.go, reservedInternalFDNum).
+        """
+        while connected.fileno() >= self.descriptors:
+            journal.warn_rarely("can't accept connections", reason="Too many open files")
+            with connected:
+                await trio.sleep(0.1)
+                connected = connected.dup()  # the system gives out the lowest free number
+        return connected
 
     async def _shake_hands(self, connected: socket.socket) -> None:
         """Accept a client after its TLS handshake."""
@@ -146,6 +164,11 @@ class HttpServer:
             connection.stop()
         elif isinstance(connected, SecuredSocket):
             connection.readable()  # the first request may have come with the last of the handshake
+
+    def has_handlers(self) -> bool:
+        """Whether it answers calls of gRPC; if not, HTTP/2 is not spoken."""
+        self.load_handlers()
+        return bool(self.handlers)
 
     async def speak_http2(
         self, connected: socket.socket, certificate_name: str, data: bytes

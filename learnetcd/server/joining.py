@@ -21,7 +21,7 @@ etcdserver/api/membership/cluster.go, ValidateClusterAndAssignIDs.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 import trio
 
@@ -32,12 +32,12 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.api.version import version_in
 from learnetcd.etcd.peer.endpoints import read_members
 from learnetcd.etcd.peer.handshake import CLUSTER, id_of
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import journal
 from learnetcd.server.discovery import register_and_wait
 from learnetcd.server.http_client import HttpClient, NoAnswer
 from learnetcd.server.resolving import lead_to_the_same, places, wait_for_addresses
 from learnetcd.server.settings import InitialMember, Settings
-from learnetcd.server.srv import members_from_srv
 from learnetcd.server.tls import Tls
 from learnetcd.server.tls_settings import peers_files
 
@@ -47,7 +47,7 @@ SHORT_TIMEOUT_S = 1
 """For questions that usually get no answer, because the others start just now."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Cluster:
     """A cluster, and the id of this member in it."""
 
@@ -67,6 +67,8 @@ async def find_cluster(settings: Settings) -> Cluster:
             replace(settings, initial_cluster=members, initial_cluster_token=settings.discovery)
         )
     if settings.discovery_srv:
+        from learnetcd.server.srv import members_from_srv  # only such members load it
+
         settings = replace(settings, initial_cluster=await members_from_srv(settings))
     cluster = new_cluster(settings)
     await check_that_id_is_new(cluster, settings)

@@ -34,17 +34,15 @@ import re
 import socket
 from collections.abc import AsyncIterator, Sequence
 from contextlib import ExitStack, asynccontextmanager
-from pathlib import Path
 
 import trio
 
 from learnetcd.core.store import event_json
-from learnetcd.errors import UserError
 from learnetcd.etcd.api import cors, responses, target
 from learnetcd.etcd.api.http import Headers, HttpRequest, HttpResponse
 from learnetcd.server import journal
 from learnetcd.server.connection import Connection, Stream
-from learnetcd.server.director import Director, first_peer_urls, folder_of
+from learnetcd.server.director import Director, first_peer_urls
 from learnetcd.server.http_client import NoAnswer
 from learnetcd.server.http_server import HttpServer
 from learnetcd.server.notify import tell_systemd_ready
@@ -284,22 +282,6 @@ def headers_for_client(lines: str) -> str:
 
 
 # -- from the start to the end ----------------------------------------------------------------
-
-
-def is_proxy_wanted(settings: Settings) -> bool:
-    """Whether to start a proxy, not a member; existing data count more than the flag."""
-    is_member = (Path(settings.data_dir) / "member").exists()
-    is_proxy = folder_of(settings).exists()
-    if is_member and is_proxy:
-        raise UserError(
-            f"{settings.data_dir} holds the data of a member and of a proxy. Move one of its "
-            "folders away, `member` or `proxy`."
-        )
-    if is_member and settings.proxy != "off":
-        journal.warn("ignoring --proxy: the data directory is a member's, so the member starts")
-    if is_proxy and settings.proxy == "off":
-        journal.warn("starting a proxy, not a member: the data directory is a proxy's")
-    return is_proxy or (settings.proxy != "off" and not is_member)
 
 
 def serve_until_ended(settings: Settings) -> int:

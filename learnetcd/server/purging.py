@@ -5,17 +5,16 @@ Source: etcd 3.4 etcdserver/server.go (purgeFile).
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
 import trio
 
 from learnetcd.etcd.disk.storage import Storage
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import journal
 
 PURGE_S = 30
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class DiskUse:
     """How many old files are kept."""
 

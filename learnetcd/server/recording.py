@@ -17,7 +17,6 @@ Left out: safety against a power cut. No program depends on a recording.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
 from typing import Protocol
 
 from learnetcd.core.member.inputs import Input
@@ -26,12 +25,13 @@ from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.entry import Stored
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk.real_files import open_privately
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import journal
 
 MOST_BYTES = 1 << 30
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Start:
     """The state in which a member starts; everything later follows from it and the inputs."""
 

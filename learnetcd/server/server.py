@@ -21,10 +21,10 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from itertools import count
-from typing import cast
+from typing import TYPE_CHECKING, cast
 from urllib.parse import urlsplit
 
 import trio
@@ -44,6 +44,7 @@ from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.peer.handshake import Local
 from learnetcd.etcd.v3.frames import AROUND_REQUEST
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import joining, journal, leadership, publishing
 from learnetcd.server.clock import Clock
 from learnetcd.server.data import Data, is_first_start, make_data, open_data
@@ -61,13 +62,14 @@ from learnetcd.server.settings import Settings
 from learnetcd.server.tls import Tls
 from learnetcd.server.tls_settings import clients_files, peers_files, secured
 from learnetcd.server.trace_fanout import TraceFanout
-from learnetcd.server.trace_stream import TraceStream, Words
 from learnetcd.server.usage import usage
 from learnetcd.server.v3.compacting import keep_compacting
-from learnetcd.server.v3.gateway import Gateway
-from learnetcd.server.v3.handlers import V3Api
 from learnetcd.server.v3.keepalive import rules_of
+from learnetcd.server.v3.loading import LateV3Api
 from learnetcd.server.v3.tokens import TTL_S, Tokens
+
+if TYPE_CHECKING:
+    from learnetcd.server.trace_stream import Words
 
 ENDINGS = (signal.SIGTERM, signal.SIGINT)
 CLIENT_PORT, PEER_PORT = 2379, 2380
@@ -79,13 +81,15 @@ SWITCH_S = 0.0001
 """How long a thread waits for the running one. The thread that syncs must report the end of the
 sync. By default Python would let it wait 5 ms when there is much to do, longer than the disk
 takes."""
+RESERVED = 150
+"""File descriptors that no client gets: for the log, snapshots, other members and late imports."""
 GARBAGE = 10_000
 """Python looks for reference cycles after each 10,000 new objects instead of 700. We make hardly
 any cycles, and keep many objects, the log and the store: looking through them more often would only
 cost time."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Ports:
     """The listening sockets."""
 
@@ -93,7 +97,7 @@ class Ports:
     peers: list[socket.socket]
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Birth:
     """What a member starts with that is random or depends on the time; lessons choose it."""
 
@@ -107,7 +111,7 @@ class Birth:
     """How many random numbers earlier lives have drawn, so that this one gets new ones."""
 
 
-@dataclass(slots=True)
+@fast_dataclass(slots=True)
 class Server:
     """A running server."""
 
@@ -118,7 +122,7 @@ class Server:
     peers: Peers
     clients_server: HttpServer
     peers_server: HttpServer
-    v3_api: V3Api
+    v3_api: LateV3Api
 
 
 def ignore_start(server: Server) -> None:
@@ -259,15 +263,18 @@ def assemble(
     explaining = Explaining(api.handle, listening)
     handle: Handle = explaining.handle
     if settings.trace_stream:
+        from learnetcd.server.trace_stream import TraceStream  # only such servers load it
+
         assert words is not None, "a trace stream needs its texts"
         handle = TraceStream(explaining.handle, driver, listening, words, settings, facts).handle
     clients_server = HttpServer(handle, driver, tls=clients_tls)
-    v3_api = V3Api(driver, peers, facts, clients_server.slow_workers)
-    clients_server.handlers = v3_api.handlers
+    v3_api = LateV3Api(clients_server, peers, facts, explaining)
+    clients_server.load_handlers = v3_api.load
     clients_server.largest_message = settings.max_request_bytes + AROUND_REQUEST
     clients_server.keepalive = rules_of(settings)
+    clients_server.descriptors = descriptors_for_clients()
     # The answer may be a stream, a type that the API does not know.
-    api.elsewhere = cast("Elsewhere", Gateway(clients_server, facts.origins, explaining).handle)
+    api.elsewhere = cast("Elsewhere", v3_api.handle)
     driver.in_batch = clients_server.poller.in_batch
     return Server(
         settings,
@@ -408,6 +415,12 @@ def raise_file_limit() -> None:
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     with suppress(ValueError):  # macOS has a second, lower limit
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+
+
+def descriptors_for_clients() -> int:
+    """How many open files the limit leaves for clients."""
+    limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
+    return sys.maxsize if limit == resource.RLIM_INFINITY else max(limit - RESERVED, limit // 2)
 
 
 def listen_at(url: str, default_port: int) -> socket.socket:

@@ -21,9 +21,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
 
 from learnetcd.errors import UserError
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.environment_file import from_environment_file
 from learnetcd.server.flags import FLAG_OF_NAME, FLAGS, Fate, Flag
 from learnetcd.server.successors import meant, warnings_of_unknown
@@ -34,7 +34,7 @@ class WrongUsage(UserError):
     """The command line has an unknown flag or a bad value."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Given:
     """The value that one source gives to a flag."""
 

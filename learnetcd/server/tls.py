@@ -28,11 +28,11 @@ import socket
 import ssl
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 import trio
 
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.tls_errors import unusable
 
 if TYPE_CHECKING:
@@ -43,7 +43,7 @@ HANDSHAKE_S = 10
 """The time limit for a handshake."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class TlsFiles:
     """The files of certificates and keys, and the demands on the other side's certificate."""
 
@@ -201,7 +201,7 @@ class SecuredSocket(socket.socket):
         super().shutdown(how)
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Tls:
     """Our certificate, and our demands on the other side's, read from files at each handshake."""
 

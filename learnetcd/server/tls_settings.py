@@ -19,7 +19,6 @@ from urllib.parse import urlsplit
 
 from learnetcd.errors import UserError
 from learnetcd.server import journal
-from learnetcd.server.certificates import make_self_signed
 from learnetcd.server.settings import Settings
 from learnetcd.server.tls import TlsFiles, client_context, server_context
 from learnetcd.server.tls_errors import UnusableCertificate
@@ -99,6 +98,10 @@ def warn_of_refusal(files: TlsFiles) -> None:
 
 def with_own_certificates(settings: Settings) -> Settings:
     """Make the certificates of `--auto-tls` and `--peer-auto-tls`, unless they exist."""
+    if not (settings.auto_tls or settings.peer_auto_tls):
+        return settings
+    from learnetcd.server.certificates import make_self_signed  # only such servers load it
+
     fixtures = Path(settings.data_dir) / "fixtures"
     if settings.auto_tls and not settings.cert_file:
         hosts = sorted(hosts_of(settings.listen_client_urls + settings.advertise_client_urls))

@@ -27,7 +27,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
-from dataclasses import dataclass
 from functools import partial
 from typing import Any, cast
 
@@ -40,6 +39,7 @@ from learnetcd.etcd.api.form import form_of
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Result
 from learnetcd.etcd.api.server_info import Facts
 from learnetcd.etcd.api.trace_json import Heard, Sentence, as_json, line
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.configuration import is_ip_address
 from learnetcd.server.connection import Stream
 from learnetcd.server.gates import Gate, Gates
@@ -55,7 +55,7 @@ MOST_UNSENT_PIECES = 1000
 LINES = ("Content-Type", "application/x-ndjson")
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Words:
     """The texts of the trace stream; the caller that starts the server passes them in."""
 

@@ -17,18 +17,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.duration import duration
+from learnetcd.fast_dataclass import fast_dataclass
 
 
 class BadValue(ValueError):
     """A bad value; the message says in a few words what is expected."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class ValueKind:
     """One kind of value."""
 

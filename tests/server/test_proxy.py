@@ -8,8 +8,8 @@ import trio.testing
 
 from learnetcd.errors import UserError
 from learnetcd.server import proxy
+from learnetcd.server.data import is_proxy_wanted
 from learnetcd.server.http_server import listen
-from learnetcd.server.proxy import is_proxy_wanted
 from learnetcd.server.settings import Settings
 from tests.server.in_process import eventually
 from tests.server.proxied import FLOOD, play, talk

@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
-import argparse
 from contextlib import suppress
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-from learnetcd.cli.commands.row import Command, add_own_option, amount
+from learnetcd.cli.commands.row import Command, add_own_option, amount, bad_value
+
+if TYPE_CHECKING:
+    from argparse import ArgumentParser
 
 
-def add_own_options(parser: argparse.ArgumentParser) -> None:
+def add_own_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd exercise`."""
     parser.add_argument(
         "file", metavar="FILE", nargs="?", help="a Python file with your parts of a member"
     )
     parser.add_argument("--scene", metavar="NAME", help="compare in this scene only")
     parser.add_argument(
-        "--storms", type=how_many, metavar="N", help="the number of random runs (default: 6)"
+        "--storms", type=amount, metavar="N", help="the number of random runs (default: 6)"
     )
     parser.add_argument(
         "--stub",
@@ -26,7 +29,7 @@ def add_own_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_differences_options(parser: argparse.ArgumentParser) -> None:
+def add_differences_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd differences`."""
     parser.add_argument(
         "word", metavar="WORD", nargs="?", help="only differences that mention WORD"
@@ -36,12 +39,12 @@ def add_differences_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_mutants_options(parser: argparse.ArgumentParser) -> None:
+def add_mutants_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check mutants`."""
     parser.add_argument("names", nargs="*", metavar="MUTANT", help="only these (default: all)")
 
 
-def add_swarm_options(parser: argparse.ArgumentParser) -> None:
+def add_swarm_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check swarm`."""
     ends = parser.add_mutually_exclusive_group()
     ends.add_argument(
@@ -53,7 +56,7 @@ def add_swarm_options(parser: argparse.ArgumentParser) -> None:
     add_on_option(parser)
 
 
-def add_on_option(parser: argparse.ArgumentParser) -> None:
+def add_on_option(parser: ArgumentParser) -> None:
     """Add the option for other machines."""
     parser.add_argument(
         "--on",
@@ -63,7 +66,7 @@ def add_on_option(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_search_options(parser: argparse.ArgumentParser) -> None:
+def add_search_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check model`."""
     parser.add_argument(
         "--broken",
@@ -82,7 +85,7 @@ def add_search_options(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument(
         "--depth",
-        type=how_many,
+        type=amount,
         default=60,
         metavar="D",
         help="the longest run, in steps (default: 60)",
@@ -99,7 +102,7 @@ def add_search_options(parser: argparse.ArgumentParser) -> None:
     add_on_option(parser)
 
 
-def add_crashes_options(parser: argparse.ArgumentParser) -> None:
+def add_crashes_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check crashes`."""
     parser.add_argument(
         "--points",
@@ -114,7 +117,7 @@ def add_crashes_options(parser: argparse.ArgumentParser) -> None:
     add_on_option(parser)
 
 
-def add_survival_options(parser: argparse.ArgumentParser) -> None:
+def add_survival_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check cluster`."""
     parser.add_argument(
         "--minutes", type=duration, default=3.0, metavar="M", help="how long to run (default: 3)"
@@ -134,12 +137,12 @@ def add_survival_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_scenes_options(parser: argparse.ArgumentParser) -> None:
+def add_scenes_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check scenes`."""
     parser.add_argument("names", nargs="*", metavar="SCENE", help="only these (default: all)")
 
 
-def add_bench_options(parser: argparse.ArgumentParser) -> None:
+def add_bench_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd bench`."""
     parser.add_argument(
         "what",
@@ -172,6 +175,12 @@ def add_bench_options(parser: argparse.ArgumentParser) -> None:
         help="http: start a server with N keys of the v3 API (default: 100,000)",
     )
     parser.add_argument(
+        "--against",
+        type=Path,
+        metavar="DIR",
+        help="http: compare the v2 API with the learnetcd in this folder, and not with etcd",
+    )
+    parser.add_argument(
         "--kills",
         type=amount,
         default=30,
@@ -192,14 +201,7 @@ def duration(words: str) -> float:
     with suppress(ValueError):
         if 0 < (number := float(words)) < float("inf"):
             return number
-    raise argparse.ArgumentTypeError(f"it takes a number above zero, not {words!r}")
-
-
-def how_many(words: str) -> int:
-    """Parse a whole number above zero."""
-    if not words.isdigit() or int(words) < 1:
-        raise argparse.ArgumentTypeError(f"it takes a whole number above zero, not {words!r}")
-    return int(words)
+    raise bad_value(f"it takes a number above zero, not {words!r}")
 
 
 CHECKS = (
@@ -362,6 +364,7 @@ the students' pages of `learnetcd class` and the web pages of `learnetcd site`.
   learnetcd bench check                      model checker and swarm: transitions, events, growth
   learnetcd bench http                       a server, compared with etcd, if it is installed
   learnetcd bench http --writes 1000000      also check that memory stays flat
+  learnetcd bench http --against ../older    a server, compared with another version
   learnetcd bench cluster                    three members, compared with etcd: some minutes
   learnetcd bench class                      500 students follow a lecture: some seconds
   learnetcd bench site --site etcd-course    web pages in headless Chromium: half a minute

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import argparse
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from learnetcd.cli.commands.row import (
     Command,
@@ -13,8 +13,11 @@ from learnetcd.cli.commands.row import (
     port,
 )
 
+if TYPE_CHECKING:
+    from argparse import ArgumentParser
 
-def add_tui_options(parser: argparse.ArgumentParser) -> None:
+
+def add_tui_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd tui`."""
     parser.add_argument("--scene", metavar="NAME", help="start with this scene")
     add_cluster_options(parser)
@@ -60,7 +63,7 @@ def add_tui_options(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(lessons="learnetcd_lessons.offered:lessons")
 
 
-def add_lab_options(parser: argparse.ArgumentParser) -> None:
+def add_lab_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd lab`."""
     parser.add_argument(
         "folder",
@@ -76,7 +79,7 @@ def add_lab_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_site_options(parser: argparse.ArgumentParser) -> None:
+def add_site_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd site`."""
     parser.add_argument("folder", metavar="DIR", help="the folder for the pages")
     parser.add_argument(
@@ -87,7 +90,7 @@ def add_site_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_book_options(parser: argparse.ArgumentParser) -> None:
+def add_book_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd book`."""
     parser.add_argument(
         "folder",
@@ -99,7 +102,7 @@ def add_book_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--open", action="store_true", help="open it in the browser")
 
 
-def add_class_options(parser: argparse.ArgumentParser) -> None:
+def add_class_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd class`."""
     parser.add_argument(
         "lecture", nargs="?", metavar="LECTURE", help="a name, the number of a chapter, or a file"

@@ -6,15 +6,17 @@ story=..., examples=..., add_options=add_swarm_options)
 
 from __future__ import annotations
 
-import argparse
 from collections.abc import Callable
 from contextlib import suppress
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from argparse import ArgumentParser
 
 HIGHEST_FIRST_PORT = 65_000
 
 
-def add_nothing(parser: argparse.ArgumentParser) -> None:
+def add_nothing(parser: ArgumentParser) -> None:
     """Add no options: the command parses its arguments itself."""
 
 
@@ -31,7 +33,7 @@ class Command(NamedTuple):
     """The first part of its help: what it does, and what for."""
     examples: str = ""
     """The last part of its help: lines to copy."""
-    add_options: Callable[[argparse.ArgumentParser], None] = add_nothing
+    add_options: Callable[[ArgumentParser], None] = add_nothing
     reads_its_own_words: bool = False
     """Whether `work` parses the arguments itself, and prints its own help."""
     computes: bool = False
@@ -43,7 +45,7 @@ class Command(NamedTuple):
 # --- options of several commands ---------------------------------------------------------------
 
 
-def add_cluster_options(parser: argparse.ArgumentParser) -> None:
+def add_cluster_options(parser: ArgumentParser) -> None:
     """Add the options of a simulated cluster. Without them the scene or a default applies."""
     parser.add_argument(
         "--seed",
@@ -59,7 +61,7 @@ def add_cluster_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_own_option(parser: argparse.ArgumentParser) -> None:
+def add_own_option(parser: ArgumentParser) -> None:
     """Add the option for a file with parts of a member that the user wrote."""
     parser.add_argument(
         "--own",
@@ -68,7 +70,7 @@ def add_own_option(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_credentials_options(parser: argparse.ArgumentParser, whose: str) -> None:
+def add_credentials_options(parser: ArgumentParser, whose: str) -> None:
     """Add the options for certificates and a user name, named as in `learnetcd ctl`."""
     for name, file in {
         "ca-file": "the authority that signed the certificates of the servers",
@@ -88,7 +90,7 @@ def port(words: str) -> int:
     """Parse the first of several ports."""
     number = amount(words)
     if number > HIGHEST_FIRST_PORT:
-        raise argparse.ArgumentTypeError(
+        raise bad_value(
             f"{number} is too high for the first of several ports: the highest port is 65535"
         )
     return number
@@ -99,4 +101,11 @@ def amount(words: str) -> int:
     with suppress(ValueError):
         if (number := int(words)) > 0:
             return number
-    raise argparse.ArgumentTypeError(f"it takes a whole number above zero, not {words!r}")
+    raise bad_value(f"it takes a whole number above zero, not {words!r}")
+
+
+def bad_value(sentence: str) -> Exception:
+    """The error for the value of an option."""
+    from argparse import ArgumentTypeError  # `serve` and `ctl` read this table, and need no parser
+
+    return ArgumentTypeError(sentence)

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
-import argparse
+from typing import TYPE_CHECKING
 
 from learnetcd.cli.commands.row import Command, add_cluster_options
 
+if TYPE_CHECKING:
+    from argparse import ArgumentParser
 
-def add_narrate_option(parser: argparse.ArgumentParser) -> None:
+
+def add_narrate_option(parser: ArgumentParser) -> None:
     """Add the switch that prints a sentence for each step."""
     parser.add_argument("--narrate", action="store_true", help="print a sentence for each step")
 
 
-def add_simulate_options(parser: argparse.ArgumentParser) -> None:
+def add_simulate_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd simulate`."""
     parser.add_argument(
         "scene", metavar="SCENE", help="the name of a scene, or a file with a scene"
@@ -22,13 +25,13 @@ def add_simulate_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--record", metavar="FILE", help="write a recording of the run to FILE")
 
 
-def add_replay_options(parser: argparse.ArgumentParser) -> None:
+def add_replay_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd replay`."""
     parser.add_argument("recording", metavar="FILE", help="a recording, or a share code (LE1-...)")
     add_narrate_option(parser)
 
 
-def add_export_options(parser: argparse.ArgumentParser) -> None:
+def add_export_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd export`."""
     parser.add_argument(
         "recording", metavar="RECORDING", help="a recording, or a share code (LE1-...)"

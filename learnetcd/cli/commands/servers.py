@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-import argparse
+from typing import TYPE_CHECKING
 
-from learnetcd.cli.commands.row import Command, add_credentials_options, amount, port
+from learnetcd.cli.commands.row import Command, add_credentials_options, amount, bad_value, port
+
+if TYPE_CHECKING:
+    from argparse import ArgumentParser
 
 MOST_MEMBERS = 7
 
 
-def add_real_cluster_options(parser: argparse.ArgumentParser) -> None:
+def add_real_cluster_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd cluster`."""
     parser.add_argument(
         "what",
@@ -46,7 +49,7 @@ def add_real_cluster_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_certs_options(parser: argparse.ArgumentParser) -> None:
+def add_certs_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd certs`."""
     parser.add_argument("folder", metavar="DIR", help="the folder for the files")
     parser.add_argument(
@@ -64,7 +67,7 @@ def add_certs_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_demo_options(parser: argparse.ArgumentParser) -> None:
+def add_demo_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd demo`."""
     parser.add_argument(
         "name",
@@ -96,7 +99,7 @@ def cluster_size(words: str) -> int:
     """Parse the size of a cluster. More than seven members only make each commit slower."""
     number = amount(words)
     if number > MOST_MEMBERS:
-        raise argparse.ArgumentTypeError(f"a cluster has 1 to {MOST_MEMBERS} members, not {number}")
+        raise bad_value(f"a cluster has 1 to {MOST_MEMBERS} members, not {number}")
     return number
 
 

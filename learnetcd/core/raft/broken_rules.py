@@ -14,10 +14,10 @@ configuration is left before another change begins.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from learnetcd.fast_dataclass import fast_dataclass
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class BrokenRule:
     """A rule that forgets one of its clauses, for a lesson."""
 

@@ -18,11 +18,12 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from math import sqrt
 
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import NO_MEMBER
+from learnetcd.fast_dataclass import fast_dataclass
 
 
 class Histogram:
@@ -100,7 +101,7 @@ class Deliveries:
         return sqrt(max(variance, 0.0))  # what is rounded may be a little less than 0
 
 
-@dataclass(slots=True)
+@fast_dataclass(slots=True)
 class Meters:
     """All that is counted."""
 

@@ -16,7 +16,6 @@ etcdserver/api/v2http/httptypes/errors.go for the last.
 from __future__ import annotations
 
 import re
-from html import escape
 
 from learnetcd.core.store import event_json
 from learnetcd.etcd.api.http import Headers, HttpResponse
@@ -63,12 +62,13 @@ def moved(method: str, location: str) -> HttpResponse:
     headers: Headers = (("Location", _NOT_ASCII.sub(_percent, location)),)
     if method not in {"GET", "HEAD"}:
         return HttpResponse(301, headers)
-    # Go writes both quotes by their decimal numbers.
-    link = escape(location).replace("&quot;", "&#34;").replace("&#x27;", "&#39;")
+    link = location.translate(_IN_HTML)
     body = f'<a href="{link}">Moved Permanently</a>.\n\n' if method == "GET" else ""
     return HttpResponse(301, (*headers, HTML), body.encode("iso-8859-1"))
 
 
+_IN_HTML = str.maketrans({"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&#34;", "'": "&#39;"})
+"""Go writes both quotes by their decimal numbers; Python's `html.escape` does not."""
 _NOT_ASCII = re.compile("[^\x00-\x7f]")
 
 

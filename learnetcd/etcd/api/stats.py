@@ -17,8 +17,6 @@ Left out: the rates of bytes that come and go, which etcd leaves out too while t
 
 from __future__ import annotations
 
-from decimal import Decimal
-
 from learnetcd.core.member.cluster import name_of
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.roles import Candidate, Follower, Leader, Role
@@ -103,10 +101,14 @@ def state(role: Role) -> str:
 
 
 def number(value: float) -> str:
-    """A number with a fraction, as Go writes it in JSON: `0.00008`, and `8e-7` only below that."""
+    """A time or a rate, as Go writes it in JSON: `0.00008`, and `8e-7` only below that."""
     if value and abs(value) < 1e-6:
         return repr(value).replace("e-0", "e-")
-    return f"{Decimal(repr(value)):f}".removesuffix(".0")
+    mantissa, _, exponent = repr(value).partition("e")
+    if not exponent:
+        return mantissa.removesuffix(".0")
+    digits, power = mantissa.replace(".", ""), int(exponent)
+    return "0." + "0" * (-power - 1) + digits if power < 0 else digits.ljust(power + 1, "0")
 
 
 def duration(ns: int) -> str:

@@ -23,10 +23,11 @@ from __future__ import annotations
 
 import errno
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 
 from learnetcd.etcd.disk.errors import Locked
+from learnetcd.fast_dataclass import fast_dataclass
 
 SECTOR = 512
 
@@ -46,7 +47,7 @@ class PowerFailed(Exception):
     """The machine is off. Nothing can be asked of these files any more."""
 
 
-@dataclass(slots=True)
+@fast_dataclass(slots=True)
 class _Bytes:
     """A file: what it has, what the disk has, and what happened to it since the last sync."""
 
@@ -57,7 +58,7 @@ class _Bytes:
     locked_by: MemoryFile | None = None
 
 
-@dataclass(slots=True)
+@fast_dataclass(slots=True)
 class _Folder:
     """A folder: its names, those that the disk has, and the changes since the last sync."""
 

@@ -35,11 +35,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from learnetcd.core.wire import raftpb, walpb
 from learnetcd.etcd.disk.directory import SnapshotName
 from learnetcd.etcd.disk.record import RecordType
+from learnetcd.fast_dataclass import fast_dataclass
 
 _S, _E, _M = RecordType.STATE, RecordType.ENTRY, RecordType.SNAPSHOT
 _ONE_WINDOW = re.compile(b"%c*%c*%c*%c?" % (_S, _E, _S, _M))
@@ -64,7 +65,7 @@ def last_window(kinds: Sequence[int]) -> int:
 # --- writing ------------------------------------------------------------------------------------
 
 
-@dataclass(slots=True)
+@fast_dataclass(slots=True)
 class Window:
     """What is written with one sync, in this order."""
 

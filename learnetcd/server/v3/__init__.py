@@ -11,6 +11,6 @@
 |---|---|
 | a call | `call` `grpc_call` `keepalive` `header_cache` `grpc_connection` `gateway` |
 | its answer | `asking` `tokens` `callers` `accounts` `leases` `watch` `queues` `members` |
-| | `maintenance` `handlers` |
+| | `maintenance` `handlers` `loading` |
 | without a client | `database` saves the keys; `compacting` forgets old revisions |
 """

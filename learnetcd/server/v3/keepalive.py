@@ -14,9 +14,10 @@ Source: grpc-go internal/transport/http2_server.go, handlePing; etcd 3.4 embed/e
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from learnetcd.duration import duration
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.settings import Settings
 
 MOST_STRIKES = 2
@@ -24,7 +25,7 @@ IDLE_S = 2 * 60 * 60
 """A client without a call may ping again after so long."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Keepalive:
     """The rules for all connections of a server."""
 

@@ -10,5 +10,6 @@ Ratios come first, because they are about the same on every machine. A figure th
 says so.
 
 Pages, in reading order: `figure`, `core`, `checks`, `load`, `grpc_load`, `servers`, `http`,
-`watchers`, `proxy`, `lock`, `v3_keys`, `failover`, `cluster`, `students`, `site`, `benches`.
+`watchers`, `proxy`, `lock`, `v3_keys`, `versions`, `failover`, `cluster`, `students`, `site`,
+`benches`.
 """

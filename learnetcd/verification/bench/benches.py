@@ -8,6 +8,10 @@ from importlib import import_module
 
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
+    if args.against is not None:
+        from learnetcd.verification.bench import versions
+
+        return versions.run(args.against)
     if args.what == "http":
         from learnetcd.verification.bench import (
             http,  # here, because each bench imports much that the others don't need

@@ -10,7 +10,6 @@ it says more when the core is the limit.
 
 from __future__ import annotations
 
-import sys
 from argparse import Namespace
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -32,7 +31,14 @@ from learnetcd.server import certificates
 from learnetcd.verification.bench.figure import Figure, Part, measure, missed
 from learnetcd.verification.bench.lock import lock
 from learnetcd.verification.bench.proxy import proxy
-from learnetcd.verification.bench.servers import Rate, Server, etcd_is_here, rate, running
+from learnetcd.verification.bench.servers import (
+    Rate,
+    Server,
+    etcd_is_here,
+    rate,
+    refuse_unless_linux,
+    running,
+)
 from learnetcd.verification.bench.v3_keys import many_v3_keys
 from learnetcd.verification.bench.watchers import watchers, write
 
@@ -60,8 +66,7 @@ def run(args: Namespace) -> int:
 
 def refuse_unless_comparable(what: str) -> None:
     """Refuse without /proc, and without the real etcd."""
-    if not sys.platform.startswith("linux"):
-        raise UserError(f"`learnetcd bench {what}` reads /proc, which only Linux has.")
+    refuse_unless_linux(what)
     if not etcd_is_here():
         raise UserError(
             f"`learnetcd bench {what}` compares with the real etcd, and there is no program `etcd`"

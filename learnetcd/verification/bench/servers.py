@@ -18,6 +18,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from learnetcd import compiled
+from learnetcd.errors import UserError
 from learnetcd.server.local_member import ETCD, OURS, environment, free_ports, url_of
 from learnetcd.verification.bench.figure import some
 from learnetcd.verification.bench.load import connect, read_answer, request
@@ -60,16 +62,25 @@ class Server:
         return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
+def refuse_unless_linux(what: str) -> None:
+    """Refuse a bench of servers where their memory and CPU time can't be read."""
+    if not sys.platform.startswith("linux"):
+        raise UserError(f"`learnetcd bench {what}` reads /proc, which only Linux has.")
+
+
 def etcd_is_here() -> bool:
     """Whether there is a real etcd to compare with."""
     return shutil.which("etcd") is not None
 
 
 @contextmanager
-def running(name: str, data: Path, *options: str, pki: Path | None = None) -> Iterator[Server]:
+def running(
+    name: str, data: Path, *options: str, pki: Path | None = None, source: Path | None = None
+) -> Iterator[Server]:
     """Run `learnetcd` or `etcd` on a data directory, until the block ends.
 
     `pki` is a folder with certificates; then it has a port for TLS, too.
+    `source` is a checkout of learnetcd; then its plain source runs.
     """
     port, peer_port, tls_port = free_ports(3)
     url, peer_url = (url_of(one) for one in (port, peer_port))
@@ -86,7 +97,7 @@ def running(name: str, data: Path, *options: str, pki: Path | None = None) -> It
         f"--initial-cluster=default={peer_url}",
         *options,
     ]
-    with until_not_needed(name, port, words, data, SERVERS) as server:
+    with until_not_needed(name, port, words, data, SERVERS, source) as server:
         server.peer_port = peer_port
         if pki:
             server.tls_port, server.authority = tls_port, str(pki / "ca.pem")
@@ -110,11 +121,11 @@ def proxy_before(member: Server, data: Path) -> Iterator[Server]:
 
 @contextmanager
 def until_not_needed(
-    name: str, port: int, words: Sequence[str], data: Path, core: int
+    name: str, port: int, words: Sequence[str], data: Path, core: int, source: Path | None = None
 ) -> Iterator[Server]:
     """Run a server; it has answered once when this begins."""
     began = time.perf_counter()
-    process = started(words, data.with_name(f"{data.name}.txt"))
+    process = started(words, data.with_name(f"{data.name}.txt"), source)
     keep_to_core(process.pid, core)
     try:
         wait_for_answer(process, port)
@@ -126,10 +137,14 @@ def until_not_needed(
         process.wait()
 
 
-def started(words: Sequence[str], journal: Path) -> subprocess.Popen[bytes]:
+def started(
+    words: Sequence[str], journal: Path, source: Path | None = None
+) -> subprocess.Popen[bytes]:
     """Start a server, with a file for its journal."""
+    variables = environment() | ({compiled.SWITCH: "0"} if source else {})
     with journal.open("ab") as output:
-        return subprocess.Popen(words, env=environment(), stdout=output, stderr=output)
+        # `python -m` looks into the current folder first.
+        return subprocess.Popen(words, cwd=source, env=variables, stdout=output, stderr=output)
 
 
 def keep_to_core(pid: int, core: int) -> None:

@@ -72,7 +72,15 @@ def test_a_number_comes_back_as_it_was(value: float):
 
 
 @pytest.mark.parametrize(
-    ("value", "written"), [(0.0, "0"), (5e-6, "0.000005"), (8e-7, "8e-7"), (1e-10, "1e-10")]
+    ("value", "written"),
+    [
+        (0.0, "0"),
+        (5e-6, "0.000005"),
+        (1.25e-5, "0.0000125"),
+        (8e-7, "8e-7"),
+        (1e-10, "1e-10"),
+        (1.5e16, "15000000000000000"),
+    ],
 )
 def test_a_number_is_written_as_by_go(value: float, written: str):
     assert number(value) == written

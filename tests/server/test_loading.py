@@ -1,0 +1,71 @@
+"""A server loads what its clients use, and can do so also when they hold all their files."""
+
+import json
+import re
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing
+from http.client import HTTPConnection
+from pathlib import Path
+
+import pytest
+
+from tests.processes import OURS, TIMEOUT_S, Process
+
+PUT = json.dumps({"key": "YQ==", "value": "MQ=="})
+USER = json.dumps({"user": "root", "password": "secret"})
+
+
+@pytest.fixture
+def start(tmp_path: Path) -> Iterator[Callable[..., Process]]:
+    with ExitStack() as started:
+
+        def start(*command: str) -> Process:
+            server = Process(command, tmp_path / "data")
+            started.callback(server.kill)
+            return server.wait_until_ready()
+
+        yield start
+
+
+def client_of(server: Process) -> closing[HTTPConnection]:
+    return closing(HTTPConnection("127.0.0.1", server.port, timeout=TIMEOUT_S))
+
+
+def status(client: HTTPConnection, method: str, path: str, body: str = "") -> int:
+    client.request(method, path, body, {"Content-Type": "application/json"})
+    with client.getresponse() as response:
+        response.read()
+        return response.status
+
+
+def test_a_server_for_v2_loads_the_services_of_v3_with_their_first_call(start):
+    server = start(sys.executable, "-X", "importtime", *OURS[1:])
+
+    def loaded() -> set[str]:
+        return set(re.findall(r"^import time:.*\| +(\S+)$", server.said(), re.MULTILINE))
+
+    of_v3 = {"learnetcd.server.v3.handlers", "learnetcd.etcd.v3.services"}
+    unused = {"argparse", "bcrypt", "h2", "learnetcd.server.proxy", "learnetcd.server.certificates"}
+    with client_of(server) as client:
+        assert status(client, "PUT", "/v2/keys/x?value=1") == 201
+        assert status(client, "GET", "/favicon.ico") == 404
+        assert not loaded() & (of_v3 | unused)
+        assert status(client, "POST", "/v3/kv/put", PUT) == 200
+    assert of_v3 <= loaded()
+
+
+def test_clients_leave_the_member_some_files_and_wait_for_theirs(start):
+    server = start("sh", "-c", 'ulimit -n 80 && exec "$@"', "sh", *OURS)
+    with client_of(server) as early, client_of(server) as late:
+        assert status(early, "GET", "/version") == 200
+        with ExitStack() as crowd:
+            for _ in range(100):
+                crowd.enter_context(server.connect())
+            server.wait_until_it_says("can't accept connections")
+            late.request("GET", "/version")
+            assert status(early, "POST", "/v3/kv/put", PUT) == 200
+            assert status(early, "PUT", "/v2/auth/users/root", USER) == 201
+        with late.getresponse() as response:
+            assert response.status == 200
+    assert server.complaints() == []
