@@ -10,6 +10,7 @@ does its seeds. Every process needs this version of learnetcd, or a seed would b
 
 from __future__ import annotations
 
+import gc
 import logging
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
@@ -96,6 +97,9 @@ def connected(address: str) -> Iterator[Client]:
         ) from None
     # What goes wrong is told in a sentence, not in the library's log.
     logging.getLogger("distributed.client").setLevel(logging.CRITICAL + 1)
+    # A client that could not connect is closed when it is collected. If that happens while the
+    # next one starts, both want the same lock of the library, and wait for ever.
+    gc.collect()
     try:
         client = Client(address, timeout=ANSWER_S)
     except (OSError, ValueError):
