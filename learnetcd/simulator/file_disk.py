@@ -26,7 +26,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from functools import partial
 from itertools import count, pairwise
+from typing import TypeVar, cast
 
 from learnetcd.core.raft.entry import Entry, HardState, Snapshot, Stored
 from learnetcd.core.raft.rules import SOUND, Rules
@@ -56,14 +58,20 @@ KEPT_FILES = 2
 TEARING = 700
 """The stream of random numbers for torn crashes."""
 
+MOST_ANSWERS = 100
+"""So many results of reading or tearing are kept for the forks of a disk."""
+
+Answer = TypeVar("Answer")
+
 
 class FileDisk(Row):
     """A disk whose records are bytes.
 
-    Invariants: the files hold exactly the first `synced` records; all in them is safe.
+    Invariants: the files hold exactly the first `synced` records; all in them is safe. Files that
+    are not open never change, so forks share them.
     """
 
-    __slots__ = ("_directory", "_files", "_first", "_found", "_rules", "_storage")
+    __slots__ = ("_answers", "_directory", "_files", "_first", "_found", "_rules", "_storage")
 
     def __init__(self, member_id: int, begin: Stored) -> None:
         """Begin with a log that stands for what is given."""
@@ -74,6 +82,8 @@ class FileDisk(Row):
         self._rules = SOUND
         self._found: Stored | None = None
         """The last result of reading, as long as nothing has changed since."""
+        self._answers: dict[object, object] = {}
+        """See `_once`; shared with all forks."""
         metadata = Metadata(member_id, CLUSTER_ID)
         self._storage: Storage | None = create(
             self._files, self._directory.root, metadata, SEGMENT_BYTES
@@ -111,6 +121,7 @@ class FileDisk(Row):
     def _opened(self) -> Storage:
         """The directory in use; a restarted member opens it when it first writes."""
         if self._storage is None:
+            self._files = self._copied()
             self._storage, _ = open_storage(
                 self._files, self._directory.root, SEGMENT_BYTES, rules=self._rules
             )
@@ -120,18 +131,34 @@ class FileDisk(Row):
 
     def crash(self, kept: int, torn: int = 0) -> None:
         """Lose what was not synced, but for its `kept` oldest records; tear those behind."""
-        self.sync(min(self.synced + kept, self.written))
+        if kept and self.written > self.synced:
+            self.sync(min(self.synced + kept, self.written))
         rest = self._records.slice(self.synced + 1, self.written + 1)
         self._records.truncate(self.synced + 1)
         if torn and rest:
-            self.write(self._torn(rest, torn))
+            self._files, found = self._once((torn, *rest), partial(self._torn, rest, torn))
+            self._storage = self._found = None
+            self.write(found)
             self._become_safe(self.written)
-        # What was written and not synced is lost: nothing, unless the storage is broken.
-        self._files, self._storage = self._files.after_power_cut(lambda: False), None
-        self._found = None
+        elif self._storage is not None:
+            # What was written and not synced is lost: nothing, unless the storage is broken.
+            self._files = self._files.after_power_cut(lambda: False)
+            self._storage = self._found = None
 
-    def _torn(self, rest: list[Record], torn: int) -> list[Record]:
-        """Let the power fail while records are written; give those that reached the disk."""
+    def _once(self, question: object, answer: Callable[[], Answer]) -> Answer:
+        """Answer a question about the files, unless a fork has answered it for the same bytes.
+
+        A search meets the same few disks in thousands of states.
+        """
+        asked = (question, self._storage is None, self._files.content())
+        if asked not in self._answers:
+            if len(self._answers) >= MOST_ANSWERS:
+                self._answers.clear()
+            self._answers[asked] = answer()
+        return cast("Answer", self._answers[asked])
+
+    def _torn(self, rest: list[Record], torn: int) -> tuple[MemoryFiles, list[Record]]:
+        """Let the power fail while records are written: the files, and the records in them."""
         before, calls = len(self._log()), self._calls_for(rest)
         numbers = count(1)
 
@@ -148,7 +175,7 @@ class FileDisk(Row):
         with suppress(Malformed):  # a torn record that a broken rule let through: see `recovered`
             for placed in self._log()[before:]:
                 found.append(value_of(placed.type, placed.data, markers.__getitem__))
-        return found
+        return self._files, found
 
     def _calls_for(self, records: list[Record]) -> int:
         """How many calls of the file system it takes to write records down."""
@@ -175,7 +202,7 @@ class FileDisk(Row):
     def recovered(self) -> Stored:
         """Read all that is safe, as a member does when it starts; or raise `DiskRefused`."""
         if self._found is None:
-            self._found = self._read()
+            self._found = self._once("recovered", self._read)
         return self._found
 
     def _read(self) -> Stored:
@@ -190,7 +217,7 @@ class FileDisk(Row):
 
     def set_rules(self, rules: Rules) -> None:
         """Read by these rules from now on: one of them is about torn records."""
-        self._rules, self._found = rules, None
+        self._rules, self._found, self._answers = rules, None, {}
 
     def after_crash(self, kept: int = 0) -> Stored:
         """What `recovered` would return after a crash now; the disk stays as it is."""
@@ -199,12 +226,13 @@ class FileDisk(Row):
         return copy.recovered()
 
     def fork(self) -> FileDisk:
-        """Copy it, with its files."""
+        """Copy it."""
         copy = FileDisk.__new__(FileDisk)
         copy._directory, copy._first, copy._rules = self._directory, self._first, self._rules
-        copy._found = self._found
+        copy._found, copy._answers = self._found, self._answers
         copy._records, copy.synced = self._records.fork(), self.synced
-        copy._files, copy._storage = self._copied(), None
+        copy._files = self._files if self._storage is None else self._copied()
+        copy._storage = None
         return copy
 
     def _copied(self) -> MemoryFiles:

@@ -91,6 +91,22 @@ def test_a_number_tears_the_same_way_each_time():
         assert first.last_records(9) == second.last_records(9)
 
 
+def test_forks_that_share_files_and_answers_end_as_disks_of_their_own():
+    def after(disk: FileDisk, torn: int) -> tuple[object, ...]:
+        disk.crash(0, torn)
+        last = len(disk.recovered().entries)
+        disk.write(entries(last + 1, last + 1, term=2))
+        disk.sync(disk.written)
+        return disk.recovered(), disk.last_records(9)
+
+    closed = written_disk().fork()
+    before = closed.recovered()
+    for torn in [*range(12), *range(12)]:
+        assert after(closed.fork(), torn) == after(written_disk(), torn)
+    assert closed.after_crash() == before
+    assert after(closed, 0) == after(written_disk(), 0)
+
+
 def test_a_log_is_cut_and_purged_and_read_from_its_snapshot():
     disk = FileDisk(1, NEW)
     for index in range(1, 201):

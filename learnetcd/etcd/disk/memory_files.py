@@ -184,6 +184,10 @@ class MemoryFiles:
         found._root = _survived(self._root, keeps)
         return found
 
+    def content(self) -> tuple[object, ...]:
+        """All names and bytes that a process sees, as a value to be compared or hashed."""
+        return _content(self._root)
+
     # --- what the protocol asks for -------------------------------------------------------------
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> MemoryFile:
@@ -288,6 +292,16 @@ def _parts(path: str) -> list[str]:
     return [part for part in path.split("/") if part not in ("", ".")]
 
 
+def _content(folder: _Folder) -> tuple[object, ...]:
+    found: list[object] = []
+    for name, below in folder.now.items():
+        if isinstance(below, _Folder):
+            found.append((name, _content(below)))
+        else:  # forks share the safe bytes, so Python hashes them only once
+            found.append((name, below.safe if below.now == below.safe else bytes(below.now)))
+    return tuple(found)
+
+
 def _unlock(folder: _Folder) -> None:
     for content in folder.now.values():
         if isinstance(content, _Folder):
@@ -318,6 +332,8 @@ def _survived(folder: _Folder, keeps: Keeps) -> _Folder:
 
 def _survivor(content: _Bytes, keeps: Keeps) -> bytes:
     """The bytes of a file after a power cut."""
+    if not content.changes:
+        return content.safe
     data = bytearray(content.safe)
     stale: set[int] = set()  # sectors of which a change was lost: then later ones are, too
     for change in content.changes:

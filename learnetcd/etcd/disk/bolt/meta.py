@@ -14,6 +14,7 @@ Source: bbolt's db.go, `meta`.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import lru_cache
 from struct import Struct
 from typing import Protocol
 
@@ -100,6 +101,11 @@ def _meta(file: Readable, offset: int) -> Meta | None:
     data = file.read(offset, META_BYTES)
     if len(data) < META_BYTES:
         return None
+    return _meta_in(data, offset)
+
+
+@lru_cache(maxsize=16)  # a reader asks again and again whether the file is still the same
+def _meta_in(data: bytes, offset: int) -> Meta | None:
     body = data[HEADER.size : -CHECKSUM.size]
     magic, version, page_bytes, _, root, _, free_list, high_water, txid = BODY.unpack(body)
     is_whole = CHECKSUM.unpack(data[-CHECKSUM.size :]) == (fnv_1a(body),)
