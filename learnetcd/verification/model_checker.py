@@ -41,6 +41,7 @@ from __future__ import annotations
 import gc
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, fields
+from operator import itemgetter
 
 from learnetcd.simulator.decisions import ApplyCommitted, Decision, Deliver, Sync
 from learnetcd.simulator.invariants.invariant import Violation
@@ -48,7 +49,13 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import Impossible, World
 from learnetcd.verification.moves import Bounds, kind_of, moves
 from learnetcd.verification.start_states import StartState
-from learnetcd.verification.state_key import Key, Known, common_ghosts, key_of, names_members
+from learnetcd.verification.state_key import (
+    Key,
+    Known,
+    common_ghosts,
+    key_of,
+    names_members,
+)
 from learnetcd.verification.swarm_plans import Chance
 
 WIDTH = 1_500
@@ -187,9 +194,9 @@ class Search:
     def _children(self, state: State, before: list[Decision]) -> Iterator[State]:
         """The states after this one that were not seen yet."""
         quiet: list[tuple[Decision, int, Rank]] = []
-        for decision in sorted(
-            moves(state.world, state.bounds), key=lambda d: rank(state.world, d)
-        ):
+        ghosts = common_ghosts(state.world.judge)
+        ranked = [(rank(state.world, move), move) for move in moves(state.world, state.bounds)]
+        for its_rank, decision in sorted(ranked, key=itemgetter(0)):
             if decision in state.left_out:
                 self.left_out += 1
                 continue
@@ -201,9 +208,9 @@ class Search:
                 return
             bounds = state.bounds.after(decision)
             key, known = key_of(world, bounds, state.known, symmetric=state.symmetric)
-            mover, its_rank = who_moves(decision), rank(state.world, decision)
+            mover = who_moves(decision)
             left_out: frozenset[Decision] = frozenset()
-            if mover and common_ghosts(world.judge) == common_ghosts(state.world.judge):
+            if mover and common_ghosts(world.judge) == ghosts:
                 left_out = frozenset(d for d, who, r in quiet if who != mover and r < its_rank)
                 quiet.append((decision, mover, its_rank))
             if self._see(key):

@@ -20,6 +20,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from functools import cache
 
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, ReadKind, Request
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
@@ -73,7 +74,13 @@ class Bounds:
     def after(self, decision: Decision) -> Bounds:
         """The bounds after an event of this kind."""
         kind = kind_of(decision)
-        return replace(self, **{kind: getattr(self, kind) - 1}) if kind else self
+        return one_less(self, kind) if kind else self
+
+
+@cache  # a search meets the same few again and again
+def one_less(bounds: Bounds, kind: str) -> Bounds:
+    """The bounds with one event less of a kind."""
+    return replace(bounds, **{kind: getattr(bounds, kind) - 1})
 
 
 KINDS: dict[type[Decision], str] = {
@@ -120,14 +127,16 @@ def under_way(world: World, bounds: Bounds) -> Iterator[Decision]:
 
 def oldest_packets(world: World) -> list[tuple[int, int, int, int]]:
     """On each link the oldest message, and all copies."""
-    first: dict[tuple[int, int], tuple[int, int, int, int]] = {}
-    copies = []
-    for key in world.network.packets:
-        if key[3]:
-            copies.append(key)
-        elif key[:2] not in first or key[2] < first[key[:2]][2]:
-            first[key[:2]] = key
-    return sorted([*first.values(), *copies])
+    found = []
+    last_sender = last_receiver = 0
+    for key in sorted(world.network.packets):
+        sender, receiver, _, copy = key
+        if copy:
+            found.append(key)
+        elif sender != last_sender or receiver != last_receiver:
+            found.append(key)
+            last_sender, last_receiver = sender, receiver
+    return found
 
 
 def asked(world: World, bounds: Bounds) -> Iterator[Decision]:

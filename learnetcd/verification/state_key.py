@@ -14,8 +14,7 @@ Names don't matter either: the key sorts the members by their facts and names th
                          names     its vote, its leader: to be renamed
                          peers     its knowledge of the others: to be put into the new order
 
-The facts of a member are computed once, and again only after it has moved: forks of a world share
-the machines that have not changed.
+The facts of a member are computed once, and again only after it has moved.
 
 The memory of the judge (the leader of each term, votes, answers) belongs to the state. Without it,
 a state after a lost vote would be equal to one without that vote.
@@ -31,8 +30,8 @@ Source: symmetry reduction, Ip and Dill, "Better verification through symmetry" 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
-from dataclasses import dataclass, fields
+from collections.abc import Callable
+from dataclasses import fields
 from functools import cache
 from operator import attrgetter
 
@@ -42,6 +41,7 @@ from learnetcd.core.raft.messages import Message
 from learnetcd.core.raft.progress import Progress
 from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Candidate, Leader
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.disk import DiskRefused, Record
 from learnetcd.simulator.invariants.elections import ElectionSafety, OneVote
 from learnetcd.simulator.invariants.judge import Judge
@@ -53,50 +53,58 @@ from learnetcd.verification.moves import Bounds
 Key = int
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Facts:
     """The facts of one member."""
 
     plain: int
     """The hash of all that names no member."""
-    names: tuple[int, ...]
+    names: list[int]
     """The members that it names; 0 for none."""
     peers: dict[int, int]
     """For each other member, the hash of what it knows of it, and of waiting messages to it."""
 
 
-Ghosts = tuple[tuple[object, ...], tuple[int, ...]]
-"""The judge's memory about a member, and the members that it names."""
+Known = dict[int, tuple[Machine, int, Facts]]
+"""The facts of each member, with its machine and its count of inputs, negative if it is dead."""
 
-Known = dict[int, tuple[Machine, Facts]]
-"""The facts of each member, with the machine that they belong to."""
+Letters = dict[int, dict[int, int]]
+"""By sender and receiver: the hash of the messages on their way."""
 
 
 def key_of(world: World, bounds: Bounds, known: Known, *, symmetric: bool) -> tuple[Key, Known]:
-    """The key of a state; `known` are the facts of the state before it.
+    """The key of a state, and the facts of all members; `known` are those of the state before it.
 
     Not `symmetric`: names count, for there are entries that name members.
     """
-    taken = {
-        member: known[member]
-        if member in known and known[member][0] is world.machine(member)
-        else (world.machine(member), facts_of(world.machine(member)))
-        for member in world.member_ids
-    }
-    ghosts = ghosts_of(world.judge, world.member_ids)
+    assert world.judge is not None, "a search is judged"
+    now_known: Known = {}
+    taken: dict[int, Facts] = {}
+    for member in world.member_ids:
+        now_known[member] = found = known_facts(known, world.machine(member), world.judge)
+        taken[member] = found[2]
     letters = letters_of(world)
-    order = list(world.member_ids)
-    if symmetric:
-        order = in_order(order, taken, ghosts, letters)
-    place = {member: number for number, member in enumerate(order, 1)} | {0: 0}
+    order = in_order(taken, letters) if symmetric else list(taken)
     parts: list[object] = [bounds, common_ghosts(world.judge)]
     for member in order:
-        facts = taken[member][1]
-        names = (*facts.names, *ghosts[member][1])
-        parts.append((facts.plain, ghosts[member][0], tuple(place.get(n, n) for n in names)))
-        parts.append(tuple(facts.peers.get(other) for other in order))
-        parts.append(tuple(letters.get((member, other)) for other in order))
-    return hash(tuple(parts)), taken
+        facts, sent = taken[member], letters[member]
+        parts.append(facts.plain)
+        for name in facts.names:
+            parts.append(order.index(name) + 1 if name in taken else name)
+        for other in order:
+            parts.append(facts.peers.get(other))
+            parts.append(sent.get(other))
+    return hash(tuple(parts)), now_known
+
+
+def known_facts(known: Known, machine: Machine, judge: Judge) -> tuple[Machine, int, Facts]:
+    """The facts of a member: those that are known, unless it has moved since."""
+    # A fork copies a machine before its first move; the later ones change it in place.
+    inputs = machine.inputs if machine.member is not None else -machine.inputs
+    old = known.get(machine.id)
+    if old is not None and old[0] is machine and old[1] == inputs:
+        return old
+    return machine, inputs, facts_of(machine, judge)
 
 
 def names_members(world: World) -> bool:
@@ -106,43 +114,40 @@ def names_members(world: World) -> bool:
     return any(isinstance(entry.payload, ConfigChange) for entry in entries)
 
 
-def in_order(
-    members: Iterable[int],
-    taken: Known,
-    ghosts: dict[int, Ghosts],
-    letters: dict[tuple[int, int], int],
-) -> list[int]:
+def in_order(taken: dict[int, Facts], letters: Letters) -> list[int]:
     """Put members into an order that does not depend on their names."""
-    sent_by: dict[int, list[int]] = {}
-    coming_to: dict[int, list[int]] = {}
-    for (sender, receiver), mail in letters.items():
-        sent_by.setdefault(sender, []).append(mail)
-        coming_to.setdefault(receiver, []).append(mail)
+    by_plain = {facts.plain: member for member, facts in taken.items()}
+    if len(by_plain) == len(taken):  # most of the time, this tells them apart
+        return [by_plain[plain] for plain in sorted(by_plain)]
+    ranked = [(nameless(member, facts, letters), member) for member, facts in taken.items()]
+    return [member for _, member in sorted(ranked)]
 
-    def nameless(member: int) -> int:
-        sent, coming = sorted(sent_by.get(member, ())), sorted(coming_to.get(member, ()))
-        facts = taken[member][1]
-        others = sorted(facts.peers.values())
-        return hash((facts.plain, ghosts[member][0], *others, 0, *sent, 0, *coming))
 
-    return sorted(members, key=nameless)
+def nameless(member: int, facts: Facts, letters: Letters) -> int:
+    """The hash of a member with its messages, whichever members they are from or for."""
+    coming = [sent[member] for sent in letters.values() if member in sent]
+    rows = (facts.peers.values(), letters[member].values(), coming)
+    return hash((facts.plain, *[tuple(sorted(row)) for row in rows]))
 
 
 # -- members -------------------------------------------------------------------------------------
 
 
-def facts_of(machine: Machine) -> Facts:
+def facts_of(machine: Machine, judge: Judge) -> Facts:
     """Compute the facts of one member."""
+    plain: list[object] = []
+    names: list[int] = []
+    add_ghosts(judge, machine.id, plain, names)
     disk = machine.disk
     try:
         stored = disk.recovered()
     except DiskRefused:
-        return Facts(hash("refused"), (), {})
-    names = [stored.hard_state.vote]
-    plain: list[object] = [stored_facts(stored)]
+        return Facts(hash((*plain, "refused")), names, {})
+    names.append(stored.hard_state.vote)
+    plain.append(stored_facts(stored))
     member = machine.member
     if member is None:
-        return Facts(hash(tuple(plain)), tuple(names), {})
+        return Facts(hash(tuple(plain)), names, {})
     unsafe = [record for _, record in disk.last_records(disk.written - disk.synced)]
     names += [record.vote for record in unsafe if isinstance(record, HardState)]
     sync, behind = machine.sync, disk.synced
@@ -152,7 +157,7 @@ def facts_of(machine: Machine) -> Facts:
         tuple(map(record_facts, unsafe)),
         sync and (sync.written - behind, *(task.written - behind for task in machine.syncs_after)),
         machine.apply and machine.apply.number,
-        (raft.term, type(raft.role).__name__, log.first_index),
+        (raft.term, type(raft.role), log.first_index),
         log.entries(log.first_index, log.last_index),
         (log.commit_index, log.applied_index, log.applying_index),
         (log.durable_index, log.saving_index, member.applied_index, member.store.digest()),
@@ -165,7 +170,7 @@ def facts_of(machine: Machine) -> Facts:
     add_promises(raft, plain, peers)
     add_role(raft, plain, names, peers)
     of_peers = {peer: hash(tuple(about)) for peer, about in peers.items()}
-    return Facts(hash(tuple(plain)), tuple(names), of_peers)
+    return Facts(hash(tuple(plain)), names, of_peers)
 
 
 def stored_facts(stored: Stored) -> tuple[object, ...]:
@@ -188,7 +193,7 @@ def record_facts(record: Record) -> object:
 def add_configuration(raft: Raft, peers: dict[int, list[object]]) -> None:
     """Add the configuration that the member believes in."""
     configuration = raft.configuration
-    for member in configuration.members:
+    for member in (*configuration.voters, *configuration.outgoing, *configuration.learners):
         is_old = member in configuration.outgoing
         peers[member] = [member in configuration.voters, is_old]
 
@@ -234,7 +239,7 @@ def progress_facts(progress: Progress) -> tuple[object, ...]:
     return (
         progress.match_index,
         progress.next_index,
-        progress.mode.value,
+        progress.mode,
         progress.waiting,
         progress.sent_commit,
         len(progress.inflight),
@@ -244,19 +249,26 @@ def progress_facts(progress: Progress) -> tuple[object, ...]:
 # -- messages ------------------------------------------------------------------------------------
 
 
-def letters_of(world: World) -> dict[tuple[int, int], int]:
+def letters_of(world: World) -> Letters:
     """The hash of the messages on each link in their order; copies come last."""
-    letters: dict[tuple[int, int], list[object]] = {}
-    for sender, receiver, number, copy in sorted(world.network.packets):
-        message = world.network.packets[sender, receiver, number, copy].message
-        letters.setdefault((sender, receiver), []).append((copy > 0, message_facts(message)))
-    return {link: hash(tuple(row)) for link, row in letters.items()}
+    letters: Letters = {member: {} for member in world.member_ids}
+    copies: list[tuple[int, int, int]] = []
+    for packet in world.network.packets.values():
+        sent = letters[packet.sender]
+        facts = message_facts(packet.message)
+        if packet.copy:
+            copies.append((packet.sender, packet.receiver, hash(facts)))
+        else:
+            sent[packet.receiver] = hash((sent.get(packet.receiver), facts))
+    for sender, receiver, copy in sorted(copies):  # they may arrive in any order
+        letters[sender][receiver] = hash((letters[sender].get(receiver), "copy", copy))
+    return letters
 
 
 def message_facts(message: Message) -> tuple[object, ...]:
     """A message, without its sender and receiver."""
     kind = type(message)
-    return (kind.__name__, content_of(kind)(message))  # type: ignore[arg-type]  # a class has a hash
+    return (kind, content_of(kind)(message))  # type: ignore[arg-type]  # a class has a hash
 
 
 @cache
@@ -269,27 +281,18 @@ def content_of(kind: type[Message]) -> Callable[[Message], object]:
 # -- what the judge remembers --------------------------------------------------------------------
 
 
-def ghosts_of(judge: Judge | None, members: Iterable[int]) -> dict[int, Ghosts]:
-    """The judge's memory of each member: terms it led and voted in, open reads, its votes."""
-    assert judge is not None, "a search is judged"
-    led: dict[int, list[int]] = {}
-    votes: dict[int, tuple[int, int]] = {}
-    asked: list[tuple[int, int]] = []
+def add_ghosts(judge: Judge, member: int, plain: list[object], names: list[int]) -> None:
+    """Add the judge's memory of a member: the terms that it led, its last vote, its open reads."""
     for one in judge.invariants:
-        match one:
-            case ElectionSafety(leaders=leaders):
-                for term in range(leaders.start, leaders.end):
-                    led.setdefault(leaders[term], []).append(term)
-            case OneVote(votes=votes):
-                pass
-            case FreshReads(asked=waiting):
-                asked = list(waiting.values())
-    found: dict[int, Ghosts] = {}
-    for member in members:
-        term, candidate = votes.get(member, (0, 0))
-        floors = tuple(floor for where, floor in asked if where == member)
-        found[member] = ((tuple(led.get(member, ())), term, floors), (candidate,))
-    return found
+        if isinstance(one, ElectionSafety):
+            terms = range(one.leaders.start, one.leaders.end)
+            plain.append(tuple([term for term in terms if one.leaders[term] == member]))
+        elif isinstance(one, OneVote):
+            term, candidate = one.votes.get(member, (0, 0))
+            plain.append(term)
+            names.append(candidate)
+        elif isinstance(one, FreshReads):
+            plain.append(tuple([floor for where, floor in one.asked.values() if where == member]))
 
 
 def common_ghosts(judge: Judge | None) -> tuple[object, ...]:

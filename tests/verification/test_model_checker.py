@@ -8,7 +8,17 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.session.session import Session
-from learnetcd.simulator.decisions import Campaign, Crash, Decision, Deliver, Restart, Sync, parse
+from learnetcd.simulator.decisions import (
+    Campaign,
+    Crash,
+    Decision,
+    Deliver,
+    Drop,
+    Duplicate,
+    Restart,
+    Sync,
+    parse,
+)
 from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import code_of, read_code
@@ -19,6 +29,7 @@ from learnetcd.verification.moves import Bounds, moves
 from learnetcd.verification.shrinking import breaks, shrink, wishes_of
 from learnetcd.verification.start_states import of_scene, start_states
 from learnetcd.verification.state_key import key_of
+from learnetcd.verification.swarm_plans import Chance
 
 SOUND = Setup()
 NO_BOUNDS = Bounds(0, 0, 0)
@@ -79,6 +90,27 @@ def test_a_lost_vote_is_not_taken_for_a_vote_never_given():
         world.network.packets.clear()
         keys.append(key_of(world, NO_BOUNDS, {}, symmetric=True)[0])
     assert keys[0] != keys[1]
+
+
+def test_a_copy_of_a_message_is_not_taken_for_its_original():
+    """A copy may be overtaken, and can't be copied again."""
+    sent = (Campaign(1), Sync(1))
+    assert key(*sent) != key(*sent, Duplicate(1, 2, 1), Drop(1, 2, 1))
+
+
+@pytest.mark.parametrize("forks", [True, False])
+def test_the_facts_of_the_state_before_give_the_key_that_new_ones_give(forks: bool):
+    """The search forks its world for each move; a random walk changes one world in place."""
+    for seed, start in enumerate(start_states(SOUND) * 3):
+        (world, _), bounds, known, chance = start.reach(), search_page.MOST, {}, Chance(seed, 0)
+        for _ in range(40):
+            if not (possible := moves(world, bounds)):
+                break
+            decision = search_page.chosen(possible, chance)
+            world, bounds = world.fork() if forks else world, bounds.after(decision)
+            world.decide(decision)
+            quick, known = key_of(world, bounds, known, symmetric=False)
+            assert quick == key_of(world, bounds, {}, symmetric=False)[0], (seed, decision)
 
 
 # -- skipped moves -------------------------------------------------------------------------------
