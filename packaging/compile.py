@@ -50,7 +50,7 @@ simulator/world  simulator/history  simulator/interventions  simulator/invariant
 server/connection  server/http_capture  server/http_reader  server/http_writer
 server/link  server/member_driver  server/poller  server/trace_fanout
 verification/model_checker  verification/moves  verification/random_scheduler
-verification/state_key  verification/swarm_plans
+verification/state_key  verification/swarm  verification/swarm_plans
 """
 """The pages that a member, a simulated cluster or a check runs again and again."""
 

@@ -14,7 +14,8 @@ as it is. `written_out` changes a text only where it must:
 - a dataclass gets `__init__`, `__eq__`, `__hash__`, `__match_args__`, and what `replace` looks up;
 - a plain assignment in a class (`form = "..."`, `__slots__ = ...`) is marked as one of the class;
 - each class may be made by `X.__new__(X)`, as `fork` does it;
-- a loop that copies all slots by their names becomes one assignment for each.
+- a loop that copies all attributes by their names becomes one assignment for each;
+- a constant is marked as final, so that no function looks it up by its name.
 """
 
 from __future__ import annotations
@@ -46,10 +47,15 @@ WORDS = {
     r"(?<=[\[:>|,] )float\b|(?<=[\[\"])float\b": "_Any",
     # The gateway of the v3 API answers with streams, too.
     r"^Result: TypeAlias = .*": "Result: TypeAlias = _Any",
+    # For `fork_of_invariant`.
+    r"^(from \S+\.invariant import Invariant)$": r"\1, forked",
     # What reads like bytes must be bytes.
     r"cast\(bytes, (memoryview\(.*\))": r"bytes(\1",
 }
 """Words that mean something else to the compiler."""
+
+SET_BY_TESTS = {"FRAME", "MOST_FRAMES", "HEARTBEAT_S", "IDLE_S", "SILENCE_S"}
+"""Constants that are not marked as final: a test could not change them then."""
 
 NOT_COMPILED = {"Enum", "Flag", "IntEnum", "NamedTuple", "Protocol", "TypedDict"}
 """The compiler makes plain Python classes of these."""
@@ -175,6 +181,8 @@ def written_out(page: Page) -> str:
     edits.append((first_import, first_import, IMPORTS))
     for node in page.classes.values():
         edits += edits_of(page, node)
+    for statement in page.tree.body:
+        edits += final_constants(page, statement)
     for function in ast.walk(page.tree):
         if isinstance(function, ast.FunctionDef):
             edits += renamed_errors(function, lines)
@@ -184,6 +192,28 @@ def written_out(page: Page) -> str:
     for pattern, replacement in WORDS.items():
         text = re.sub(pattern, replacement, text, flags=re.MULTILINE)
     return text
+
+
+def final_constants(page: Page, statement: ast.stmt) -> Iterator[tuple[int, int, str]]:
+    """Mark the constants of a statement as final: `A = 1`, `A: int = 1` or `A, B = range(2)`."""
+    match statement:
+        case ast.Assign([ast.Name()], ast.Tuple()) | ast.AnnAssign(value=ast.Tuple()):
+            return  # the compiler writes wrong C where a final tuple is unpacked
+        case ast.Assign([ast.Name(name)], value):
+            constants = [(name, "", page.segment(value))]
+        case ast.AnnAssign(ast.Name(name), kind, ast.expr() as value):
+            constants = [(name, f"[{page.segment(kind)}]", page.segment(value))]
+        case ast.Assign([ast.Tuple(names)], ast.Tuple(values)):
+            pairs = zip(names, values, strict=True)
+            constants = [(page.segment(name), "", page.segment(value)) for name, value in pairs]
+        case ast.Assign([ast.Tuple(names)], ast.Call(ast.Name("range"), [_])):
+            constants = [(page.segment(name), "", str(at)) for at, name in enumerate(names)]
+        case _:
+            return
+    if all(name.isupper() and name not in SET_BY_TESTS for name, _, _ in constants):
+        assert statement.end_lineno is not None
+        text = "".join(f"{name}: _Final{kind} = {value}\n" for name, kind, value in constants)
+        yield statement.lineno - 1, statement.end_lineno, text
 
 
 def edits_of(page: Page, node: ast.ClassDef) -> Iterator[tuple[int, int, str]]:
@@ -219,6 +249,8 @@ def edits_of(page: Page, node: ast.ClassDef) -> Iterator[tuple[int, int, str]]:
             yield line.lineno - 1, line.end_lineno, text
     added = [] if options is None else list(methods(page, node, options))
     written = {line.name for line in node.body if isinstance(line, ast.FunctionDef)}
+    if "Invariant" in bases:
+        added += fork_of_invariant(node)
     if "__len__" in written and "__bool__" not in written:  # the compiler forgets to look
         added += ["def __bool__(self) -> bool:", "    return len(self) > 0"]
     assert node.end_lineno is not None
@@ -233,6 +265,16 @@ def copied_slots(node: ast.ClassDef, slots: ast.expr) -> Iterator[tuple[int, int
             assert line.end_lineno is not None
             text = "; ".join(f"copy.{name} = self.{name}" for name in ast.literal_eval(slots))
             yield line.lineno - 1, line.end_lineno, f"{' ' * line.col_offset}{text}\n"
+
+
+def fork_of_invariant(node: ast.ClassDef) -> Iterator[str]:
+    """Write out `Invariant.fork` for one of its subclasses."""
+    stored = [one for one in ast.walk(node) if isinstance(one, ast.Attribute)]
+    ghosts = {one.attr for one in stored if isinstance(one.ctx, ast.Store)}
+    yield f"def fork(self) -> {node.name}:"
+    yield f"    copy = {node.name}.__new__({node.name})"
+    yield from (f"    copy.{name} = forked(self.{name})" for name in sorted({"checked", *ghosts}))
+    yield "    return copy"
 
 
 def renamed_errors(function: ast.FunctionDef, lines: list[str]) -> Iterator[tuple[int, int, str]]:

@@ -11,6 +11,8 @@ import pytest
 
 from learnetcd import compiled
 from learnetcd.core.raft import entry
+from learnetcd.simulator import machine
+from learnetcd.simulator.invariants import stores
 from tests.places import ROOT
 
 
@@ -61,18 +63,45 @@ def test_an_old_one_never_runs_and_one_variable_switches_it_off(tmp_path, switch
     assert bool(asked.stderr) == bool(complaint)
 
 
-def test_a_dataclass_that_is_written_out_does_what_it_did(monkeypatch):
+@pytest.fixture
+def written(monkeypatch):
+    """Write a page out, and run it."""
     monkeypatch.syspath_prepend(ROOT / "packaging")
     import compiled_helpers
     import written_out
 
     monkeypatch.setitem(sys.modules, "learnetcd_compiled", compiled_helpers)
-    page = written_out.Source(ROOT).page("learnetcd.core.raft.entry")
-    module = ModuleType("written")
-    monkeypatch.setitem(sys.modules, "written", module)
-    exec(written_out.written_out(page), vars(module))
+
+    def written(plain: ModuleType) -> ModuleType:
+        module = ModuleType("written")
+        monkeypatch.setitem(sys.modules, "written", module)
+        exec(written_out.written_out(written_out.Source(ROOT).page(plain.__name__)), vars(module))
+        return module
+
+    return written
+
+
+def test_constants_are_final_and_keep_their_values(written):
+    module = written(machine)
+    assert {"EXACT", "DISK", "TIMER", "GATES"} <= {*module.__annotations__}
+    names = [name for name in vars(machine) if name.isupper()]
+    assert [getattr(module, name) for name in names] == [getattr(machine, name) for name in names]
+
+
+def test_the_fork_of_an_invariant_that_is_written_out_has_all_ghosts_and_shares_none(written):
+    module = written(stores)
+    assert "fork" in vars(module.SameContent)
+    original = module.SameContent()
+    original.checked, original.seen[1] = 7, (2, 3)
+    fork = original.fork()
+    assert vars(fork) == vars(original)
+    assert fork.seen is not original.seen
+
+
+def test_a_dataclass_that_is_written_out_does_what_it_did(written):
+    module = written(entry)
     ours, theirs = entry.HardState(3, vote=2), module.HardState(3, vote=2)
-    assert "__init__" in written_out.written_out(page)
+    assert "__dataclass_params__" not in vars(module.HardState), "Python did not write it"
     assert (repr(theirs), hash(theirs)) == (repr(ours), hash(ours))
     assert theirs == module.HardState(3, 2) != replace(theirs, commit_index=1)
     assert [field.name for field in fields(theirs)] == [field.name for field in fields(ours)]

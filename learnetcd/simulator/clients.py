@@ -125,9 +125,14 @@ class Clients(Mapping[int, ClientRecord]):
         place = self._pending.pop(request_id, None)
         if place is not None:
             watches = answer.outcome is Outcome.WAITING
-            self._records[place] = replace(
-                self._records[place],
-                answer=answer,
+            asked = self._records[place]
+            self._records[place] = ClientRecord(
+                request_id,
+                asked.member,
+                asked.request,
+                asked.asked_at,
+                asked.asked_in,
+                answer,
                 answered_at=now,
                 answered_in=step,
                 watches=watches,

@@ -56,6 +56,11 @@ DueKey = tuple[int, int, int]
 """When, what kind, and which of that kind: sorts all that is due."""
 
 
+def is_before(key: DueKey, other: DueKey) -> bool:
+    """Whether one thing is due before another; nearly always, the times decide."""
+    return key[0] < other[0] if key[0] != other[0] else key < other
+
+
 @dataclass(slots=True)  # not frozen: that would slow down almost every step
 class Task:
     """An order of a member that takes time."""
@@ -245,8 +250,11 @@ class Machine:
 
     def look_ahead(self) -> None:
         """Find the first thing due here; to be called after each change."""
-        found = self.tasks()
-        self.next_due = min(found)[:2] if found else None  # no two have the same key
+        first: tuple[DueKey, Decision] | None = None
+        for key, decision, _ in self.tasks():
+            if first is None or is_before(key, first[0]):
+                first = (key, decision)
+        self.next_due = first
 
     # -- life and death -----------------------------------------------------------------------
 

@@ -172,11 +172,12 @@ class Network:
         low, high = self._delays.get(link, self._usual_delay)
         return low if low == high else low + self._chance(LINKS, link, number, high - low + 1)
 
-    def _fate(self, link: Link, number: int) -> tuple[bool, ...]:
-        kinds = (LOSS, DOUBLING, OVERTAKING)
-        return tuple(
-            self._chance(kind, link, number, 1000) < per_mille
-            for kind, per_mille in zip(kinds, self.weather, strict=True)
+    def _fate(self, link: Link, number: int) -> tuple[bool, bool, bool]:
+        loss, doubling, overtaking = self.weather
+        return (
+            loss > 0 and self._chance(LOSS, link, number, 1000) < loss,
+            doubling > 0 and self._chance(DOUBLING, link, number, 1000) < doubling,
+            overtaking > 0 and self._chance(OVERTAKING, link, number, 1000) < overtaking,
         )
 
     def _chance(self, kind: int, link: Link, number: int, below: int) -> int:
@@ -265,7 +266,7 @@ class Network:
 
     def set_delay(self, link: Link, low: int, high: int) -> None:
         """Make a link faster or slower for new messages."""
-        self._delays[link] = (low, high)
+        self._delays = {**self._delays, link: (low, high)}  # forks share the old one
 
     def delay(self, link: Link) -> tuple[int, int]:
         """How long a link takes, from and to."""
@@ -278,7 +279,7 @@ class Network:
         copy.cuts, copy.weather = self.cuts, self.weather
         copy.reports, copy.to_lose = self.reports, self.to_lose
         copy._seed, copy._usual_delay, copy._order = self._seed, self._usual_delay, self._order
-        copy._delays = self._delays.copy()
+        copy._delays = self._delays
         copy._arrivals = self._arrivals.copy()
         copy._parked = {receiver: parked.copy() for receiver, parked in self._parked.items()}
         copy._numbers = self._numbers.copy()

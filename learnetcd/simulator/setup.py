@@ -25,6 +25,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import fields, replace
+from functools import cache
 from typing import Any
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
@@ -210,8 +211,7 @@ def within_7(members: Iterable[int]) -> bool:
 
 def _knob(name: str, value: Knob) -> object:
     """The value of a knob in its type; an unknown name or a wrong type is refused."""
-    types = {field.name: str(field.type) for field in fields(Config)}
-    del types["rules"], types["parts"]  # these are no knobs
+    types = _types_of_knobs()
     if name not in types:
         raise unknown_name("knob", name, types)
     if value == "unlimited" and types[name] == "int":
@@ -221,6 +221,13 @@ def _knob(name: str, value: Knob) -> object:
     if type(value).__name__ != types[name]:
         raise UserError(f"The knob {name} is of kind {types[name]}, and {value!r} is not.")
     return value
+
+
+@cache
+def _types_of_knobs() -> dict[str, str]:
+    types = {field.name: str(field.type) for field in fields(Config)}
+    del types["rules"], types["parts"]  # these are no knobs
+    return types
 
 
 def _members_line(word: str, members: tuple[int, ...]) -> str:

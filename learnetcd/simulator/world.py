@@ -54,7 +54,7 @@ from learnetcd.simulator.disk import Disk, DiskFailed, ValueDisk
 from learnetcd.simulator.disk_faults import SOUND, MemberStopped, WriteFailed
 from learnetcd.simulator.file_disk import FileDisk
 from learnetcd.simulator.invariants import Judge
-from learnetcd.simulator.machine import ARRIVAL, GATE_OF, REPORT, DueKey, Machine
+from learnetcd.simulator.machine import ARRIVAL, GATE_OF, REPORT, DueKey, Machine, is_before
 from learnetcd.simulator.network import Network, Packet, PacketKey, packet_name
 from learnetcd.simulator.setup import FILES, Setup
 
@@ -211,16 +211,16 @@ class World:
         first: tuple[DueKey, Decision] | None = None
         for machine in self._machines.values():
             due = machine.next_due
-            if due is not None and (first is None or due[0] < first[0]):
+            if due is not None and (first is None or is_before(due[0], first[0])):
                 first = due
         packet = self.network.earliest(self.hears_nothing)
         if packet is not None:
             key = (packet.arrives_at, ARRIVAL, packet.order)
-            if first is None or key < first[0]:
+            if first is None or is_before(key, first[0]):
                 first = (key, self.arrival(packet))
         for number, report in enumerate(self.network.reports):
             key = (report.at, REPORT, number)
-            if not self.paused(report.member) and (first is None or key < first[0]):
+            if not self.paused(report.member) and (first is None or is_before(key, first[0])):
                 first = (key, Report(report.member, report.peer))
         return first
 

@@ -80,7 +80,7 @@ class RandomScheduler:
         return natural
 
     def _disturb(self, world: World) -> Decision | None:
-        kind = min(self._due, key=self._due.__getitem__)
+        kind = next(kind for kind, due in self._due.items() if due == self._soonest)
         self._due[kind] = max(world.now, self._due[kind]) + self._chance.below(
             2 * self.plan.every[kind] + 1
         )

@@ -4,8 +4,8 @@
     tail     [ 17 items ]                            each fork has its own
 
 A log grows by appending and shrinks at its ends; time travel needs a copy of it every few hundred
-steps. `fork()` copies the references to the chunks and the short tail: a log of 100,000 entries
-costs 1,600 references. A changed item copies its chunk.
+steps. `fork()` copies only the short tail. A changed item copies its chunk, and a new chunk the
+references to the others: 1,600 of them in a log of 100,000 entries.
 
 Items are found by an absolute index, which stays the same when the front is dropped.
 """
@@ -31,7 +31,7 @@ class Chunks(Generic[Item]):
         """Hold `items`; the first has the absolute index `start`."""
         self.start = start
         self._base = start  # the absolute index of the first item of the first chunk
-        self._chunks: list[list[Item]] = []
+        self._chunks: tuple[list[Item], ...] = ()
         self._tail: list[Item] = []
         self.end = start
         """One past the absolute index of the last item."""
@@ -60,7 +60,7 @@ class Chunks(Generic[Item]):
         if chunk < len(self._chunks):
             copy = self._chunks[chunk].copy()
             copy[position & MASK] = item
-            self._chunks[chunk] = copy
+            self._chunks = (*self._chunks[:chunk], copy, *self._chunks[chunk + 1 :])
         else:
             self._tail[position - (len(self._chunks) << SHIFT)] = item
 
@@ -69,7 +69,7 @@ class Chunks(Generic[Item]):
         self.end += 1
         self._tail.append(item)
         if len(self._tail) == SIZE:
-            self._chunks.append(self._tail)
+            self._chunks += (self._tail,)
             self._tail = []
 
     def extend(self, items: Iterable[Item]) -> None:
@@ -101,7 +101,7 @@ class Chunks(Generic[Item]):
         chunk = position >> SHIFT
         if chunk < len(self._chunks):
             self._tail = self._chunks[chunk][: position & MASK]
-            del self._chunks[chunk:]
+            self._chunks = self._chunks[:chunk]
         else:
             del self._tail[position - (len(self._chunks) << SHIFT) :]
 
@@ -110,7 +110,7 @@ class Chunks(Generic[Item]):
         self.start = max(self.start, index)
         whole = min((self.start - self._base) >> SHIFT, len(self._chunks))
         if whole:
-            del self._chunks[:whole]
+            self._chunks = self._chunks[whole:]
             self._base += whole << SHIFT
 
     def fork(self) -> Chunks[Item]:
@@ -118,6 +118,6 @@ class Chunks(Generic[Item]):
         copy: Chunks[Item] = Chunks.__new__(Chunks)
         copy.start, copy.end = self.start, self.end
         copy._base = self._base
-        copy._chunks = self._chunks.copy()
+        copy._chunks = self._chunks
         copy._tail = self._tail.copy()
         return copy

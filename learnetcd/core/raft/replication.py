@@ -133,7 +133,8 @@ def append_as_leader(raft: Raft, payloads: Payloads) -> bool:
 def others(raft: Raft) -> list[tuple[int, Progress]]:
     """The other members and what the leader knows of them, sorted: replay needs one order."""
     assert isinstance(raft.role, Leader), "only a leader tracks other members"
-    return [(m, known) for m, known in sorted(raft.role.progress.items()) if m != raft.id]
+    progress = raft.role.progress
+    return [(member, progress[member]) for member in sorted(progress) if member != raft.id]
 
 
 def broadcast_append(raft: Raft) -> None:

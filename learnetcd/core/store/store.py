@@ -35,7 +35,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
-from functools import wraps
+from functools import lru_cache, wraps
 from hashlib import blake2b
 from typing import Concatenate, ParamSpec, TypeAlias
 
@@ -441,8 +441,7 @@ class Store:
         """
         if self._checksum is None:
             self._checksum = sum(map(checksum_of, self.nodes()))
-        content = f"{self.etcd_index} {self._checksum % (1 << 128)}"
-        return blake2b(content.encode(), digest_size=16).hexdigest()
+        return digest_of(self.etcd_index, self._checksum)
 
     def fork(self) -> Store:
         """Copy it, at the same small price for any number of keys: a tree never changes."""
@@ -455,6 +454,12 @@ class Store:
         copy._count = self._count
         copy._checksum = self._checksum
         return copy
+
+
+@lru_cache(maxsize=64)  # the members of a cluster come to the same content, one after the other
+def digest_of(etcd_index: int, checksum: int) -> str:
+    """The digest of a store whose nodes have this sum."""
+    return blake2b(f"{etcd_index} {checksum % (1 << 128)}".encode(), digest_size=16).hexdigest()
 
 
 def checksum_of(node: Node) -> int:

@@ -91,7 +91,7 @@ class WatcherHub:
 
     def fork(self) -> WatcherHub:
         """Copy it, for time travel."""
-        copy = WatcherHub()
+        copy = WatcherHub.__new__(WatcherHub)
         copy._watchers = {key: here.copy() for key, here in self._watchers.items()}
         copy._keys = self._keys.copy()
         return copy

@@ -161,7 +161,8 @@ class SteadyVote(Invariant):
                 f"its vote in term {after.term} went from {member_name(before.vote)} to "
                 f"{vote_text(after.vote)}"
             )
-        if after.vote in (NO_MEMBER, step.id) or (before.term, before.vote) == after[:2]:
+        is_as_before = before.term == after.term and before.vote == after.vote
+        if after.vote in (NO_MEMBER, step.id) or is_as_before:
             return ""
         if was_asked_for_vote(step):
             return ""

@@ -25,7 +25,7 @@ from __future__ import annotations
 
 import re
 from abc import ABC, abstractmethod
-from typing import TYPE_CHECKING, ClassVar, Self
+from typing import TYPE_CHECKING, Any, ClassVar, Self
 
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.tracing import member_name
@@ -94,10 +94,12 @@ class Invariant(ABC):
         """A copy that shares no ghost with this one: what a frame of a run keeps."""
         copy = self.__class__.__new__(self.__class__)
         for name, ghost in self.__dict__.items():
-            if isinstance(ghost, Chunks):
-                setattr(copy, name, ghost.fork())
-            elif isinstance(ghost, dict):
-                setattr(copy, name, ghost.copy())
-            else:
-                setattr(copy, name, ghost)
+            setattr(copy, name, forked(ghost))
         return copy
+
+
+def forked(ghost: Any) -> Any:  # noqa: ANN401  # what comes in goes out
+    """A ghost for a fork: a copy, unless it never changes."""
+    if isinstance(ghost, Chunks):
+        return ghost.fork()
+    return ghost.copy() if isinstance(ghost, dict) else ghost

@@ -126,10 +126,12 @@ class Judge:
         """None before the first start."""
         self.disks: dict[int, KnownDisk] = {}
         """What is durable at each member that was ever started."""
+        self._own_disks: set[int] = set()
+        """The members whose known disks no fork of this judge shares."""
         self._pictures: dict[int, Picture] = {}
         """The living members after their last step."""
-        self._woken_by: dict[int, tuple[Invariant, ...]] = {}
-        """By aspects: the invariants to wake. Filled on demand."""
+        self._woken_by: dict[int, list[int]] = {}
+        """By aspects: the places of the invariants to wake. Filled on demand, also by forks."""
 
     # -- what drivers report -------------------------------------------------------------------
 
@@ -157,6 +159,9 @@ class Judge:
         `WalSynced` tell what each disk holds for sure.
         """
         raft = member.raft
+        if member.id not in self._own_disks:
+            self.disks[member.id] = self.disks[member.id].fork()
+            self._own_disks.add(member.id)
         before = self._pictures[member.id]
         after = picture(raft)
         assert self.history is not None, f"member {member.id} was never reported as started"
@@ -185,7 +190,8 @@ class Judge:
 
     def _judge(self, at: int, step: Step) -> tuple[Violation, ...]:
         found: list[Violation] = []
-        for invariant in self._woken(step.aspects):
+        for place in self._woken(step.aspects):
+            invariant = self._owned(place)
             if sentence := invariant.check(step):
                 kind = type(invariant)
                 found.append(Violation(kind.id, kind.name, sentence, step.id, at))
@@ -194,15 +200,15 @@ class Judge:
             self._woken_by = {}
         return tuple(found)
 
-    def _woken(self, aspects: int) -> tuple[Invariant, ...]:
+    def _woken(self, aspects: int) -> list[int]:
         woken = self._woken_by.get(aspects)
         if woken is None:
             broken = {violation.invariant for violation in self.violations}
-            woken = self._woken_by[aspects] = tuple(
-                self._owned(place)
+            woken = self._woken_by[aspects] = [
+                place
                 for place, one in enumerate(self.invariants)
                 if one.wakes & aspects and one.id not in broken
-            )
+            ]
         return woken
 
     def _owned(self, place: int) -> Invariant:
@@ -233,10 +239,10 @@ class Judge:
         # Most steps wake few of them, so an invariant is copied only before its next check.
         copy.invariants = self.invariants.copy()
         self._own, copy._own = set(), set()
-        self._woken_by = {}
+        copy._woken_by = self._woken_by
         copy.violations = self.violations
         copy.history = None if self.history is None else self.history.fork()
-        copy.disks = {member: disk.fork() for member, disk in self.disks.items()}
+        copy.disks = self.disks.copy()
+        self._own_disks, copy._own_disks = set(), set()
         copy._pictures = self._pictures.copy()
-        copy._woken_by = {}
         return copy

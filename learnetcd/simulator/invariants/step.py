@@ -16,7 +16,6 @@ that the cluster has written and committed.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from typing import NamedTuple
 
 from learnetcd.core.member.effects import (
     Effect,
@@ -39,6 +38,7 @@ from learnetcd.core.raft.messages import AppendEntriesReply, Message, RequestVot
 from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Candidate, Follower, Leader, Role
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.invariants.disk import KnownDisk
 from learnetcd.simulator.invariants.history import History
 
@@ -70,7 +70,8 @@ WATCHED = 2048
 """A client began to watch keys of the v3 store."""
 
 
-class Picture(NamedTuple):
+@fast_dataclass(frozen=True, slots=True)
+class Picture:
     """The state of a member that the judge keeps from one step to the next."""
 
     term: int
@@ -205,11 +206,9 @@ def aspects_of(step: Step, effects: Iterable[Effect]) -> int:
     before, after = step.before, step.after
     if after.role is Leader:
         aspects |= LEADS
-    if after == before:
-        return aspects
     if after.term != before.term or after.vote != before.vote:
         aspects |= TERM
-    if after.role is not before.role or after.role is Candidate:
+    if after.role is not before.role or (after.role is Candidate and after != before):
         aspects |= ROLE
     if after.commit_index != before.commit_index:
         aspects |= COMMIT
