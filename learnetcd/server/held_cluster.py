@@ -248,8 +248,7 @@ class HeldCluster:
 
         server = servers.assemble(settings, data, ports, place.gates, record, birth)
         server.clients_server.connect = partial(CapturingConnection, self.capture)
-        server.v3_api.load()
-        server.clients_server.handlers = self.capture.listening(server.clients_server.handlers)
+        server.clients_server.handlers = self.capture.listening(server.v3_api.handlers)
         return server
 
     def _is_ready(self, place: Place) -> None:

@@ -420,7 +420,9 @@ def raise_file_limit() -> None:
 def descriptors_for_clients() -> int:
     """How many open files the limit leaves for clients."""
     limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    return sys.maxsize if limit == resource.RLIM_INFINITY else max(limit - RESERVED, limit // 2)
+    if limit == resource.RLIM_INFINITY:
+        return sys.maxsize
+    return limit - min(RESERVED, limit // 8)  # macOS allows only 256
 
 
 def listen_at(url: str, default_port: int) -> socket.socket:

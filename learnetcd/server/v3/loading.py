@@ -1,7 +1,7 @@
 """Loading: a server imports its v3 API when the first client calls it.
 
     start                  PUT /v2/keys/x         POST /v3/kv/put, or a call of gRPC
-    nothing is loaded      still nothing          handlers and gateway are loaded, in 10 ms
+    nothing is loaded      still nothing          handlers and gateway are loaded
 
 So a server whose clients all speak v2 spends neither time nor memory on the services of v3. The v3
 store does not wait: each member must apply what other members write into the log.
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from learnetcd.server.explaining import Explaining
     from learnetcd.server.http_server import HttpServer
     from learnetcd.server.peers import Peers
+    from learnetcd.server.v3.call import Handler
     from learnetcd.server.v3.handlers import V3Api
 
 
@@ -54,6 +55,12 @@ class LateV3Api:
         self._gateway = Gateway(server, self._facts.origins, self._explaining).handle
         server.handlers = self._api.handlers
         self._loaded.set()
+
+    @property
+    def handlers(self) -> dict[str, Handler]:
+        """The handlers by path, for a caller that needs them before any client does."""
+        self.load()
+        return self._api.handlers
 
     def handle(self, request: HttpRequest, path: str) -> HttpResponse | Stream:
         """Answer a path that the v2 API does not have."""
