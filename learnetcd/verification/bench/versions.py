@@ -19,9 +19,11 @@ from tempfile import TemporaryDirectory
 from learnetcd import compiled
 from learnetcd.errors import UserError
 from learnetcd.verification.bench.figure import Figure, Part, measure, missed
+from learnetcd.verification.bench.load import connect, read_answer, request
 from learnetcd.verification.bench.servers import rate, refuse_unless_linux, running
 
 STARTS = 25
+WRITES = 5_000
 TURNS, TURN_S = 25, 0.4
 CONNECTIONS = 32
 
@@ -45,6 +47,7 @@ def run(other: Path) -> int:
 def parts(folder: Path, sources: tuple[Path, Path]) -> Iterator[Part]:
     """All of them; `sources` are the folders of this version and of the other."""
     yield "Start", partial(starts, folder, sources)
+    yield "Memory", partial(memory_in_use, folder, sources)
     yield "Reads and writes", partial(answers, folder, sources)
 
 
@@ -58,6 +61,21 @@ def starts(folder: Path, sources: tuple[Path, Path]) -> Iterator[Figure]:
             sizes.append(server.memory_kib)
     yield compared("Start: CPU time", times, "ms")
     yield compared("Start: memory", sizes, "KiB")
+
+
+def memory_in_use(folder: Path, sources: tuple[Path, Path]) -> Figure:
+    """The memory of a member after some writes, the same for both."""
+    sizes: list[float] = []
+    for number, source in enumerate(sources):
+        with (
+            running("learnetcd", folder / f"used{number}", source=source) as server,
+            connect(server.port) as connected,
+        ):
+            for write in range(WRITES):
+                connected.send(request("PUT", f"/v2/keys/k{write % 1000}"))
+                read_answer(connected)
+            sizes.append(server.memory_kib)
+    return compared(f"{WRITES:,} writes: memory", sizes, "KiB")
 
 
 def answers(folder: Path, sources: tuple[Path, Path]) -> Iterator[Figure]:

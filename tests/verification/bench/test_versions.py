@@ -18,11 +18,18 @@ def test_the_other_folder_is_what_runs_and_each_figure_is_a_ratio_to_it(
         page.write("BALLAST = b'x' * 200_000_000\n")
     monkeypatch.setattr(versions, "STARTS", 1)
     monkeypatch.setattr(versions, "TURNS", 1)
+    monkeypatch.setattr(versions, "WRITES", 10)
     assert versions.run(tmp_path) == 0
     lines = [line for line in capsys.readouterr().out.splitlines() if "other version = 1" in line]
     ratios = {line.split(",")[0].strip(): float(line.split("= 1")[1].split()[0]) for line in lines}
-    assert [*ratios] == ["Start: CPU time", "Start: memory", "PUT: CPU time", "GET: CPU time"]
-    assert ratios["Start: memory"] < 0.5
+    assert [*ratios] == [
+        "Start: CPU time",
+        "Start: memory",
+        "10 writes: memory",
+        "PUT: CPU time",
+        "GET: CPU time",
+    ]
+    assert max(ratios["Start: memory"], ratios["10 writes: memory"]) < 0.5
 
 
 def test_a_busy_moment_does_not_count_and_a_cost_misses_the_goal():
