@@ -25,7 +25,7 @@ help:
 	@echo "make lab-test     press buttons in a real JupyterLab and in web pages (needs chromium and npm)"
 	@echo "make oracle       do etcd's own programs agree with us? (needs etcd 3.4)"
 	@echo "make determinism  do recordings replay byte for byte? (PYTHON=python3.13: on that Python)"
-	@echo "make fast         compile the core, in minutes: it runs two to three times as fast (needs a C compiler)"
+	@echo "make fast         compile the core, in minutes: it runs two to four times as fast (needs a C compiler)"
 	@echo "make fast-test    does the compiled core do the same as the plain source?"
 	@echo "make wheel        build the wheel, and try it in a fresh environment"
 	@echo "make hooks        let git run the quick checks before each commit"

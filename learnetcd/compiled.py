@@ -1,4 +1,4 @@
-"""The compiled core: the same pages as machine code, two to three times as fast.
+"""The compiled core: the same pages as machine code, two to four times as fast.
 
     make fast                     compiles the core into the environment
     learnetcd serve ...           uses them, as all commands do that compute for long
