@@ -1,7 +1,7 @@
 """The header cache: a block of headers that repeats is compressed, or read, only once.
 
-    first answer     :status 200, content-type application/grpc     14 bytes; the table grows
-    later answers    the same                                       2 bytes: rows 8 and 62
+    first answer     :status 200, content-type application/grpc     19 bytes; the table grows
+    later answers    the same                                       2 bytes: rows 8 and 64
 
 HTTP/2 keeps a table of headers for each direction of a connection, and sends a known header as the
 number of its row. A block of nothing but such numbers means the same until the table changes. Any
@@ -32,8 +32,12 @@ class CachingEncoder(Encoder):
         super().__init__()
         self._blocks: dict[tuple[object, ...], bytes] = {}
 
-    def encode(self, headers: Iterable[Any], huffman: bool = True) -> bytes:
-        """Make a block of (name, value) pairs; they may be bytes or text."""
+    def encode(self, headers: Iterable[Any], huffman: bool = False) -> bytes:
+        """Make a block of (name, value) pairs; they may be bytes or text.
+
+        Texts stay as they are. hpack's time for Huffman's code grows with the square of a text's
+        length, and a status may repeat a client's long path: the member would stand for seconds.
+        """
         pairs = tuple(headers)
         if pairs in self._blocks and not self.header_table.resized:
             return self._blocks[pairs]

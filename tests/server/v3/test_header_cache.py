@@ -19,13 +19,13 @@ def test_blocks_are_those_of_the_library_while_the_table_changes(kinds):
         headers = tuple(("a", str(chance.randrange(kinds))) for _ in range(chance.randrange(3)))
         for _ in range(chance.randrange(4)):
             block = encoder.encode(headers)
-            assert block == plain.encode(headers)
+            assert block == plain.encode(headers, huffman=False)
             assert decoder.decode(block) == headers
 
 
 def test_a_block_that_repeats_needs_no_library(monkeypatch):
     encoder, decoder = CachingEncoder(), CachingDecoder()
-    for size in (14, 2):
+    for size in (19, 2):
         block = encoder.encode(BEGIN)
         assert (len(block), decoder.decode(block)) == (size, BEGIN)
     monkeypatch.delattr(Encoder, "encode")
