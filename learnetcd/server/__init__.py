@@ -8,7 +8,7 @@ is a timer, a message comes from a socket, and a write ends in a file that must 
 |---|---|
 | one server | `clock` `data` `waiting_client` `group_commit` `purging` `member_driver` `server` |
 | its clients | `http_reader` `http_writer` `connection` `poller` `http_server` `passwords` |
-| | `explaining` |
+| | `task_pool` `explaining` |
 | the v3 API | the package `v3` |
 | the other members | `response_reader` `http_client` `forward_proxy` `link` `peers` |
 | the first start | `discovery` `srv` `resolving` `joining` `publishing` |

@@ -28,6 +28,7 @@ from learnetcd.server import journal
 from learnetcd.server.connection import Connection, Stream
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.poller import Poller
+from learnetcd.server.task_pool import TaskPool
 from learnetcd.server.tls import NotTrusted, SecuredSocket, Tls, common_name
 from learnetcd.server.tls_errors import why
 from learnetcd.server.v3.keepalive import Keepalive
@@ -91,12 +92,15 @@ class HttpServer:
         self.poller = Poller()
         self.slow_workers = trio.CapacityLimiter(SLOW_WORKERS)
         self.nursery: trio.Nursery
+        self.tasks: TaskPool
+        """For the handlers of gRPC."""
         self._all_gone = trio.Event()
 
     async def run(self, listeners: Sequence[socket.socket]) -> None:
         """Serve, until cancelled."""
         try:
             async with trio.open_nursery() as self.nursery:
+                self.tasks = TaskPool(self.nursery)
                 for listener in listeners:
                     self.nursery.start_soon(self._accept, listener)
                 self.nursery.start_soon(self.poller.run)

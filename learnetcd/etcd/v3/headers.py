@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from functools import lru_cache
 
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 
@@ -51,7 +50,6 @@ def timeout_s(headers: Mapping[str, str]) -> float:
     return int(written[:-1]) * UNITS_S[written[-1]]
 
 
-@lru_cache(maxsize=1)  # nearly all calls end well
 def trailers(status: Status) -> Headers:
     """The end of a call."""
     return (("grpc-status", str(int(status.code))), ("grpc-message", encoded(status.message)))

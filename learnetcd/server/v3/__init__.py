@@ -9,7 +9,7 @@
 
 | about | pages, in reading order |
 |---|---|
-| a call | `call` `grpc_call` `keepalive` `header_cache` `grpc_connection` `gateway` |
+| a call | `call` `grpc_call` `keepalive` `header_cache` `http2` `grpc_connection` `gateway` |
 | its answer | `asking` `tokens` `callers` `accounts` `leases` `watch` `queues` `members` |
 | | `maintenance` `handlers` `loading` |
 | without a client | `database` saves the keys; `compacting` forgets old revisions |

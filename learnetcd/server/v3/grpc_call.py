@@ -17,7 +17,6 @@ from learnetcd.core.wire.protobuf import Malformed
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 from learnetcd.etcd.v3.frames import FrameReader, framed
-from learnetcd.etcd.v3.headers import timeout_s
 from learnetcd.etcd.v3.services import Method
 from learnetcd.server.v3.call import Call
 
@@ -56,8 +55,8 @@ class GrpcCall(Call):
         self.method = method
         self.metadata = metadata
         """The headers of the request."""
-        self.scope = trio.CancelScope(deadline=trio.current_time() + timeout_s(metadata))
-        """Cancelled when the call ends before its handler does."""
+        self.scope: trio.CancelScope
+        """The scope of the handler's task: cancelled when the call ends before its handler does."""
         self.ended_by: Status | None = errors.DEADLINE_EXCEEDED
         """Why it was cancelled; None if the client has left, and needs no answer."""
         self.has_begun = False
@@ -68,7 +67,8 @@ class GrpcCall(Call):
         """Bytes that the client has sent, and for which it may not send others yet."""
         self.has_client_finished = False
         """Whether it sends no more."""
-        self._arrived = trio.Event()
+        self._arrived: trio.Event | None = None
+        """Only there once the handler has had to wait: most requests come with their headers."""
 
     @property
     def certificate_name(self) -> str:
@@ -100,12 +100,14 @@ class GrpcCall(Call):
         """Keep bytes that have arrived."""
         self._frames.feed(data)
         self._unacknowledged += flow_controlled
-        self._arrived.set()
+        if self._arrived is not None:
+            self._arrived.set()
 
     def finish_requests(self) -> None:
         """The client sends no more."""
         self.has_client_finished = True
-        self._arrived.set()
+        if self._arrived is not None:
+            self._arrived.set()
 
     def acknowledge(self) -> None:
         """Let the client send as many bytes as it has sent."""

@@ -5,7 +5,7 @@
     bytes <--- h2 <---------------------------------------------------+
 
 The library `h2` knows the protocol: it makes events out of bytes, and bytes out of what we want to
-say. This page moves the bytes, and gives each call to its handler.
+say (`http2`). This page moves the bytes, and gives each call to its handler.
 
 Answers wait for two things: the client's window, the number of bytes that it allows us to send, and
 the socket. So a client that doesn't read costs us no more than one piece.
@@ -23,11 +23,10 @@ from __future__ import annotations
 
 import socket
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING
 
 import trio
-from h2.config import H2Configuration
-from h2.connection import H2Connection
 from h2.errors import ErrorCodes
 from h2.events import (
     ConnectionTerminated,
@@ -41,36 +40,21 @@ from h2.events import (
     WindowUpdated,
 )
 from h2.exceptions import ProtocolError
-from h2.settings import SettingCodes, Settings
-from hyperframe.frame import GoAwayFrame
 
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Refused, Status
 from learnetcd.etcd.v3.frames import framed
-from learnetcd.etcd.v3.headers import BEGIN, as_text, is_grpc, trailers
+from learnetcd.etcd.v3.headers import as_text, is_grpc, timeout_s
 from learnetcd.etcd.v3.services import METHODS, unknown
 from learnetcd.server.connection import HEAD_S, LINGER_S, READ_BYTES, TAKING_S
 from learnetcd.server.v3.call import Handler
 from learnetcd.server.v3.grpc_call import GrpcCall
-from learnetcd.server.v3.header_cache import CachingDecoder, CachingEncoder
+from learnetcd.server.v3.http2 import Http2
 from learnetcd.server.v3.keepalive import PingCount
 
 if TYPE_CHECKING:
     from learnetcd.server.http_server import HttpServer
 
-CONFIGURATION = H2Configuration(
-    client_side=False,
-    validate_inbound_headers=False,  # we look at three of them, and pass none on
-    normalize_inbound_headers=False,
-    validate_outbound_headers=False,  # ours are always the same
-    normalize_outbound_headers=False,
-)
-MOST_CALLS = (1 << 32) - 1
-"""As in etcd: a client may have any number of watches."""
-LARGEST_HEADERS = H2Connection.DEFAULT_MAX_HEADER_LIST_SIZE
-CONNECTION_WINDOW = 1 << 24
-"""How many bytes all calls together may send before a handler takes some. One call has 64 KiB, so
-a few that wait don't stop the others."""
 PIECE = 1 << 16
 """So many bytes leave at a time."""
 MOST_UNSENT = 1 << 20
@@ -93,17 +77,7 @@ class GrpcConnection:
         self._server = server
         self._socket = connected
         self.certificate_name = certificate_name
-        self._h2 = H2Connection(CONFIGURATION)
-        self._h2.encoder, self._h2.decoder = CachingEncoder(), CachingDecoder(LARGEST_HEADERS)
-        self._h2.local_settings = Settings(
-            client=False,
-            initial_values={
-                SettingCodes.MAX_CONCURRENT_STREAMS: MOST_CALLS,
-                SettingCodes.MAX_HEADER_LIST_SIZE: LARGEST_HEADERS,
-            },
-        )
-        self._h2.initiate_connection()
-        self._h2.increment_flow_control_window(CONNECTION_WINDOW)
+        self._h2 = Http2()
         self.calls: dict[int, GrpcCall] = {}
         """By their numbers on the connection."""
         self.since = server.now
@@ -207,23 +181,27 @@ class GrpcConnection:
             else:
                 server = self._server
                 call = GrpcCall(self, stream_id, METHODS[path], headers, server.largest_message)
+                job = partial(self._answer, call, server.handlers[path])
+                call.scope = server.tasks.start_soon(job, timeout_s(headers))
                 self.calls[stream_id] = call
-                server.nursery.start_soon(self._answer, call, server.handlers[path])
         except Refused as refused:
             self._finish(stream_id, refused.status, is_whole=is_whole)
 
     async def _answer(self, call: GrpcCall, handler: Handler) -> None:
         """Answer a call, unless the client leaves it, or waits no longer."""
-        status: Status | None = errors.DONE
-        with call.scope:
-            try:
-                answer = await handler(call)
-                if answer is not None:
-                    await self.write(call, framed(answer.encode()))
-            except Refused as refused:
-                status = refused.status
-        if call.scope.cancel_called:  # perhaps a moment after the handler was done
-            status = call.ended_by
+        status = None
+        try:
+            answer = await handler(call)
+            if answer is not None:
+                await self.write(call, framed(answer.encode()))
+            status = errors.DONE
+        except Refused as refused:
+            status = refused.status
+        finally:  # the call may also be cancelled a moment after the handler was done
+            self._conclude(call, call.ended_by if call.scope.cancel_called else status)
+
+    def _conclude(self, call: GrpcCall, status: Status | None) -> None:
+        """Forget a call; its client gets the status, if there is one."""
         del self.calls[call.stream_id]
         if status is not None:
             self._finish(
@@ -242,9 +220,8 @@ class GrpcConnection:
         """Send the status of a call. If the client still sends, tell it that we don't listen."""
         if self.ends:
             return
-        head = () if has_begun else BEGIN
         with suppress(ProtocolError):  # the client may have left it already
-            self._h2.send_headers(stream_id, head + trailers(status), end_stream=True)
+            self._h2.end_answer(stream_id, status, has_begun=has_begun)
             self._pings.forgive()
             if not is_whole:
                 self._h2.reset_stream(stream_id, ErrorCodes.NO_ERROR)
@@ -265,11 +242,10 @@ class GrpcConnection:
             await trio.lowlevel.checkpoint_if_cancelled()  # h2 writes to no call that has ended
             if not call.has_begun:
                 call.has_begun = True
-                self._h2.send_headers(call.stream_id, BEGIN)
-            window = self._h2.local_flow_control_window(call.stream_id)
-            size = min(window, self._h2.max_outbound_frame_size)
+                self._h2.begin_answer(call.stream_id)
+            size = self._h2.room(call.stream_id)
             if size > 0 and not self._unsent:
-                self._h2.send_data(call.stream_id, data[at : at + size])
+                self._h2.send_piece(call.stream_id, data[at : at + size])
                 at += size
                 self._written += size
                 self._pings.forgive()
@@ -344,9 +320,7 @@ class GrpcConnection:
         """Take no new calls, and end those that could go on for ever."""
         if self.ends:
             return
-        # Not by h2: after this frame it would let us answer no call that has begun.
-        last = GoAwayFrame(0, last_stream_id=self._h2.highest_inbound_stream_id)
-        self._unsent += self._h2.data_to_send() + last.serialize()
+        self._h2.go_away()
         self.flush()
         for call in self.calls.values():
             if call.method.many:

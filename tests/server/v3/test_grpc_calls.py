@@ -109,6 +109,16 @@ async def test_the_time_of_a_call_is_limited_by_its_client(server):
 
 
 @run
+async def test_the_time_of_a_call_is_not_that_of_the_call_before(server):
+    client = await server.connect()
+    await client.answer(await client.call(RANGE, RangeRequest(b"a"), grpc_timeout="100m"))
+    number = await client.call(PUT, PutRequest(b"a"))
+    await trio.sleep(0.15)
+    server.at.go_on.set()
+    assert (await client.answer(number))[1]["grpc-status"] == "0"
+
+
+@run
 async def test_a_client_that_leaves_a_call_ends_its_handler(server):
     client = await server.connect()
     number = await client.call(PUT, PutRequest(b"a"))
