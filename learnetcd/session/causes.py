@@ -238,7 +238,8 @@ def _how_it_was_answered(story: Story, record: ClientRecord) -> list[Line]:
     assert answer is not None, "only answered requests come here"
     if answer.outcome is Outcome.UNKNOWN:
         text = "a time-out is not a no: the entry may be committed, or may be yet, or never"
-        return [("-", text, "etcd: error 300, request timed out")]
+        code = "" if isinstance(request, V3Request) else "error 300, "
+        return [("-", text, f"etcd: {code}request timed out")]
     if isinstance(request, V3Request) and isinstance(answer, V3Answer):
         return list(how_it_was_answered(story, record, request, answer))
     if isinstance(request, KeyRequest) and request.method is Method.GET:

@@ -152,7 +152,8 @@ def silence(record: ClientRecord | None) -> str:
     who = member_name(record.member)
     if record.answer is not None and record.answer.outcome is Outcome.REFUSED:
         return f"nothing: {who} is down, and refuses the connection"
-    return f"nothing: the connection to {who} broke. The write may have happened, or may yet"
+    ended = f"the connection to {who} broke, or the client gave up"
+    return f"nothing: {ended}. The write may have happened, or may yet"
 
 
 # --- line by line -----------------------------------------------------------------------------

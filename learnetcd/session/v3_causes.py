@@ -21,9 +21,15 @@ from learnetcd.core.mvcc.watch import event_of
 from learnetcd.core.tracing import member_name
 from learnetcd.core.tracing.clients import RequestAnswered
 from learnetcd.core.tracing.v3 import BranchTaken
+from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
-from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
+from learnetcd.core.wire.rpcpb.lease import (
+    LeaseKeepAliveRequest,
+    LeaseKeepAliveResponse,
+    LeaseTimeToLiveRequest,
+    LeaseTimeToLiveResponse,
+)
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
 from learnetcd.session.narration import Story
@@ -67,11 +73,21 @@ def how_it_was_answered(
         yield "+", f"its entry is committed, and {me} has applied it", "Raft §5.3"
     elif isinstance(message, LeaseKeepAliveRequest | LeaseTimeToLiveRequest):
         yield "+", "the leader answers out of its memory: no entry is written", LESSOR
+        if says_no_lease(answer.response):
+            lease = id_text(message.ID)
+            yield "-", f"lease {lease} has ended, or never was: to etcd that is no error", LESSOR
     elif isinstance(message, RangeRequest) and message.serializable:
         yield "+", f"answered from {me}'s own keys, which may be old", "etcd v3: serializable"
     else:
         text = "a quorum confirmed the leader, and everything up to its commit was applied"
         yield "+", text, "Thesis §6.4"
+
+
+def says_no_lease(response: Message | None) -> bool:
+    """Whether an answer about the time of a lease means that there is no such lease."""
+    return (isinstance(response, LeaseKeepAliveResponse) and response.TTL == 0) or (
+        isinstance(response, LeaseTimeToLiveResponse) and response.grantedTTL == 0
+    )
 
 
 def how_it_chose(story: Story, record: ClientRecord) -> Iterator[Line]:
@@ -124,6 +140,10 @@ def why_revision(world: World, member: int, revision: int) -> Explanation:
         where = f"at the revisions {first} to {last}" if last else f"from revision {first} on"
         where = f"at revision {first}" if first == last else where
         if change.is_tombstone:
+            before = None if change.previous is None else keys.records.get(change.previous)
+            if before is not None and before.kv.lease:
+                had = f"{key} had lease {id_text(before.kv.lease)}"
+                lines.append((" ", f"{had}: a key goes at the latest when its lease ends", LESSOR))
             what = f"a read of {key} finds nothing"
         else:
             made = f"it is version {change.kv.version} of {key}"

@@ -41,7 +41,11 @@ export default {
       const time = !before || quiet() ? 0 : shown.running ? PULSE_MS : STEP_MS;
       for (const pane of shown.panes) fill(bodyOf(page, pane), pane.body, shown.greyed, way, time);
       if (said.textContent !== shown.said) said.textContent = shown.said;
-      if (shown.opened) page.querySelector(`.pane-${shown.opened}`).open = true;
+      if (shown.opened) {
+        const fold = page.querySelector(`.pane-${shown.opened}`);
+        fold.open = true;
+        if (before && before.opened !== shown.opened) fold.scrollIntoView({ block: "nearest" });
+      }
       before = shown;
     };
     model.on("change:shown", show);

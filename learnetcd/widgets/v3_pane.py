@@ -40,6 +40,8 @@ def versions(key: V3KeyView, member: int, is_open: bool) -> Iterator[Markup]:
     """The key as it is now, and if it is open, as it was before."""
     for version in key.versions if is_open else key.versions[:1]:
         what = f"{key.key} = {version.value}" if version.version else key.key
+        if key.lease and version is key.versions[0]:
+            what += f" (lease {id_text(key.lease)})"
         target = f"revision {member} {version.revision}"
         yield choice(joined(what, span(version.when, "when")), target)
     if is_open and key.is_cut:
@@ -49,9 +51,8 @@ def versions(key: V3KeyView, member: int, is_open: bool) -> Iterator[Markup]:
 def leases(store: V3StoreView, member: int) -> Iterator[Markup]:
     """Each lease with its clock and its keys."""
     for lease in store.leases:
-        said = joined(
-            f"lease {id_text(lease.id)}", ", ".join(lease.keys), span(lease.clock, "when")
-        )
+        keys = f": {', '.join(lease.keys)}" if lease.keys else ""
+        said = joined(f"lease {id_text(lease.id)}{keys}", span(lease.clock, "when"))
         yield choice(said, f"lease {member} {lease.id}")
 
 

@@ -43,6 +43,16 @@ def test_a_key_has_its_past_until_compaction_takes_it(led: Session):
     assert len(store.keys[0].versions) == 3
 
 
+def test_the_story_says_what_a_compaction_took(led: Session):
+    asked(led, "put S1 x=1", "delete S1 x", "put S1 x=2", "put S1 z=1", "delete S1 z")
+    asked(led, "compact S1 6")
+    told = [one.text for one in led.narration(1, led.view().step)]
+    assert (
+        "S1 forgets how its keys were before revision 6 (versions: 4; nothing is left of z); "
+        "the current one is 6."
+    ) in told
+
+
 def test_the_keys_of_a_revision_are_found_and_else_those_of_the_last_one(led: Session):
     store = asked(led, "txn S1 then put a=1, put b=1", "put S1 c=1")
     assert [key.key for key in store.changed_in(2)] == ["a", "b"]
@@ -53,7 +63,7 @@ def test_only_the_leader_shows_the_time_of_a_lease(led: Session):
     asked(led, "lease S1 grant 30 id:7", "put S2 here=ann lease:7")
     first, second, _ = (member.v3_store(10).leases[0] for member in led.view().members)
     assert (first.clock, first.keys) == ("30 of 30 s left", ("here",))
-    assert (second.clock, second.keys) == ("of 30 s", ("here",))
+    assert (second.clock, second.keys) == ("granted for 30 s", ("here",))
 
 
 def test_users_and_roles_are_shown_a_line_each(led: Session):
@@ -185,6 +195,19 @@ def test_a_lease_says_whose_clock_measures_it(led: Session):
     assert why(led, Subject.lease(1, 7))[1].startswith("+ S1 leads and measures its time")
     assert why(led, Subject.lease(2, 7))[1].startswith("- S2 does not lead")
     assert why(led, Subject.lease(1, 8)) == ["S1 has no lease 8: it has ended, or never was."]
+
+
+def test_a_deleted_key_says_that_it_had_a_lease(led: Session):
+    asked(led, "lease S1 grant 30 id:7", "put S1 y=1 lease:7", "lease S1 revoke 7")
+    had = "  y had lease 7: a key goes at the latest when its lease ends"
+    assert why(led, Subject.revision(1, 3))[1] == had
+
+
+@pytest.mark.parametrize(("lease", "is_missing"), [(7, False), (8, True)])
+def test_keeping_a_missing_lease_alive_is_explained(led: Session, lease: int, is_missing: bool):
+    asked(led, "lease S1 grant 30 id:7", f"lease S1 keep-alive {lease}")
+    said = f"- lease {lease} has ended, or never was: to etcd that is no error"
+    assert (said in why(led, client(led))) == is_missing
 
 
 def test_a_watcher_whose_past_is_compacted_is_told_what_to_do(led: Session):

@@ -75,6 +75,16 @@ def test_the_v3_store_with_all_that_it_may_hold(size: tuple[int, int]):
     assert_looks_like(f"v3-store-{size[0]}x{size[1]}", text)
 
 
+def test_the_v3_store_says_how_many_keys_are_above_the_last_one():
+    session = Session.open("one-write")
+    for key in "abcdefghi":
+        session.act(f"v3 put S1 {key}=1")
+        session.run_until("quiet")
+    text = play(Application(Controller(session)), "k", "k", size=(80, 24))
+    assert "↑ 4 more lines" in text
+    assert [key for key in "abcdefghi" if f" {key} = 1" in text] == [*"efghi"]
+
+
 def test_arrow_keys_go_back_through_the_past_of_a_key():
     session = Session.open("v3-history")
     controller = Controller(session)

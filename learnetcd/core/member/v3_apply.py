@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 from learnetcd.core.member import clients, leases, v3_clients, v3_watching
 from learnetcd.core.member.effects import Effect, ForgetTokens, LearnToken
 from learnetcd.core.member.v3_request import V3Command
-from learnetcd.core.mvcc.mvcc import Applied
+from learnetcd.core.mvcc.mvcc import Applied, Mvcc
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.tracing.storage import EntryApplied
 from learnetcd.core.tracing.v3 import KeysCompacted, LeaseEnded
@@ -43,13 +43,12 @@ def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect
     if entry.index <= store.consistent_index:
         member.trace(EntryApplied(entry.index, entry.term, command.request, None))
         return
-    is_revoke = isinstance(request, LeaseRevokeRequest)
-    keys = tuple(store.leases.keys_of(request.ID)) if is_revoke else ()  # type: ignore[union-attr]
+    keys, records = keys_that_go(store, request), len(store.keys)
     written = command.message()
     applied = store.apply(written, entry.index)
     result: Message | Refused | None = applied.answer
     member.trace(EntryApplied(entry.index, entry.term, command.request, result))
-    tell_the_story(member, request, applied, keys)
+    tell_the_story(member, request, applied, keys, records)
     leases.note(member, request, result)
     if not isinstance(result, Refused):
         tell_of_tokens(request, result, effects)
@@ -59,6 +58,18 @@ def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect
         result = Refused(NO_SPACE)
     clients.answer_waiting(member, command.request_id, result, effects)
     v3_watching.notify(member, effects)
+
+
+def keys_that_go(store: Mvcc, request: Message) -> tuple[bytes, ...]:
+    """The keys of a lease that ends, or the deleted keys that a compaction leaves nothing of."""
+    if isinstance(request, LeaseRevokeRequest):
+        return tuple(store.leases.keys_of(request.ID))
+    if isinstance(request, CompactionRequest):
+        keys = store.keys
+        changes = keys.changes(keys.compact_revision + 1, request.revision)
+        deleted = (change for change in changes if change.is_tombstone)
+        return tuple(one.kv.key for one in deleted if keys.newest.get(one.kv.key) is one)
+    return ()
 
 
 def tell_of_tokens(request: Message, answer: Message | None, effects: list[Effect]) -> None:
@@ -74,9 +85,9 @@ def tell_of_tokens(request: Message, answer: Message | None, effects: list[Effec
 
 
 def tell_the_story(
-    member: Member, request: Message, applied: Applied, keys: tuple[bytes, ...]
+    member: Member, request: Message, applied: Applied, keys: tuple[bytes, ...], records: int
 ) -> None:
-    """Say what a reader of the run wants to know of a change."""
+    """Say what a reader wants to know of a change; `records`: how many there were before it."""
     revision = member.v3.store.revision
     if applied.branch is not None:
         v3_clients.note_branch(member, applied.branch)
@@ -85,4 +96,5 @@ def tell_the_story(
     elif isinstance(request, LeaseRevokeRequest):
         member.trace(LeaseEnded(request.ID, keys, revision))
     elif isinstance(request, CompactionRequest):
-        member.trace(KeysCompacted(request.revision, revision))
+        forgotten = records - len(member.v3.store.keys)
+        member.trace(KeysCompacted(request.revision, revision, keys, forgotten))

@@ -9,6 +9,16 @@ from learnetcd.core.tracing.event import TraceEvent, member_name
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import id_text, printable
 
+MOST_KEYS = 8
+"""So many keys are named in a sentence."""
+
+
+def in_words(keys: tuple[bytes, ...]) -> str:
+    """`a, b`; of many keys, `a, b ... and 12 more`."""
+    names = (printable(key.decode("utf-8", "backslashreplace")) for key in keys[:MOST_KEYS])
+    more = f" and {len(keys) - MOST_KEYS} more" if len(keys) > MOST_KEYS else ""
+    return ", ".join(names) + more
+
 
 @fast_dataclass(slots=True)
 class BranchTaken(TraceEvent):
@@ -40,12 +50,17 @@ class KeysCompacted(TraceEvent):
     citation: ClassVar[str] = "etcd 3.4 mvcc/kvstore.go, Compact"
     revision: int
     current: int
+    keys: tuple[bytes, ...] = ()
+    """The deleted keys of which nothing is left."""
+    records: int = 0
+    """How many old versions and tombstones went."""
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
+        gone = f"; nothing is left of {in_words(self.keys)}" if self.keys else ""
         return (
-            f"{me} forgets how its keys were before revision {self.revision}; "
-            f"the current one is {self.current}."
+            f"{me} forgets how its keys were before revision {self.revision} (versions: "
+            f"{self.records}{gone}); the current one is {self.current}."
         )
 
 
@@ -96,7 +111,7 @@ class LeaseEnded(TraceEvent):
     def sentence(self, me: str, name: Name = member_name) -> str:
         if not self.keys:
             return f"{me} ends lease {id_text(self.lease)}, which has no keys."
-        keys = ", ".join(printable(key.decode("utf-8", "backslashreplace")) for key in self.keys)
+        keys = in_words(self.keys)
         return (
             f"{me} ends lease {id_text(self.lease)}, and removes {keys} (revision {self.revision})."
         )

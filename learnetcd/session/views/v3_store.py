@@ -49,8 +49,10 @@ class LeaseView:
 
     @property
     def clock(self) -> str:
-        """`1 of 2 s left`; `of 2 s`, where the time is not measured."""
-        return f"of {self.ttl} s" if self.left is None else f"{self.left} of {self.ttl} s left"
+        """`1 of 2 s left`; `granted for 2 s`, where the time is not measured."""
+        if self.left is None:
+            return f"granted for {self.ttl} s"
+        return f"{self.left} of {self.ttl} s left"
 
 
 @dataclass(frozen=True, slots=True)

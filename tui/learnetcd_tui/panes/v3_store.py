@@ -48,10 +48,21 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     skip = opened + picture.scroll.get("v3", 0)
     if not has_two:
         most = max(2, room - len(others))
-        shown = scrolled(keys, skip, most)
+        shown = keys_in_sight(keys, skip, most)
         return [head, *shown, *scrolled(others, 0, room - len(shown))]
-    rows = zip_longest(scrolled(keys, skip, room), scrolled(others, 0, room), fillvalue=Line())
+    shown = keys_in_sight(keys, skip, room)
+    rows = zip_longest(shown, scrolled(others, 0, room), fillvalue=Line())
     return [head, *(Line().append(key).to(left).append(other) for key, other in rows)]
+
+
+def keys_in_sight(lines: list[Line], skip: int, height: int) -> list[Line]:
+    """The pane scrolls to the open key by itself, so a first line says what is above."""
+    if height < 3:
+        return scrolled(lines, skip, height)
+    above = min(skip, len(lines) - height + 1)
+    if above <= 1:
+        return scrolled(lines, 0, height)
+    return [Line(f" ↑ {above} more lines", "key"), *scrolled(lines, above, height - 1)]
 
 
 def draw_keys(store: V3StoreView, picture: Picture, width: int) -> tuple[list[Line], int]:
@@ -92,7 +103,7 @@ def draw_key(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> lis
 def draw_others(store: V3StoreView, picture: Picture, width: int) -> list[Line]:
     """Leases, watchers, users and roles, and how the last transaction chose."""
     whole = Target("member", picture.member)
-    lines = [draw_lease(lease, picture, width) for lease in store.leases]
+    lines = [line for lease in store.leases for line in draw_lease(lease, picture, width)]
     lines += [
         Line(fit(f" {watcher}", width), "candidate", Target("client", index=watcher.id))
         for watcher in store.watchers
@@ -108,7 +119,7 @@ def draw_others(store: V3StoreView, picture: Picture, width: int) -> list[Line]:
     return lines
 
 
-def draw_lease(lease: LeaseView, picture: Picture, width: int) -> Line:
+def draw_lease(lease: LeaseView, picture: Picture, width: int) -> list[Line]:
     """`lease 7 ━━━╌╌╌ 1 of 2 s left: here`; the bar only where the member measures the time."""
     target = Target("lease", picture.member, lease.id)
     style = "chosen" if target == picture.chosen else ""
@@ -117,8 +128,12 @@ def draw_lease(lease: LeaseView, picture: Picture, width: int) -> Line:
     if lease.left is not None:
         filled = -(-CLOCK * lease.left // lease.ttl)
         line.add("━" * filled, "timer", target).add("╌" * (CLOCK - filled) + " ", "rule", target)
-    words = lease.clock + (f": {', '.join(lease.keys)}" if lease.keys else "")
-    return line.add(fit(words, width - line.width), "dim", target)
+    keys, room = ", ".join(lease.keys), width - line.width
+    words = f"{lease.clock}: {keys}" if keys else lease.clock
+    if not keys or len(words) <= room:
+        return [line.add(fit(words, room), "dim", target)]
+    line.add(fit(f"{lease.clock}:", room), "dim", target)
+    return [line, Line(fit(f"   {keys}", width), "dim", target)]
 
 
 def targets(picture: Picture) -> list[Target]:
