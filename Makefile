@@ -72,6 +72,8 @@ etcd:
 	 them (on Debian 12: apt-get install etcd-server etcd-client) and try again."; exit 1; }
 	@command -v zsh >/dev/null && command -v fish >/dev/null || { echo "make oracle presses Tab in zsh\
 	 and fish, which are not here: install them (apt-get install zsh fish) and try again."; exit 1; }
+	@command -v node >/dev/null && command -v npm >/dev/null || { echo "make oracle runs a client of etcd\
+	 by node and npm, which are not here: install them (apt-get install nodejs npm) and try again."; exit 1; }
 
 # Into the environment of this checkout; another Python gets its own.
 fast: $(VENV)/installed

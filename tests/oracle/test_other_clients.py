@@ -1,4 +1,4 @@
-"""Python clients of the v3 API that others wrote do at our server what they do at a real etcd."""
+"""Clients of the v3 API that others wrote do at our server what they do at a real etcd."""
 
 import os
 import subprocess
@@ -10,7 +10,11 @@ from pathlib import Path
 import etcd3gw
 import pytest
 
-from tests.processes import OURS, REAL, Process
+from tests.processes import OURS, REAL, TIMEOUT_S, Process
+
+HERE = Path(__file__).parent
+
+NODE_CLIENT = "etcd3@1.1.2"
 
 
 @pytest.fixture(params=[OURS, REAL], ids=["ours", "etcd"])
@@ -23,16 +27,40 @@ def port(request: pytest.FixtureRequest, folder: Path) -> Iterator[int]:
         server.kill()
 
 
-def test_etcd3_by_grpc(port):
+@pytest.fixture(scope="module")
+def node_modules(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A folder with node's client, which npm fetches."""
+    prefix = tmp_path_factory.mktemp("node")
+    options = ["--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"]
+    output_of("npm", "install", "--prefix", prefix, *options, NODE_CLIENT)
+    return prefix / "node_modules"
+
+
+def output_of(*command: object, **variables: str) -> str:
+    """Run a program, which must end well."""
     ended = subprocess.run(
-        [sys.executable, Path(__file__).with_name("by_etcd3.py"), str(port)],
-        env={**os.environ, "PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION": "python"},
+        [str(word) for word in command],
+        env={**os.environ, **variables},
         capture_output=True,
         text=True,
         check=False,
-        timeout=60,
+        timeout=TIMEOUT_S,
     )
     assert ended.returncode == 0, ended.stderr
+    return ended.stdout
+
+
+def test_etcd3_by_grpc(port):
+    program = HERE / "by_etcd3.py"
+    output_of(sys.executable, program, port, PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION="python")
+
+
+def test_etcd3_of_node_by_grpc(node_modules, port):
+    assert output_of("node", HERE / "by_node.js", port, NODE_PATH=str(node_modules)) == "done\n"
+
+
+def test_patroni_hands_over_its_leader_key_by_json(port):
+    assert output_of(sys.executable, HERE / "by_patroni.py", port) == "done\n"
 
 
 def test_etcd3gw_by_json(port):
