@@ -74,6 +74,9 @@ class Stream:
     component calls `respond` or `begin` first, at any time."""
     ended: Callable[[Connection], None]
     """Called when the answer is complete, or the connection is gone."""
+    is_endless: bool = False
+    """Whether even the head may never come. Then the request ends as a watch does: when the client
+    closes its side, or the server stops."""
 
     def plus(self, headers: Headers) -> Stream:
         """The same, with more headers; a component that makes the head itself knows them."""
@@ -184,7 +187,7 @@ class Connection:
         """While we don't read: decide whether to read again, or to close."""
         if self._is_listening or self.is_closed:
             return
-        if self._is_watching:
+        if self._is_watching or self._waits_without_end:
             self.close()
         elif not self.is_answering:
             if self._has_client_finished:
@@ -192,6 +195,10 @@ class Connection:
             else:
                 self._is_listening = True
                 self._server.poller.add(self._socket, self.readable)
+
+    @property
+    def _waits_without_end(self) -> bool:
+        return self._stream is not None and self._stream.is_endless
 
     @property
     def is_answering(self) -> bool:
@@ -461,6 +468,8 @@ class Connection:
         if self._is_watching:
             self._cancel_request()
             self.finish()
+        elif self._waits_without_end:
+            self.close()
         elif not self.is_answering and self.reader.is_between_requests:
             self.close()  # no request is under way
         elif self._received is None and not self.ends:

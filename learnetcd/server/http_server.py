@@ -45,7 +45,7 @@ STOPPING_S = 5
 """The time for clients to read their last answers."""
 
 SLOW_WORKERS = 2
-"""The number of threads that check passwords: many logins must not stop other requests."""
+"""The number of threads that check passwords and read large requests: others must not wait."""
 
 NO_MORE_FILES = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 

@@ -48,8 +48,9 @@ PERHAPS_DONE = {
 }
 """Errors of a member that failed. Another one may answer."""
 
-NEW_TOKEN_WANTED = {INVALID_TOKEN.message, AUTH_OLD_REVISION.message}
-"""Nothing was done, and a new token will help: the old one has expired, or users have changed."""
+NEW_TOKEN_WANTED = {INVALID_TOKEN.message, "auth: invalid auth token", AUTH_OLD_REVISION.message}
+"""Nothing was done, and a new token will help: the old one has expired, or users have changed.
+The service Maintenance has words of its own."""
 
 
 class Caller:

@@ -59,6 +59,9 @@ class FrameReader:
         if len(self._buffer) < HEAD.size:
             return None
         is_compressed, length = HEAD.unpack_from(self._buffer)
+        if is_compressed and self._encoding in ("", "identity"):
+            said = "grpc: compressed flag set with identity or empty encoding"
+            raise Refused(Status(Code.INTERNAL, said))
         if is_compressed:
             raise Refused(
                 Status(

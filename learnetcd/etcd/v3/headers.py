@@ -16,7 +16,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
-from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
+from learnetcd.core.wire.rpcpb.errors import Status
 
 Headers = tuple[tuple[str, str], ...]
 
@@ -25,6 +25,7 @@ BEGIN: Headers = ((":status", "200"), ("content-type", CONTENT_TYPE))
 """The headers of each answer."""
 
 UNITS_S = {"H": 3600.0, "M": 60.0, "S": 1.0, "m": 1e-3, "u": 1e-6, "n": 1e-9}
+TIMEOUT = re.compile("([0-9]{1,8}|[+-][0-9]{1,7})[HMSmun]")
 NOT_PLAIN = re.compile(r"[^ -$&-~]")
 """What a message may not hold as it is: all but printable ASCII, and the percent sign."""
 
@@ -40,14 +41,14 @@ def is_grpc(headers: Mapping[str, str]) -> bool:
     return kind == CONTENT_TYPE or kind.startswith((f"{CONTENT_TYPE}+", f"{CONTENT_TYPE};"))
 
 
-def timeout_s(headers: Mapping[str, str]) -> float:
-    """How long the client waits."""
+def timeout_s(headers: Mapping[str, str]) -> float | None:
+    """How long the client waits; None if that can't be read."""
     written = headers.get("grpc-timeout")
     if written is None:
         return float("inf")
-    if not re.fullmatch("[0-9]{1,8}[HMSmun]", written, re.ASCII):
-        raise Refused(Status(Code.INTERNAL, f"malformed time-out: {written!r}"))
-    return int(written[:-1]) * UNITS_S[written[-1]]
+    if not TIMEOUT.fullmatch(written):
+        return None
+    return max(0, int(written[:-1])) * UNITS_S[written[-1]]
 
 
 def trailers(status: Status) -> Headers:

@@ -21,6 +21,7 @@ import re
 from base64 import b64decode, b64encode
 from collections.abc import Iterator
 from enum import IntEnum
+from functools import cache
 from typing import Any, NoReturn, TypeVar
 
 from learnetcd.core.store.event_json import fields, string
@@ -89,8 +90,15 @@ def no_constant(name: str) -> NoReturn:
     raise ValueError(f"{name} is not JSON")
 
 
+def integer(digits: str) -> int:
+    """Read a number. Python would refuse a very long one with advice for programmers."""
+    if len(digits) > LONGEST_SHOWN:
+        raise BadJson(f"a number should have at most 20 digits, and one has {len(digits)}")
+    return int(digits)
+
+
 NOT_SPACE = re.compile(r"[^ \t\r\n]")
-DECODER = json.JSONDecoder(parse_constant=no_constant)
+DECODER = json.JSONDecoder(parse_int=integer, parse_constant=no_constant)
 
 
 def from_json(message: type[Some], body: bytes) -> Some:
@@ -136,6 +144,7 @@ def read_message(message: type[Some], given: object, where: str) -> Some:
     return message(**values)
 
 
+@cache
 def camel_case(name: str) -> str:
     """Write `range_end` as `rangeEnd`."""
     first, *others = name.split("_")

@@ -27,6 +27,7 @@ from learnetcd.core.wire.rpcpb import (
     watch,
 )
 from learnetcd.core.wire.rpcpb.errors import Code, Status
+from learnetcd.etcd.api.form import quoted
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -152,7 +153,7 @@ def unknown(path: str) -> Status:
     """How gRPC answers a call that the server doesn't have."""
     service, slash, name = path.removeprefix("/").rpartition("/")
     if not slash:
-        return Status(Code.UNIMPLEMENTED, f"malformed method name: {path!r}")
+        return Status(Code.RESOURCE_EXHAUSTED, f"malformed method name: {quoted(path)}")
     if service in SERVICES:
         return Status(Code.UNIMPLEMENTED, f"unknown method {name} for service {service}")
     return Status(Code.UNIMPLEMENTED, f"unknown service {service}")

@@ -17,7 +17,9 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Mapping
-from typing import Self, TypeAlias
+from typing import Self, TypeAlias, TypeVar
+
+import trio
 
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
@@ -52,7 +54,7 @@ class Call(ABC):
         """Wait for the request of a call that has one."""
         request = await self.next_request()
         if request is None:
-            raise Refused(Status(Code.INTERNAL, "the call has ended without a request"))
+            raise Refused(Status(Code.UNKNOWN, "EOF"))  # Go's word for the end of the bytes
         return request
 
     def __aiter__(self) -> Self:
@@ -68,3 +70,20 @@ class Call(ABC):
 
 Handler: TypeAlias = "Callable[[Call], Awaitable[Message | None]]"
 """Answers the calls of one method."""
+
+LARGE = 1 << 16
+"""From so many bytes on, a request is read in a thread."""
+
+Read = TypeVar("Read")
+
+
+async def read_aside(
+    read: Callable[[bytes], Read], data: bytes, workers: trio.CapacityLimiter
+) -> Read:
+    """Read a client's bytes, and let the member go on meanwhile if they are many.
+
+    Two megabytes may hold a million tiny messages. Those take longer than an election timeout.
+    """
+    if len(data) < LARGE:
+        return read(data)
+    return await trio.to_thread.run_sync(read, data, limiter=workers)

@@ -11,6 +11,8 @@ entry, and this server waits for that.
 Source: etcd 3.4 auth/store.go (AuthInfoFromCtx, AuthInfoFromTLS); auth/simple_token.go.
 
 Differs: the certificate also counts for clients that send JSON. etcd does not see it there.
+
+Differs: while authentication is off, a token is ignored. etcd 3.4 refuses the call.
 """
 
 from __future__ import annotations

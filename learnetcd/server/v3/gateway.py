@@ -9,13 +9,14 @@ own. The client can send all its requests only at the beginning, in one body.
 
 Source: grpc-gateway runtime/handler.go; etcd 3.4 etcdserver/etcdserverpb/gw/rpc.pb.gw.go.
 
+Differs: a body has at most 3 MiB, also if the message in it is small enough.
+
 Left out: WebSockets, by which etcd takes more requests in a call that has begun.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import chain
+from collections import deque
 
 import trio
 
@@ -30,11 +31,11 @@ from learnetcd.etcd.api.story import Story
 from learnetcd.etcd.v3 import gateway
 from learnetcd.etcd.v3.frames import too_large
 from learnetcd.etcd.v3.message_json import BadJson, all_from_json, to_json
-from learnetcd.etcd.v3.services import Method, unknown
+from learnetcd.etcd.v3.services import Method, path_of, unknown
 from learnetcd.server.connection import Connection, Stream
 from learnetcd.server.explaining import REQUEST_HEADER, Explaining
 from learnetcd.server.http_server import HttpServer
-from learnetcd.server.v3.call import Call
+from learnetcd.server.v3.call import Call, read_aside
 from learnetcd.server.waiting_client import ON_QUESTION
 
 METADATA = "grpc-metadata-"
@@ -43,6 +44,13 @@ AUTHORIZATION = "authorization"
 """And so is this one, under its own name: it may hold a token."""
 FROM_GRPC = ("Grpc-Metadata-Content-Type", "application/grpc")
 """etcd's gateway passes on the headers of the call that it makes itself."""
+JSON_IS_LONGER = 1.5
+"""A body may be so many times as long as the largest message: base64 needs 4 bytes for 3."""
+ENDLESS = {
+    *(path_of("Watch/Watch"), path_of("v3lockpb.Lock/Lock")),
+    *(path_of("v3electionpb.Election/Campaign"), path_of("v3electionpb.Election/Observe")),
+}
+"""Calls that may wait for ever for their first answer."""
 
 
 class Gateway:
@@ -67,22 +75,14 @@ class Gateway:
             return responses.refusal(405, "Method Not Allowed")
         if method.path not in self._server.handlers:
             return refusal(unknown(method.path))
-        if len(request.body) > self._server.largest_message:
-            return refusal(too_large(len(request.body), self._server.largest_message))
-        requests = all_from_json(method.request, request.body)
-        try:
-            first = next(requests, None)
-        except BadJson as error:
-            code = Code.UNKNOWN if method.many else Code.INVALID_ARGUMENT
-            return refusal(Status(code, str(error)))
-        if first is not None:
-            requests = chain((first,), requests)
-        elif not method.many:
-            requests = iter((method.request(),))
-        call = JsonCall(self._server, method, requests, request, sharing(self._origins, request))
+        longest = int(JSON_IS_LONGER * self._server.largest_message)
+        if len(request.body) > longest:
+            return refusal(too_large(len(request.body), longest))
+        call = JsonCall(self._server, method, request, sharing(self._origins, request))
         if REQUEST_HEADER in request.headers and not method.many:
             call.explaining = self._explaining
-        return Stream(None, call.begin, call.leave)
+        is_endless = method.path in ENDLESS
+        return Stream(None, call.begin, call.leave, is_endless)
 
 
 def refusal(status: Status, headers: Headers = ()) -> HttpResponse:
@@ -95,12 +95,7 @@ class JsonCall(Call):
     """A call whose requests have all come."""
 
     def __init__(
-        self,
-        server: HttpServer,
-        method: Method,
-        requests: Iterator[Message],
-        request: HttpRequest,
-        headers: Headers,
+        self, server: HttpServer, method: Method, request: HttpRequest, headers: Headers
     ) -> None:
         """`headers`: more of them for the response."""
         self.metadata = {
@@ -112,7 +107,8 @@ class JsonCall(Call):
             self.metadata[AUTHORIZATION] = request.headers[AUTHORIZATION]
         self._server = server
         self._method = method
-        self._requests = requests
+        self._body = request.body
+        self._requests: deque[Message] = deque()
         self._headers = headers
         self._scope = trio.CancelScope()
         """Cancelled when the call ends before its handler does."""
@@ -142,6 +138,7 @@ class JsonCall(Call):
         answer, status = None, errors.DONE
         with self._scope:
             try:
+                await read_aside(self._read, self._body, self._server.slow_workers)
                 answer = await self._server.handlers[self._method.path](self)
             except Refused as refused:
                 status = refused.status
@@ -161,6 +158,21 @@ class JsonCall(Call):
             self._connection.finish()
         else:
             self._connection.respond(refusal(status, self._headers))
+
+    def _read(self, body: bytes) -> None:
+        """Keep the requests of a body up to an unreadable one; `Refused` if that is the first."""
+        method, largest = self._method, self._server.largest_message
+        requests = all_from_json(method.request, body)
+        try:
+            self._requests.extend(requests if method.many else [next(requests, method.request())])
+        except BadJson as error:
+            if not self._requests:
+                code = Code.UNKNOWN if method.many else Code.INVALID_ARGUMENT
+                raise Refused(Status(code, str(error))) from None
+        if len(body) > largest:  # the limit is for the bytes that gRPC would send, which are fewer
+            for request in self._requests:
+                if (size := len(request.encode())) > largest:
+                    raise Refused(too_large(size, largest))
 
     def _begin_story(self, request_id: int, request: Request) -> None:
         assert self.explaining is not None, "the client wants none"
@@ -182,11 +194,10 @@ class JsonCall(Call):
         return self._connection.certificate_name
 
     async def next_request(self) -> Message | None:
-        """Take a request of the body. What can't be read ends them: the call has begun."""
-        try:
-            return next(self._requests, None)
-        except BadJson:
-            return None
+        """Take a request of the body. Before each of many, the other clients have their turn."""
+        if len(self._requests) > 1:
+            await trio.lowlevel.checkpoint()
+        return self._requests.popleft() if self._requests else None
 
     async def send(self, answer: Message) -> None:
         """Send a line, when the client has taken those before it."""

@@ -3,6 +3,10 @@
 **Flow control.** The client may send so many bytes as we have allowed, and we allow more only while
 a handler waits for a request. So a client that sends faster than its handler reads has to wait, and
 can't fill our memory.
+
+Differs: a call whose time is up always ends with the status "deadline exceeded"; etcd often says
+"unknown", with the same text. The reason why a message can't be read is told in our own words, and
+one that lies more than 300 deep in itself counts as such.
 """
 
 from __future__ import annotations
@@ -18,10 +22,13 @@ from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 from learnetcd.etcd.v3.frames import FrameReader, framed
 from learnetcd.etcd.v3.services import Method
-from learnetcd.server.v3.call import Call
+from learnetcd.server.v3.call import Call, read_aside
 
 if TYPE_CHECKING:
     from learnetcd.server.v3.grpc_connection import GrpcConnection
+
+UNREADABLE = "grpc: error unmarshalling request:"
+UNREADABLE_IN_STREAM = "grpc: failed to unmarshal the received message"
 
 
 class GrpcCall(Call):
@@ -83,18 +90,19 @@ class GrpcCall(Call):
             if self.has_client_finished:
                 if self._frames.is_empty:
                     return None
-                raise Refused(Status(Code.INTERNAL, "the call has ended inside a message"))
+                code = Code.INTERNAL if self.method.many else Code.UNKNOWN
+                raise Refused(Status(code, "unexpected EOF"))
             self._arrived = trio.Event()
             self.acknowledge()
             await self._arrived.wait()
-        return self._decoded(data)
+        return await read_aside(self._decoded, data, self._connection.workers)
 
     def _decoded(self, data: bytes) -> Message:
         try:
             return self.method.request.decode(data)
         except Malformed as error:
-            said = f"grpc: failed to unmarshal the received message {error}"
-            raise Refused(Status(Code.INTERNAL, said)) from None
+            said = UNREADABLE_IN_STREAM if self.method.many else UNREADABLE
+            raise Refused(Status(Code.INTERNAL, f"{said} {error}")) from None
 
     def take(self, data: bytes, flow_controlled: int) -> None:
         """Keep bytes that have arrived."""

@@ -16,6 +16,9 @@ well; clients that know both protocols get HTTP/1.1 from us.
 Differs: if too many pings arrive at once, all of them are answered before the connection ends. etcd
 answers only those up to the one that was too many.
 
+Differs: a frame that breaks the rules of HTTP/2 gets the error that RFC 9113 names. etcd ignores
+some such frames, and closes the connection without a word after others.
+
 Source: RFC 9113; gRPC over HTTP2; grpc-go internal/transport/http2_server.go.
 """
 
@@ -29,7 +32,6 @@ from typing import TYPE_CHECKING
 import trio
 from h2.errors import ErrorCodes
 from h2.events import (
-    ConnectionTerminated,
     DataReceived,
     Event,
     PingReceived,
@@ -68,7 +70,7 @@ class GrpcConnection:
     __slots__ = (
         "_h2", "_has_greeted", "_is_pinged", "_is_waiting_for_room", "_pings", "_room",
         "_server", "_socket", "_unsent", "_written", "calls", "certificate_name", "ends",
-        "is_closed", "since",
+        "is_closed", "since", "workers",
     )
     # fmt: on
 
@@ -77,6 +79,7 @@ class GrpcConnection:
         self._server = server
         self._socket = connected
         self.certificate_name = certificate_name
+        self.workers = server.slow_workers
         self._h2 = Http2()
         self.calls: dict[int, GrpcCall] = {}
         """By their numbers on the connection."""
@@ -156,8 +159,6 @@ class GrpcConnection:
                 if self._pings.is_one_too_many(trio.current_time(), has_calls=bool(self.calls)):
                     self._h2.close_connection(ErrorCodes.ENHANCE_YOUR_CALM, b"too_many_pings")
                     self._break_off()
-            case ConnectionTerminated():
-                self.close()
 
     def acknowledge(self, stream_id: int, size: int) -> None:
         """Let the client send so many bytes more."""
@@ -169,9 +170,9 @@ class GrpcConnection:
 
     def _begin(self, stream_id: int, headers: dict[str, str], *, is_whole: bool) -> None:
         """Start the handler of a call; `is_whole`: the client sends nothing more."""
-        path = headers.get(":path", "")
+        path, seconds = headers.get(":path", ""), timeout_s(headers)
         try:
-            if not is_grpc(headers):
+            if seconds is None or not is_grpc(headers):
                 with suppress(ProtocolError):  # the client may have left it already
                     self._h2.reset_stream(stream_id, ErrorCodes.PROTOCOL_ERROR)
             elif path not in self._server.handlers:
@@ -182,7 +183,7 @@ class GrpcConnection:
                 server = self._server
                 call = GrpcCall(self, stream_id, METHODS[path], headers, server.largest_message)
                 job = partial(self._answer, call, server.handlers[path])
-                call.scope = server.tasks.start_soon(job, timeout_s(headers))
+                call.scope = server.tasks.start_soon(job, seconds)
                 self.calls[stream_id] = call
         except Refused as refused:
             self._finish(stream_id, refused.status, is_whole=is_whole)

@@ -26,7 +26,7 @@ import trio
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.wire.proto3 import Message
-from learnetcd.core.wire.rpcpb.errors import NO_LEADER, NOT_FOR_LEARNERS, Refused
+from learnetcd.core.wire.rpcpb.errors import NO_LEADER, NOT_FOR_LEARNERS, Code, Refused, Status
 from learnetcd.core.wire.rpcpb.health import HealthCheckResponse, ServingStatus
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.etcd.api.server_info import Facts
@@ -130,7 +130,7 @@ class V3Api:
         if name not in FOR_LEARNERS and state.is_learner(member):
             raise Refused(NOT_FOR_LEARNERS)
         if name in FOR_ROOT:
-            await self._callers.require_root(call)
+            await self._require_root(name, call)
         if "hasleader" not in call.metadata:
             return await handler(call)
         if member.raft.leader == NO_MEMBER:
@@ -142,6 +142,16 @@ class V3Api:
             return await handler(call)
         finally:
             self._led.remove(call)
+
+    async def _require_root(self, name: str, call: Call) -> None:
+        """Refuse other clients. etcd's service Maintenance gives no code, and has its own words."""
+        try:
+            await self._callers.require_root(call)
+        except Refused as refused:
+            if not name.startswith("Maintenance/"):
+                raise
+            said = refused.status.message.replace("etcdserver:", "auth:")
+            raise Refused(Status(Code.UNKNOWN, said)) from None
 
     async def end_streams_without_leader(self) -> None:
         """Watch over the leaders, until cancelled."""

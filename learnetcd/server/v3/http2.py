@@ -24,9 +24,11 @@ Source: RFC 9113, sections 4.1 (frames) and 6.9 (windows).
 from __future__ import annotations
 
 from struct import Struct
+from typing import Any
 
 from h2.config import H2Configuration
 from h2.connection import H2Connection
+from h2.events import Event
 from h2.settings import SettingCodes, Settings
 from h2.stream import StreamInputs
 
@@ -103,6 +105,10 @@ class Http2(H2Connection):
     def go_away(self) -> None:
         """Tell the client that the server takes no more calls."""
         self._write(GOAWAY, 0, 0, LAST_CALL.pack(self.highest_inbound_stream_id, 0))
+
+    def _receive_goaway_frame(self, frame: object) -> tuple[list[Any], list[Event]]:
+        """A client that will begin no more calls still gets its answers; h2 would send none."""
+        return [], []
 
     def _write(self, kind: int, flags: int, stream_id: int, content: bytes) -> None:
         """Put a frame behind those that h2 has written."""

@@ -37,11 +37,14 @@ def test_every_request_of_a_client_has_a_path():
     [
         ("/etcdserverpb.KV/Nope", "unknown method Nope for service etcdserverpb.KV"),
         ("/x/Range", "unknown service x"),
-        ("/", "malformed method name: '/'"),
     ],
 )
 def test_an_unknown_path_is_refused_in_the_words_of_grpc(path, said):
     assert unknown(path) == Status(Code.UNIMPLEMENTED, said)
+
+
+def test_a_path_without_a_method_has_a_code_of_its_own():
+    assert unknown("/x") == Status(Code.RESOURCE_EXHAUSTED, 'malformed method name: "/x"')
 
 
 def test_the_gateway_has_the_calls_under_paths_of_its_own():
@@ -108,9 +111,9 @@ def test_the_client_says_how_long_it_waits():
     assert timeout_s({}) == float("inf")
     assert timeout_s({"grpc-timeout": "4958942u"}) == pytest.approx(4.958942)
     assert timeout_s({"grpc-timeout": "2H"}) == 7200
-    for wrong in ("", "5", "5s", "-5S", "123456789S", "٣S"):
-        with pytest.raises(Refused, match="malformed time-out"):
-            timeout_s({"grpc-timeout": wrong})
+    assert timeout_s({"grpc-timeout": "-5S"}) == 0
+    for wrong in ("", "5", "5s", "123456789S", "٣S"):
+        assert timeout_s({"grpc-timeout": wrong}) is None
 
 
 def test_the_trailers_hold_the_status():

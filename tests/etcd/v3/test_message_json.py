@@ -75,7 +75,7 @@ def test_of_two_members_of_a_union_one_is_taken():
         (PutRequest, "{", "the body is not JSON: Expecting property name"),
         (PutRequest, '{"key":"YQ==",}', "the body is not JSON"),
         (PutRequest, "NaN", "the body is not JSON: NaN is not JSON"),
-        (PutRequest, "9" * 5000, "the body is not JSON"),
+        (PutRequest, "9" * 5000, "a number should have at most 20 digits, and one has 5000"),
         (PutRequest, "[" * 100_000, "the JSON lies too deep in itself"),
         (PutRequest, "[1]", "PutRequest should be an object, and is [1]"),
         (PutRequest, '{"key":1}', "key should be a text, and is 1"),

@@ -1,5 +1,7 @@
 """What clients of gRPC see of their calls, over real sockets."""
 
+import threading
+
 import pytest
 import trio
 import trio.testing
@@ -16,6 +18,7 @@ from learnetcd.core.wire.rpcpb.kv import PutRequest, PutResponse, RangeRequest
 from learnetcd.core.wire.rpcpb.values import ResponseHeader
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
 from learnetcd.etcd.v3.frames import framed
+from learnetcd.server.v3.call import LARGE, read_aside
 from tests.processes import TIMEOUT_S
 from tests.server.v3.grpc_clients import PUT, RANGE, WATCH, answer_of, run
 
@@ -55,18 +58,12 @@ async def test_an_error_is_all_that_is_said(server):
     ("path", "headers", "body", "code", "said"),
     [
         ("/etcdserverpb.KV/Nope", {}, b"", "12", "unknown method Nope for service etcdserverpb.KV"),
-        (RANGE, {}, b"", "13", "the call has ended without a request"),
-        (RANGE, {}, b"\0\0\0\0\5\x0a", "13", "the call has ended inside a message"),
-        (
-            RANGE,
-            {},
-            b"\0\0\0\0\1\x0a",
-            "13",
-            "grpc: failed to unmarshal the received message Range",
-        ),
+        (RANGE, {}, b"", "2", "EOF"),
+        (RANGE, {}, b"\0\0\0\0\5\x0a", "2", "unexpected EOF"),
+        (RANGE, {}, b"\0\0\0\0\1\x0a", "13", "grpc: error unmarshalling request: Range"),
         (RANGE, {}, b"\0\xff\0\0\0", "8", "grpc: received message larger than max"),
         (RANGE, {"grpc_encoding": "gzip"}, b"\1\0\0\0\1x", "12", "grpc: Decompressor is not"),
-        (RANGE, {"grpc_timeout": "soon"}, b"", "13", "malformed time-out: 'soon'"),
+        (RANGE, {}, b"\1\0\0\0\1x", "13", "grpc: compressed flag set with identity"),
     ],
 )
 def test_a_call_that_cannot_be_read_is_refused(path, headers, body, code, said):
@@ -74,9 +71,8 @@ def test_a_call_that_cannot_be_read_is_refused(path, headers, body, code, said):
     async def test(server):
         client = await server.connect()
         number = await client.call(path, ends=False, **headers)
-        if body or not headers:
-            client.h2.send_data(number, body, end_stream=True)
-            await client.flush()
+        client.h2.send_data(number, body, end_stream=True)
+        await client.flush()
         _, last = await client.answer(number)
         assert last["grpc-status"] == code
         assert last["grpc-message"].startswith(said)
@@ -88,8 +84,9 @@ def test_a_call_that_cannot_be_read_is_refused(path, headers, body, code, said):
 @run
 async def test_what_is_no_call_is_reset(server):
     client = await server.connect()
-    number = await client.call("/version", content_type="text/plain")
-    assert (await client.until(StreamReset, number)).error_code == ErrorCodes.PROTOCOL_ERROR
+    for headers in ({"content_type": "text/plain"}, {"grpc_timeout": "soon"}):
+        number = await client.call(RANGE, **headers)
+        assert (await client.until(StreamReset, number)).error_code == ErrorCodes.PROTOCOL_ERROR
 
 
 @run
@@ -211,6 +208,15 @@ async def test_a_changed_setting_may_open_the_window(server):
     client.h2.update_settings({SettingCodes.INITIAL_WINDOW_SIZE: 65_535})
     await client.flush()
     assert (await client.answer(number))[0] == [answer_of(10)]
+
+
+def test_only_a_large_request_is_read_in_a_thread():
+    def thread_for(size: int) -> threading.Thread:
+        workers = trio.CapacityLimiter(1)
+        return trio.run(read_aside, lambda _: threading.current_thread(), bytes(size), workers)
+
+    assert thread_for(LARGE - 1) is threading.current_thread()
+    assert thread_for(LARGE) is not threading.current_thread()
 
 
 @run
