@@ -23,7 +23,8 @@ search never tries such a pair twice. This memory makes the search usable: the p
 NP-complete, but the histories of a correct system are easy.
 
 An operation without an answer has no deadline, so it may come late in the order, or last of all:
-then no client saw an effect of it.
+then no client saw an effect of it. Twenty such operations would make a million choices. So the
+search keeps one of them only if the next operation depends on it.
 
 The search counts its steps. When it gives up, its verdict is "unknown", never a wrong one.
 
@@ -180,7 +181,7 @@ class Search(Generic[State, Operation]):
     def choose(self, number: int) -> bool:
         """Let an operation take effect now, if it can and if that leads to something new."""
         state = self.model(self.state, self.operations[number])
-        if isinstance(state, Impossible):
+        if isinstance(state, Impossible) or self.is_detour(number, state):
             return False
         done = self.done | 1 << number
         at_the_front = (~done & (done + 1)).bit_length() - 1
@@ -192,6 +193,19 @@ class Search(Generic[State, Operation]):
         self.state, self.done = state, done
         self.line.take_out(number)
         return True
+
+    def is_detour(self, number: int, state: State) -> bool:
+        """Whether `state` is also reached without an operation that has no answer.
+
+        That may be this operation, or the one before it. The search tries the shorter order, too.
+        """
+        operation = self.operations[number]
+        if operation.returned is None and state == self.state:
+            return True
+        if not self.chosen:
+            return False
+        last, before = self.chosen[-1]
+        return self.operations[last].returned is None and self.model(before, operation) == state
 
     def note_stuck(self, due: int) -> None:
         """The operation `due` must have been done by now: remember how far we got."""

@@ -144,6 +144,17 @@ def test_a_long_history_of_a_good_system_is_judged_at_once():
     assert verdict.steps < 20_000
 
 
+@pytest.mark.parametrize(("last_read", "finding"), [("lost 7", LINEARIZABLE), ("made up", NOT)])
+def test_many_writes_without_an_answer_do_not_multiply_the_search(last_read, finding):
+    history = [put(0, None, f"lost {number}") for number in range(15)]
+    history += [put(0, None, "swapped", prev_value=f"never {number}") for number in range(15)]
+    for number in range(50):
+        before = None if number == 0 else str(number - 1)
+        history.append(put(10 + number, 10.5 + number, str(number), before))
+    history.append(get(100, 101, last_read))
+    assert check(history, after, None, steps=100_000).finding is finding
+
+
 @pytest.mark.parametrize(
     ("key", "other", "same"),
     [("/a", "/a", True), ("/a", "/a/b", True), ("/a/b", "/a", True), ("/a", "/ab", False)],
