@@ -288,7 +288,9 @@ class Connection:
             self._continue_with(then())
 
     def respond(self, response: HttpResponse) -> None:
-        """Send a whole response, and go on."""
+        """Send a whole response, and go on; nothing, if the client has gone."""
+        if self.is_closed:
+            return
         assert self._received is not None, "a response to nothing"
         keep_alive = self._keeps_alive()
         self._send(http_writer.whole(response, self._received, keep_alive))
@@ -315,6 +317,8 @@ class Connection:
 
     def begin(self, response: HttpResponse) -> None:
         """Send the head, so that the client knows that its request has arrived; events follow."""
+        if self.is_closed:
+            return
         assert self._received is not None, "a response to nothing"
         self._is_watching = True
         keep_alive = self._keeps_alive() and self._received.may_have_chunks
@@ -333,7 +337,7 @@ class Connection:
         if (may_not_see_it or len(self._unsent) >= MOST_UNSENT_EVENTS) and not done:
             self._cancel_request()
             done = True
-        if done and not self.is_closed:  # the client may have gone meanwhile
+        if done:
             self.finish()
 
     @property
@@ -360,6 +364,8 @@ class Connection:
 
     def finish(self) -> None:
         """End a streamed answer."""
+        if self.is_closed:
+            return
         assert self._received is not None, "an end without a request"
         has_chunks = self._received.may_have_chunks
         keep_alive = has_chunks and self._keeps_alive()

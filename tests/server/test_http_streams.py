@@ -69,6 +69,22 @@ async def test_a_stream_whose_client_goes_while_its_head_is_sent_neither_begins_
 
 
 @run
+async def test_an_endless_stream_ends_with_its_client_and_takes_no_late_answer(server):
+    client, heard = await server.connect(), []
+    server.http.handle = lambda request: Stream(None, heard.append, heard.append, is_endless=True)
+    await client.ask("/")
+    await eventually(lambda: heard)
+    await client.stream.send_eof()
+    await eventually(lambda: not server.http.connections)
+    connection, _ = heard
+    connection.begin(HttpResponse(200, ()))
+    connection.write(b"late")
+    connection.finish()
+    connection.respond(HttpResponse(200, ()))
+    assert await client.stream.receive_some() == b""
+
+
+@run
 async def test_a_watcher_that_has_just_gone_does_no_harm_when_it_is_told(server):
     """The event and the end of the connection may cross; then the event is dropped."""
     for number, is_over in enumerate((False, True), 1):

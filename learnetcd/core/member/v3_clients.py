@@ -38,7 +38,7 @@ from learnetcd.core.member.effects import Effect
 from learnetcd.core.member.request import Outcome, V3Answer
 from learnetcd.core.member.v3_request import Logged, V3Command, V3Request
 from learnetcd.core.mvcc import access, alarms
-from learnetcd.core.mvcc.checks import check, check_account
+from learnetcd.core.mvcc.checks import check, check_account, check_alarm
 from learnetcd.core.mvcc.transaction import Branch, only_reads
 from learnetcd.core.raft.replication import ProposalRefused
 from learnetcd.core.tracing.clients import LocalReadAnswered
@@ -85,7 +85,10 @@ def submit(member: Member, request_id: int, request: V3Request, effects: list[Ef
     try:
         if isinstance(message, RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest):
             check(message, member.config.max_txn_ops)
-        check_account(message)
+        elif isinstance(message, AlarmRequest):
+            check_alarm(message)
+        else:
+            check_account(message)
         match message:
             case WatchCreateRequest() | WatchProgressRequest():
                 v3_watching.take(member, request_id, request, effects)

@@ -72,7 +72,7 @@ def catch_up(member: Member, effects: list[Effect]) -> None:
 
 def tell_one(member: Member, notice: Notice, effects: list[Effect]) -> None:
     """Send a notice to its client."""
-    if notice.compact_revision:
+    if not notice.events:  # its past is compacted, perhaps at revision 0
         # etcd 3.4 says no revision here.
         header = ResponseHeader(member.v3.cluster_id, member.id, raft_term=member.raft.term)
         response = WatchResponse(header, canceled=True, compact_revision=notice.compact_revision)

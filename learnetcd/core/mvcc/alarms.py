@@ -42,7 +42,7 @@ def after(
         case AlarmAction.GET:
             wanted = [one for one in alarms if request.alarm in {AlarmType.NONE, one.alarm}]
             return alarms, AlarmResponse(alarms=tuple(wanted))
-        case AlarmAction.ACTIVATE:
+        case AlarmAction.ACTIVATE if named != AlarmMember():  # no database can hold an empty one
             return in_order({*alarms, named}), AlarmResponse(alarms=(named,))
         case AlarmAction.DEACTIVATE if named in alarms:
             others = tuple(one for one in alarms if one != named)

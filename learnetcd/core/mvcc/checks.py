@@ -18,7 +18,7 @@ from __future__ import annotations
 from bisect import bisect_left
 
 from learnetcd.core.mvcc.account_rules import LONGEST_NAME
-from learnetcd.core.mvcc.errors import INVALID_SORT, LONG_NAME
+from learnetcd.core.mvcc.errors import EMPTY_ALARM, INVALID_SORT, LONG_NAME
 from learnetcd.core.mvcc.key_range import TO_THE_END, KeyRange, key_range
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.auth import (
@@ -46,6 +46,7 @@ from learnetcd.core.wire.rpcpb.kv import (
     SortTarget,
     TxnRequest,
 )
+from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
 
 MOST_OPERATIONS = 128
 """In one list of a transaction, unless `--max-txn-ops` says otherwise."""
@@ -99,6 +100,12 @@ def check_account(request: Message) -> None:
             raise Refused(PERMISSION_NOT_GIVEN)
         case AuthUserAddRequest(name=name) | AuthRoleAddRequest(name=name):
             refuse_if(len(name.encode("utf-8", "surrogateescape")) > LONGEST_NAME, LONG_NAME)
+
+
+def check_alarm(request: AlarmRequest) -> None:
+    """Raise `Refused` if the request raises an alarm that says nothing."""
+    is_empty = not (request.memberID or request.alarm)
+    refuse_if(request.action == AlarmAction.ACTIVATE and is_empty, EMPTY_ALARM)
 
 
 # --- each key once ------------------------------------------------------------------------------

@@ -24,6 +24,9 @@ INVALID_SORT = Status(Code.INVALID_ARGUMENT, "etcdserver: invalid sort option")
 LONG_NAME = Status(Code.INVALID_ARGUMENT, "etcdserver: name is too long")
 """Differs: a name that etcd's database can't hold ends all members of etcd 3.4."""
 
+EMPTY_ALARM = Status(Code.INVALID_ARGUMENT, "etcdserver: an alarm needs a member or a type")
+"""Differs: an alarm without a member and a type is refused. etcd's database has no key for it."""
+
 EMPTY_WATCH = Status(Code.INVALID_ARGUMENT, "mvcc: watcher range is empty")
 """No error of a call: the reason for which a watcher is canceled."""
 

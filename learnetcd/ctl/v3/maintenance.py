@@ -17,11 +17,11 @@ from contextlib import closing
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest, CompactionResponse
 from learnetcd.core.wire.rpcpb.maintenance import (
     AlarmAction,
-    AlarmMember,
     AlarmRequest,
     AlarmResponse,
     DefragmentRequest,
     DefragmentResponse,
+    alarm_in_words,
 )
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.failures import CommandEnded, Trouble, complain
@@ -100,9 +100,4 @@ def alarms(call: Call, request: AlarmRequest) -> AlarmResponse:
 
 def show_alarms(call: Call, answer: AlarmResponse) -> None:
     """Show alarms, with the space that etcdctl has behind each."""
-    show(call, answer, map(line, answer.alarms))
-
-
-def line(alarm: AlarmMember) -> str:
-    """Return an alarm in the simple format."""
-    return f"memberID:{alarm.memberID} alarm:{alarm.alarm.name} "
+    show(call, answer, map(alarm_in_words, answer.alarms))

@@ -29,6 +29,7 @@ from learnetcd.core.wire.proto3 import (
     BOOL,
     BYTES,
     CODECS,
+    MOST_NESTED,
     STRING,
     UINT32,
     Message,
@@ -42,26 +43,26 @@ Some = TypeVar("Some", bound=Message)
 
 
 def to_json(message: Message) -> str:
-    """Write a message."""
-    return fields(
-        (row.name, value_to_json(row, value))
-        for row in CODECS[type(message)].rows
-        if (value := getattr(message, row.name))
-        or (row.presence is Presence.UNION and value is not None)
-    )
+    """Write a message.
+
+    Messages may lie 300 deep in one another, and Python allows 1,000 calls. So each level
+    takes only one call here.
+    """
+    named = []
+    for row in CODECS[type(message)].rows:
+        value = getattr(message, row.name)
+        if value is None or not (value or row.presence is Presence.UNION):
+            continue
+        is_list = row.presence is Presence.REPEATED
+        texts = []
+        for one in value if is_list else (value,):
+            texts.append(to_json(one) if isinstance(one, Message) else scalar_to_json(row, one))
+        named.append((row.name, f"[{','.join(texts)}]" if is_list else texts[0]))
+    return fields(named)
 
 
-def value_to_json(row: Row, value: Any) -> str:  # noqa: ANN401  # as many types as the rows have
-    """Write what a field holds."""
-    if row.presence is Presence.REPEATED:
-        return f"[{','.join([one_to_json(row, one) for one in value])}]"
-    return one_to_json(row, value)
-
-
-def one_to_json(row: Row, value: Any) -> str:  # noqa: ANN401  # the same
-    """Write one value."""
-    if isinstance(value, Message):
-        return to_json(value)
+def scalar_to_json(row: Row, value: Any) -> str:  # noqa: ANN401  # as many types as the rows have
+    """Write a value that is no message."""
     if row.type is BYTES:
         return f'"{b64encode(value).decode()}"'
     if row.type is STRING:
@@ -81,6 +82,7 @@ class BadJson(ValueError):
     """The text is not such a message; one sentence says why."""
 
 
+TOO_DEEP = "the JSON lies too deep in itself"
 LONGEST_SHOWN = 60
 """How much of a wrong value an error quotes."""
 
@@ -117,13 +119,15 @@ def all_from_json(message: type[Some], body: bytes) -> Iterator[Some]:
         except BadJson:
             raise
         except RecursionError:
-            raise BadJson("the JSON lies too deep in itself") from None
+            raise BadJson(TOO_DEEP) from None
         except ValueError as error:
             raise BadJson(f"the body is not JSON: {error}") from None
 
 
-def read_message(message: type[Some], given: object, where: str) -> Some:
-    """Read an object."""
+def read_message(message: type[Some], given: object, where: str, depth: int = 0) -> Some:
+    """Read an object, which lies in so many others."""
+    if depth > MOST_NESTED:
+        raise BadJson(TOO_DEEP)
     if not isinstance(given, dict):
         raise expected("an object", given, where)
     values: dict[str, Any] = {}
@@ -136,9 +140,9 @@ def read_message(message: type[Some], given: object, where: str) -> Some:
             values.pop(member, None)
             member = row.name
         if row.presence is not Presence.REPEATED:
-            values[row.name] = read_one(row, value, row.name)
+            values[row.name] = read_one(row, value, row.name, depth)
         elif isinstance(value, list):
-            values[row.name] = tuple(read_one(row, one, row.name) for one in value)
+            values[row.name] = tuple(read_one(row, one, row.name, depth) for one in value)
         else:
             raise expected("a list", value, row.name)
     return message(**values)
@@ -151,12 +155,12 @@ def camel_case(name: str) -> str:
     return first + "".join(other[:1].upper() + other[1:] for other in others)
 
 
-def read_one(row: Row, value: object, where: str) -> Any:  # noqa: ANN401  # as many types as rows
+def read_one(row: Row, value: object, where: str, depth: int) -> Any:  # noqa: ANN401  # any type
     """Read one value."""
     if isinstance(row.type, type):
         if issubclass(row.type, IntEnum):
             return read_name(row.type, value, where)
-        return read_message(row.type, value, where)
+        return read_message(row.type, value, where, depth + 1)
     if row.type is BOOL:
         if not isinstance(value, bool):
             raise expected("true or false", value, where)

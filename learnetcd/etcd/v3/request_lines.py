@@ -22,6 +22,7 @@ from collections.abc import Iterator
 
 from learnetcd.core.member.v3_words import SIGNS
 from learnetcd.core.mvcc.key_range import TO_THE_END, end_of_prefix
+from learnetcd.core.mvcc.rules import TARGETS
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionRequest,
@@ -75,7 +76,7 @@ def etcdctl_of(message: Message, url: str, *flags: str) -> str:
     typed = shlex.join(["etcdctl", "--endpoints", url, *flags, *words])
     typed = f"ETCDCTL_API=3 {typed}"
     if isinstance(message, TxnRequest):
-        return f"printf {shlex.quote(typed_txn(message))} | {typed}"
+        return f"printf {shlex.quote(typed_txn(message))} | {typed}" if is_typable(message) else ""
     return typed if words else ""
 
 
@@ -130,6 +131,15 @@ def keys_of(key: bytes, range_end: bytes) -> list[str | bytes]:
 # --- transactions -------------------------------------------------------------------------------
 
 
+def is_typable(request: TxnRequest) -> bool:
+    """Whether etcdctl has words for it: it compares single keys, and nests no transactions."""
+    operations = (*request.success, *request.failure)
+    return all(one.request_txn is None for one in operations) and all(
+        one.target in TARGETS and one.result in SIGNS and not one.range_end
+        for one in request.compare
+    )
+
+
 def typed_txn(request: TxnRequest) -> str:
     r"""What `etcdctl txn` reads, for printf: `version("x") = "0"\n\nput x 1\n\nget x\n\n`."""
     parts = (
@@ -143,9 +153,11 @@ def typed_txn(request: TxnRequest) -> str:
 def typed_comparison(compare: Compare) -> str:
     """`version("x") = "0"`."""
     name = CompareTarget(compare.target).name.lower()
-    field = {"create": "create_revision", "mod": "mod_revision"}.get(name, name)
-    wanted = getattr(compare, field)
-    text = f"{wanted:x}" if name == "lease" else in_text(wanted) if name == "value" else str(wanted)
+    _, field = TARGETS[compare.target]
+    if name == "value":
+        text = in_text(compare.value or b"")
+    else:
+        text = format(getattr(compare, field) or 0, "x" if name == "lease" else "d")
     return f'{name}("{in_text(compare.key)}") {SIGNS[compare.result]} "{text}"'
 
 

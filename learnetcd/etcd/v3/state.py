@@ -22,7 +22,7 @@ from learnetcd.core.wire import crc32c
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.cluster import Member as ListedMember
 from learnetcd.core.wire.rpcpb.cluster import MemberListResponse
-from learnetcd.core.wire.rpcpb.maintenance import StatusResponse
+from learnetcd.core.wire.rpcpb.maintenance import StatusResponse, alarm_in_words
 
 
 def is_learner(member: Member) -> bool:
@@ -34,7 +34,6 @@ def status(member: Member) -> StatusResponse:
     """Say how this member is."""
     leader, v3 = member.raft.leader, member.v3
     without_leader = (errors.NO_LEADER.message,) if leader == NO_MEMBER else ()
-    alarms = (f"memberID:{one.memberID} alarm:{one.alarm.name} " for one in v3.store.alarms)
     return StatusResponse(
         header=header(member),
         version=SERVER_VERSION,
@@ -42,7 +41,7 @@ def status(member: Member) -> StatusResponse:
         raftIndex=member.raft.log.commit_index,
         raftTerm=member.raft.term,
         raftAppliedIndex=member.applied_index,
-        errors=(*without_leader, *alarms),
+        errors=(*without_leader, *map(alarm_in_words, v3.store.alarms)),
         dbSize=v3.database_bytes,
         dbSizeInUse=v3.database_bytes,
         isLearner=is_learner(member),

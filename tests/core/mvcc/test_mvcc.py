@@ -4,7 +4,7 @@ import importlib
 
 import pytest
 
-from learnetcd.core.mvcc import Mvcc, RefusedByRule, account_rules, rules
+from learnetcd.core.mvcc import Mvcc, RefusedByRule, account_rules, alarms, rules
 from learnetcd.core.tracing import Rule
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.internal import InternalRaftRequest
@@ -134,3 +134,8 @@ def test_a_key_that_is_deleted_and_put_again_begins_a_new_generation():
     assert [store.keys.get(b"a", revision) is not None for revision in range(2, 7)] == [
         *(True, True, False, False, True)
     ]
+
+
+def test_an_empty_alarm_in_the_log_raises_none():
+    """No database could hold it."""
+    assert alarms.after((), AlarmRequest(AlarmAction.ACTIVATE))[0] == ()

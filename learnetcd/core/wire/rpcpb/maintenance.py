@@ -50,6 +50,11 @@ class AlarmMember(Message):
     alarm: AlarmType = field(2, AlarmType)
 
 
+def alarm_in_words(alarm: AlarmMember) -> str:
+    """`memberID:7 alarm:NOSPACE `. A client may have raised a number that has no name."""
+    return f"memberID:{alarm.memberID} alarm:{getattr(alarm.alarm, 'name', alarm.alarm)} "
+
+
 @fast_dataclass(frozen=True, slots=True)
 class AlarmRequest(Message):
     """List the alarms, raise one or end one."""
