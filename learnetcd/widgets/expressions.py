@@ -71,6 +71,11 @@ class Expressions:
         """Show the cluster as it is now, if there is a picture of it."""
 
     @property
+    def seat(self) -> BrowserBridge:
+        """The old name of `bridge`."""
+        return self.bridge
+
+    @property
     def session(self) -> Session:
         """The session that is shown; another one while the user is in the past of real members."""
         return self.bridge.controller.session.full()

@@ -361,3 +361,7 @@ def test_the_page_has_the_colours_of_the_figures_and_asks_nobody_else():
     assert "http" not in sheet
     assert "@import" not in sheet
     assert "http" not in str(Cluster._esm)
+
+
+def test_the_bridge_keeps_its_old_name(c: Cluster):
+    assert c.seat is c.bridge
