@@ -64,7 +64,8 @@ class ClassVote:
             raise ValueError("each option has a letter and a count")
         if vote.right not in (None, *range(len(letters))):
             raise ValueError("the right option is one of them")
-        if not 0 <= vote.asked_at <= vote.answered_at:
+        is_open = vote.right is None  # then `answered_at` has no meaning yet
+        if vote.asked_at < 0 or not (is_open or vote.asked_at <= vote.answered_at):
             raise ValueError("a question comes before its answer")
         return vote
 

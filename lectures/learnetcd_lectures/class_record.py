@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 import os
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field, fields
 from datetime import datetime
@@ -86,15 +86,28 @@ class ClassRecord:
             kept = json.loads(path.read_text("utf-8"))
             votes = {line: ClassVote.of(vote) for line, vote in kept["votes"].items()}
             kept = {**kept, "votes": votes}
-            return ClassRecord(
+            record = ClassRecord(
                 **{one.name: kept[one.name] for one in fields(ClassRecord) if one.name in kept}
             )
+            record.check()
+            return record
         except OSError as error:
             raise UserError(f"{path} cannot be read: {error.strerror}.") from None
         except (ValueError, TypeError, KeyError, AttributeError):
             raise UserError(
                 f"{path} is no record of a class: `learnetcd class` writes them."
             ) from None
+
+    def check(self) -> None:
+        """Raise `ValueError` if a field that was read from a file is invalid."""
+        texts = (self.lecture, self.text, self.folder, self.began, self.page)
+        if not (
+            all(isinstance(text, str) for text in texts)
+            and all(isinstance(seconds, int | float) for seconds in (self.seconds, self.written))
+            and isinstance(self.place, int)
+            and self.place >= 0
+        ):
+            raise ValueError("a field has the wrong type")
 
 
 def home() -> Path:
@@ -104,16 +117,21 @@ def home() -> Path:
 
 def records(lecture: str = "", kind: str = RECORD) -> Iterator[Path]:
     """The records of a lecture, or of all; the latest first."""
-    paths = home().glob(f"{lecture or '*'}-*-*{kind}")
+    paths = home().glob(f"*-*-*{kind}")
     wanted = [one for one in paths if not lecture or one.name.rsplit("-", 2)[0] == lecture]
     return iter(sorted(wanted, key=lambda path: path.name.rsplit("-", 2)[1:], reverse=True))
 
 
+def readable(paths: Iterable[Path]) -> Iterator[ClassRecord]:
+    """The records in these files. A damaged file is skipped, so that it hides no other class."""
+    for path in paths:
+        with suppress(UserError):
+            yield ClassRecord.read(path)
+
+
 def unfinished(lecture: str, text: str) -> ClassRecord | None:
     """The class that was interrupted a short time ago, with the same text."""
-    record = None
-    with suppress(UserError):  # a damaged record must not keep a class from beginning
-        record = next(map(ClassRecord.read, records(lecture)), None)
+    record = next(readable(records(lecture)), None)
     if record is None or record.is_over or record.text != text:
         return None
     return record if time.time() - record.written < TAKEN_UP_WITHIN_S else None

@@ -14,8 +14,9 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
+from learnetcd.text import printable
 from learnetcd_lectures.class_record import ClassRecord, unfinished
-from learnetcd_lectures.comparison import comparison, files_named, votes_in
+from learnetcd_lectures.comparison import collect_votes, comparison, files_named
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.offered import SUFFIX, lecture_text, lectures
 from learnetcd_lectures.presentation import Presentation
@@ -64,8 +65,13 @@ def write_new(lecture: str | None, path: Path) -> None:
 
 def compare(words: list[str]) -> None:
     """Print how the classes answered, the latest class on the right."""
-    paths = [path for word in words or [""] for path in files_named(word)]
-    answered = [vote for path in paths for vote in votes_in(path) if sum(vote.counts)]
+    answered, unreadable = collect_votes(
+        [path for word in words or [""] for path in files_named(word)]
+    )
+    if unreadable and not answered:
+        raise UserError("\n".join(unreadable))
+    for reason in unreadable:
+        print(f"Skipped: {printable(reason)}", file=sys.stderr)
     if not answered:
         where = f"In {', '.join(words)}, no" if words else "No"
         raise UserError(f"{where} class has answered a question yet.")
@@ -81,28 +87,46 @@ def show_notes(light: bool) -> int:
 
 def give(args: argparse.Namespace) -> int:
     """The presenter's screen, and the students' pages, for this machine alone without --host."""
-    from learnetcd_lectures.room_server import lecturers_address, serving
+    from learnetcd_lectures.room_server import PORT, lecturers_address, serving
 
     name, text, folder = lecture_text(args.lecture)
     rehearsed = rehearse(parse(name, text), folder)
     record = None if args.anew else unfinished(name, text)
     record = record or ClassRecord.new(name, text, folder)
     record.is_open = True
-    try:
-        record.write()
-    except OSError as error:
-        raise UserError(f"{record.path} cannot be written: {error.strerror}.") from None
-    room = Room(record.path.with_suffix(".room"))
-    pages = serving(room, args.host, args.port) if args.host else serving(room, port=0)
+    room = room_of(record)
+    port = args.port or (PORT if args.host else 0)
+    pages = serving(room, args.host or "127.0.0.1", port)
     try:
         with pages as address:
             record.page = lecturers_address(room, address)
             return present(rehearsed, record, room, address if args.host else "", light=args.light)
     finally:  # also if the address can't be used
-        record.is_open = False
+        close(rehearsed, record)
+
+
+def room_of(record: ClassRecord) -> Room:
+    """The room of this class; an empty one in memory if its file is damaged or unwritable."""
+    try:
+        record.write()
+        return Room(record.path.with_suffix(".room"))
+    except (OSError, UserError):
+        return Room()
+
+
+def close(rehearsed: Rehearsed, record: ClassRecord) -> None:
+    """Save the record and the recordings, or say that nothing is kept."""
+    record.is_open = False
+    try:
         record.write()
         if kept := keep(rehearsed, record):
             print("The run, with the answers of the class:", *kept, sep="\n", file=sys.stderr)
+    except OSError as error:
+        print(
+            f"This class was not saved: {record.path.parent} cannot be written ({error.strerror})."
+            " Set XDG_STATE_HOME to a writable folder to keep classes.",
+            file=sys.stderr,
+        )
 
 
 def present(

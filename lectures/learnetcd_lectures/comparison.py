@@ -16,6 +16,7 @@ from datetime import datetime
 from pathlib import Path
 from string import ascii_uppercase
 
+from learnetcd.errors import UserError
 from learnetcd.simulator.class_vote import ClassVote
 from learnetcd.simulator.recording import HEADER, Recording
 from learnetcd.text import printable, read_text
@@ -32,10 +33,26 @@ def files_named(word: str) -> list[Path]:
     """A file with answers; or all such files of a lecture, and without a word those of all."""
     path = Path(word)
     is_file = bool(word) and path.is_file()
-    if is_file and (path.suffix == RECORD or read_text(path, "recording").startswith(HEADER)):
+    if is_file and (
+        path.suffix in (RECORD, RECORDING) or read_text(path, "recording").startswith(HEADER)
+    ):
         return [path]
     lecture = lecture_text(word)[0] if word else ""
     return [*records(lecture), *records(lecture, RECORDING)]
+
+
+def collect_votes(paths: Sequence[Path]) -> tuple[list[ClassVote], list[str]]:
+    """The answered questions in these files, and an error for each file that cannot be read."""
+    votes: list[ClassVote] = []
+    errors: list[str] = []
+    for path in paths:
+        try:
+            votes += [vote for vote in votes_in(path) if sum(vote.counts)]
+        except UserError as error:
+            errors.append(str(error) if str(path) in str(error) else f"{path}: {error}")
+        except OSError as error:
+            errors.append(f"{path} cannot be read: {error.strerror}.")
+    return votes, errors
 
 
 def votes_in(path: Path) -> Iterator[ClassVote]:

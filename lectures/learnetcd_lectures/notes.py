@@ -20,7 +20,7 @@ from textual.app import App, ComposeResult
 from textual.widgets import Static
 
 from learnetcd.errors import UserError
-from learnetcd_lectures.class_record import ClassRecord, records
+from learnetcd_lectures.class_record import ClassRecord, readable, records
 from learnetcd_lectures.lecture import Answered, Asked, Card, Done, Opened, Part, parse
 from learnetcd_lectures.rehearsal import Rehearsed, rehearse
 from learnetcd_tui.canvas import Line, wrap
@@ -81,10 +81,10 @@ class Notes(App[int]):
 
     def lines(self, width: int) -> list[Line]:
         """All lines."""
-        path = max(records(), key=lambda one: one.stat().st_mtime, default=None)
-        if path is None:
+        paths = sorted(filter(Path.is_file, records()), key=lambda one: -one.stat().st_mtime)
+        record = next(readable(paths), None)
+        if record is None:
             return [Line("No class has begun yet: start one with `learnetcd class election`.")]
-        record = ClassRecord.read(path)
         if record.text not in self.lectures:
             lecture = parse(record.lecture, record.text)
             self.lectures[record.text] = rehearse(lecture, Path(record.folder))
@@ -95,7 +95,7 @@ def notes(
     rehearsed: Rehearsed, record: ClassRecord, width: int, now: Callable[[], float]
 ) -> list[Line]:
     """What the lecturer reads at this place."""
-    parts, place = rehearsed.parts, record.place
+    parts, place = rehearsed.parts, min(record.place, len(rehearsed.parts) - 1)
     runs = record.is_open and place > 0
     seconds = record.seconds + (now() - record.written if runs else 0)
     head = Line(rehearsed.lecture.title, "title")

@@ -62,6 +62,8 @@ class Presenter(Application):
         self.presentation = presentation
         self.began = monotonic() - presentation.record.seconds
         self.address = address
+        self.has_warned = False
+        """Whether the lecturer knows that the record cannot be written."""
         self.turn()
         if address:
             self.lay_aside("Q")
@@ -222,7 +224,9 @@ class Presenter(Application):
         try:
             record.write()
         except OSError as error:
-            self.controller.notice = f"The record of this class can't be written: {error.strerror}."
+            if not self.has_warned:
+                self.controller.notice = f"This class is not being saved: {error.strerror}."
+            self.has_warned = True
         self.tell_notes()
 
     def tell_notes(self) -> None:

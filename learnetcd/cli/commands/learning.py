@@ -119,7 +119,10 @@ def add_class_options(parser: ArgumentParser) -> None:
         "(default: only this machine reaches the pages)",
     )
     parser.add_argument(
-        "--port", type=port, default=8000, metavar="N", help="--host: the port (default: 8000)"
+        "--port",
+        type=port,
+        metavar="N",
+        help="the port of the pages (default: 8000 with --host, otherwise any free port)",
     )
     parser.add_argument("--anew", action="store_true", help="begin anew after an interruption")
     parser.add_argument(
