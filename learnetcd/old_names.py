@@ -1,15 +1,17 @@
-"""Old names: a program that was written for an earlier learnetcd finds what it imports.
+"""Old names: programs written for an earlier release of learnetcd keep importing what they need.
 
     from learnetcd.raft import Raft, TWINS         learnetcd.core.raft, and its BROKEN_RULES
     from learnetcd.own import Voter                learnetcd.session.student_code
 
-Folders and pages have moved, and some got plainer names. Two tables map old names to new ones. A
-finder in Python's import system uses them: for an old path it returns the module of the new path,
-so there is never a second copy of a class. Type checkers find old paths by stubs
-(`packaging/old_path_stubs.py`). Our own code uses new names only (`tests/test_old_names.py`).
+Tables map the old names of modules and classes to the current ones. An import finder resolves an
+old path to the current module object, so there is never a second copy of a class. Type checkers
+find old paths through generated stubs (`packaging/old_path_stubs.py`). Our own code uses only
+current names (`tests/test_old_names.py`).
 
-Python 3.11 can hang when several threads import old paths for the first time at the same moment. So
-import first, then start threads.
+A new package must not take the name of a moved module, or its path would be resolved forever.
+
+Python 3.11 can deadlock when several threads import old paths for the first time at once. Import
+first, then start threads.
 
 Source: the Python reference, "The import system".
 """
@@ -19,14 +21,10 @@ from __future__ import annotations
 import sys
 from collections.abc import Sequence
 from importlib import import_module
+from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec, SourceFileLoader
+from importlib.util import find_spec
 from types import CodeType, ModuleType
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from importlib.abc import Loader, MetaPathFinder
-else:  # to import these two takes longer than all else that `import learnetcd` does
-    Loader = MetaPathFinder = object
 
 MOVED = {
     # packages
@@ -118,7 +116,14 @@ MOVED = {
     "widgets.told": "widgets.results",
     "recipes.demo.stage": "recipes.demo.demo_runner",
 }
-"""Old paths and new ones. A new path is looked up again, until the table has it no more."""
+"""Old and new paths below `learnetcd`. A module may have moved more than once."""
+
+MOVED_IN: dict[str, dict[str, str]] = {
+    "learnetcd": MOVED,
+    "learnetcd_lectures": {},
+    "learnetcd_lessons": {},
+}
+"""The moves within each top-level package."""
 
 RENAMED: dict[str, dict[str, str]] = {
     "core.raft": {"TWINS": "BROKEN_RULES", "Work": "Ready"},
@@ -186,67 +191,65 @@ A module that never moved has its old names itself, as `Answer = HttpAnswer`.
 """
 
 
-def new_path(path: str) -> str:
-    """The new path for an old one; the same path, if it never moved."""
+def new_path(path: str, package: str = "learnetcd") -> str:
+    """The current path of a module within its top-level package."""
     parts = path.split(".")
     for length in range(len(parts), 0, -1):
-        if (moved := MOVED.get(".".join(parts[:length]))) is not None:
-            return new_path(".".join([moved, *parts[length:]]))
+        if (moved := MOVED_IN[package].get(".".join(parts[:length]))) is not None:
+            return new_path(".".join([moved, *parts[length:]]), package)
     return path
 
 
 class OldPathLoader(Loader):
-    """Loads an old path by giving the module of the new one."""
+    """Loads an old path by returning the module at its current path."""
 
-    def __init__(self, path: str) -> None:
-        """`path` is the new one, without `learnetcd.`."""
-        self._path = path
+    def __init__(self, path: str, package: str = "learnetcd") -> None:
+        """`path` is the current path within `package`."""
+        self._name = f"{package}.{path}"
 
     def create_module(self, spec: ModuleSpec) -> ModuleType:
-        """Import it by its new path, and add the old names of what is in it."""
-        module = import_module(f"learnetcd.{self._path}")
+        """Import the module, and add the old names of its contents."""
+        module = import_module(self._name)
         self._spec = module.__spec__
         offered = getattr(module, "__all__", None)
-        for old, new in RENAMED.get(self._path, {}).items():
+        for old, new in RENAMED.get(self._name.removeprefix("learnetcd."), {}).items():
             setattr(module, old, getattr(module, new))
             if offered is not None and old not in offered:
                 offered.append(old)
         return module
 
     def exec_module(self, module: ModuleType) -> None:
-        """It has run already. But Python has just put the old path into it: restore the new one."""
+        """Restore the spec, which Python has just replaced. The module has already run."""
         module.__spec__ = self._spec
 
     def get_code(self, fullname: str) -> CodeType | None:
-        """For `python -m` with an old path."""
-        from importlib.util import find_spec
-
-        spec = find_spec(f"learnetcd.{self._path}")
-        assert spec is not None, f"{fullname} leads to {self._path}, which is not there"
+        """Support `python -m` with an old path."""
+        spec = find_spec(self._name)
+        assert spec is not None, f"{fullname} leads to {self._name}, which does not exist"
         assert isinstance(spec.loader, SourceFileLoader), "our modules are files"
         return spec.loader.get_code(spec.name)
 
 
 class OldPathFinder(MetaPathFinder):
-    """Finds the old paths of the table, and no others."""
+    """Finds the old paths in the tables, and no others."""
 
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
         """Find an old path."""
         package, _, old = fullname.partition(".")
-        if package != "learnetcd" or (new := new_path(old)) == old:
+        if package not in MOVED_IN or (new := new_path(old, package)) == old:
             return None
-        return ModuleSpec(fullname, OldPathLoader(new))
+        return ModuleSpec(fullname, OldPathLoader(new, package))
 
 
 def install() -> None:
-    """Put this finder first: an update may leave empty folders of the old names behind."""
+    """Put the finder first, since an upgrade may leave empty folders with the old names."""
     sys.meta_path.insert(0, OldPathFinder())
 
 
 def module_of(name: str) -> ModuleType:
-    """`learnetcd.raft` as an attribute, without an import of its own."""
+    """Resolve an attribute such as `learnetcd.raft` that was never imported explicitly."""
     if new_path(name) == name:
         raise AttributeError(f"module 'learnetcd' has no attribute {name!r}")
     return import_module(f"learnetcd.{name}")

@@ -32,7 +32,8 @@ class Additions(BuildHookInterface):  # type: ignore[type-arg, misc]
         self.folder = TemporaryDirectory()
         including = "force_include_editable" if version == "editable" else "force_include"
         self.run("old_path_stubs.py")
-        build_data[including][f"{self.folder.name}/learnetcd-stubs"] = "learnetcd-stubs"
+        for stubs in Path(self.folder.name).glob("*-stubs"):
+            build_data[including][str(stubs)] = stubs.name
         if self.is_compiled:
             self.run("compile.py")
             build_data[including][f"{self.folder.name}/learnetcd_compiled"] = "learnetcd_compiled"

@@ -2,10 +2,9 @@
 
     learnetcd-stubs/raft/__init__.pyi     from learnetcd.core.raft import *
 
-`learnetcd/old_names.py` answers for old paths while a program runs. Type checkers run nothing; they
-read the folder `learnetcd-stubs` of an installation instead (PEP 561). This page writes that folder
-from the same tables for each build (`build_hook.py`), so that nothing generated lies in the
-repository. `partial` tells the checker to look for all other modules in `learnetcd` itself.
+`learnetcd/old_names.py` resolves old paths at run time. Type checkers read a `PACKAGE-stubs` folder
+instead (PEP 561). Each build generates these folders from the same tables (`build_hook.py`), so no
+generated file is checked in. `partial` sends the checker to the package for all other modules.
 """
 
 import runpy
@@ -16,43 +15,39 @@ ROOT = Path(__file__).parents[1]
 OLD_NAMES = runpy.run_path(str(ROOT / "learnetcd/old_names.py"))
 
 
-def write_stubs(folder: Path) -> None:
-    """Write one stub for each old path of each module."""
+def write_stubs(folder: Path, package: str = "learnetcd") -> None:
+    """Write one stub for each old path of each module of a top-level package."""
     folder.mkdir(exist_ok=True)
     (folder / "py.typed").write_text("partial\n")
-    for file in sorted((ROOT / "learnetcd").rglob("*.py")):
-        page = file.relative_to(ROOT / "learnetcd")
-        is_package = page.name == "__init__.py"
-        module = ".".join((page.parent if is_package else page.with_suffix("")).parts)
-        for old_path in earlier_paths(module):
+    source = ROOT / package.partition("_")[2] / package
+    for file in sorted(source.rglob("*.py")):
+        path = file.relative_to(source)
+        is_package = path.name == "__init__.py"
+        module = ".".join((path.parent if is_package else path.with_suffix("")).parts)
+        for old_path in earlier_paths(module, OLD_NAMES["MOVED_IN"][package]):
             place = folder.joinpath(*old_path.split("."))
             stub = place / "__init__.pyi" if is_package else place.with_suffix(".pyi")
             stub.parent.mkdir(parents=True, exist_ok=True)
-            stub.write_text(stub_of(module))
+            stub.write_text(stub_of(f"{package}.{module}"))
 
 
-def earlier_paths(module: str) -> set[str]:
-    """Every path that has led to a module, without `learnetcd.`.
-
-    A page may have moved more than once, so each path found is looked up again.
-    """
+def earlier_paths(module: str, moved: dict[str, str]) -> set[str]:
+    """Every earlier path of a module within its package. It may have moved more than once."""
     found = set()
-    for old, new in OLD_NAMES["MOVED"].items():
+    for old, new in moved.items():
         if f"{module}.".startswith(f"{new}."):
             earlier = old + module.removeprefix(new)
-            found |= {earlier} | earlier_paths(earlier)
+            found |= {earlier} | earlier_paths(earlier, moved)
     return found
 
 
 def stub_of(module: str) -> str:
     """One line for the module, and one for each name that has changed in it."""
-    renamed = OLD_NAMES["RENAMED"].get(module, {})
-    lines = [
-        f"from learnetcd.{module} import *",
-        *(f"{old} = {new}" for old, new in renamed.items()),
-    ]
+    renamed = OLD_NAMES["RENAMED"].get(module.removeprefix("learnetcd."), {})
+    lines = [f"from {module} import *", *(f"{old} = {new}" for old, new in renamed.items())]
     return "\n".join(lines) + "\n"
 
 
 if __name__ == "__main__":
-    write_stubs(Path(sys.argv[1], "learnetcd-stubs"))
+    for name in OLD_NAMES["MOVED_IN"]:
+        write_stubs(Path(sys.argv[1], f"{name}-stubs"), name)

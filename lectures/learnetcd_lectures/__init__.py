@@ -20,3 +20,5 @@ one of `learnetcd tui`, with slides over it. Students answer on their phones:
 | the two screens | `big_type` `slides` `presenter` `notes` |
 | the command | `command` |
 """
+
+import learnetcd  # noqa: F401  # installs the finder for this package's old module paths

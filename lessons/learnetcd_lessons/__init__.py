@@ -16,3 +16,5 @@ Pages, in reading order: `beliefs`, `glossary`, `exercise`, `one_page`, `chapter
 `belief_test`, `certificate` and `certificate_command`. And `book`, an old path: the book is a
 package of its own now.
 """
+
+import learnetcd  # noqa: F401  # installs the finder for this package's old module paths
