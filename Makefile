@@ -103,7 +103,7 @@ wheel:
 		lectures/learnetcd_lectures | sed -E 's#^(tui|lessons|book|lectures)/##' | LC_ALL=C sort > build/wheel/expected
 	diff build/wheel/expected build/wheel/packed
 	build/wheel/venv/bin/python -m pip install --quiet build/wheel/*.whl
-	cd build/wheel && venv/bin/learnetcd --version && venv/bin/python -c "import learnetcd_tui, learnetcd_lessons.lint, learnetcd_book.command, learnetcd_lectures.command"
+	cd build/wheel && venv/bin/learnetcd --version && venv/bin/python -c "import learnetcd_tui, learnetcd_lessons.authoring.lint, learnetcd_book.command, learnetcd_lectures.command"
 
 format: $(VENV)/installed-dev
 	$(BIN)/ruff check --fix

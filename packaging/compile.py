@@ -43,14 +43,16 @@ LEVEL = os.environ.get("LEARNETCD_COMPILE_LEVEL", "2")
 COMPILED = """
 core/member/*  core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
 etcd/api/*  etcd/disk/*  etcd/disk/bolt/*  etcd/peer/*
-simulator/clients  simulator/deciding  simulator/decisions/*  simulator/disk  simulator/disk_faults
-simulator/file_disk  simulator/initial_disk  simulator/linearizability  simulator/machine
-simulator/moment  simulator/network  simulator/request_words  simulator/setup  simulator/timeline
-simulator/world  simulator/history  simulator/interventions  simulator/invariants/*
-server/connection  server/http_capture  server/http_reader  server/http_writer
-server/link  server/member_driver  server/poller  server/trace_fanout
-verification/model_checker  verification/moves  verification/random_scheduler
-verification/state_key  verification/swarm  verification/swarm_plans
+simulator/clients  simulator/transitions  simulator/decisions/*  simulator/disks/disk
+simulator/disks/disk_faults  simulator/disks/file_disk  simulator/disks/initial_disk
+simulator/histories/linearizability  simulator/machine  simulator/world_queries  simulator/network
+simulator/request_words  simulator/setup  simulator/timeline  simulator/world
+simulator/histories/history  simulator/interventions  simulator/invariants/*  server/http/connection
+server/http/capture  server/http/reader  server/http/writer  server/transport/link
+server/member_driver  server/http/poller  server/observe/trace_fanout
+verification/model/model_checker  verification/model/moves
+verification/random_runs/random_scheduler  verification/model/state_key
+verification/random_runs/swarm  verification/random_runs/swarm_plans
 """
 """The pages that a member, a simulated cluster or a check runs again and again."""
 

@@ -11,8 +11,8 @@ from pathlib import Path
 from tempfile import mkdtemp
 from urllib.request import HTTPSHandler, OpenerDirector, ProxyHandler, build_opener
 
-from learnetcd.server import certificates
-from learnetcd.server.certificates import Signed, make_authority, make_certificate
+from learnetcd.server.secure import certificates
+from learnetcd.server.secure.certificates import Signed, make_authority, make_certificate
 from tests.processes import TIMEOUT_S, environment, free_ports, url_of
 
 

@@ -5,6 +5,7 @@ Each check takes the root of a source tree, so that the tests at the end can sho
 
 import ast
 import re
+from collections import Counter
 from collections.abc import Iterator
 from functools import cache
 from itertools import pairwise
@@ -90,11 +91,11 @@ EXEMPT = {
     # Asks graphviz where the boxes of a graph stand.
     "learnetcd/session/figures/layout.py": {"subprocess"},
     # Do the runs, in processes and on other machines, and watch the clock; the runs are pure.
-    "learnetcd/verification/pool.py": {"concurrent", "os", "subprocess", "time"},
-    "learnetcd/verification/workers.py": {"logging"},
-    "learnetcd/verification/runner.py": {"concurrent", "time"},
+    "learnetcd/verification/jobs/pool.py": {"concurrent", "os", "subprocess", "time"},
+    "learnetcd/verification/jobs/workers.py": {"logging"},
+    "learnetcd/verification/jobs/runner.py": {"concurrent", "time"},
     # Keeps its way to the parent free of what a reader's file prints.
-    "learnetcd/verification/child.py": {"os"},
+    "learnetcd/verification/jobs/child.py": {"os"},
     # Runs a reader's file in a process of its own.
     "learnetcd/session/student_code/subprocess_run.py": {"os", "signal", "subprocess"},
 }
@@ -134,7 +135,8 @@ def modules(root: Path) -> list[str]:
     """Every Python file of the two packages, as a path from the root."""
     files = [*root.glob("learnetcd/**/*.py"), *root.glob("tui/**/*.py")]
     # What lies in a chapter is for learners: stubs and solutions are no pages of ours.
-    files += root.glob("lessons/learnetcd_lessons/*.py")
+    lessons = root.glob("lessons/learnetcd_lessons/**/*.py")
+    files += [file for file in lessons if not {"chapters", "chapter_template"} & {*file.parts}]
     files += root.glob("book/**/*.py")
     files += root.glob("lectures/**/*.py")
     return sorted(file.relative_to(root).as_posix() for file in files)
@@ -299,7 +301,7 @@ def wrong_lists_of_pages(root: Path) -> list[str]:
         if not path.endswith("/__init__.py") or path == "learnetcd/__init__.py" or len(there) < 2:
             continue  # a page of its own, the list of folders, or nothing to list
         text = ast.get_docstring(parsed((root / path).read_text(encoding="utf-8"))) or ""
-        named = re.findall(r"`(\w+)`", text.partition("ages, in reading order")[2])
+        named = re.findall(r"`(\w+)`", text.partition(", in reading order")[2])
         packages = {page.parent.name for page in (root / path).parent.glob("*/__init__.py")}
         if sorted(set(named) - packages) != sorted(there) or len(named) != len(set(named)):
             wrong.append(f"{path}: {', '.join(sorted(there ^ set(named)))}")
@@ -339,6 +341,11 @@ def test_each_step_of_a_write_names_a_function_that_is_there():
     assert steps_that_lead_nowhere(ROOT) == []
 
 
+def test_no_folder_has_too_many_modules_to_take_in():
+    sizes = Counter(Path(path).parent for path in modules(ROOT) if "__init__" not in path)
+    assert {str(folder): size for folder, size in sizes.items() if size > 30} == {}
+
+
 def test_each_package_lists_its_pages():
     assert wrong_lists_of_pages(ROOT) == []
 
@@ -375,12 +382,12 @@ def write(root: Path, path: str, text: str) -> None:
         ("learnetcd/core/raft/log.py", "def later():\n    from learnetcd.etcd.api import keys"),
         ("learnetcd/simulator/world.py", "from learnetcd.cli.simulate import run_replay"),
         ("learnetcd/cli/simulate.py", "import learnetcd_tui"),
-        ("learnetcd/verification/swarm.py", "from learnetcd.cli import main"),
+        ("learnetcd/verification/random_runs/swarm.py", "from learnetcd.cli import main"),
         ("learnetcd/errors.py", "from learnetcd.core.tracing import events"),
         ("tui/learnetcd_tui/main.py", "from learnetcd.cli import main"),
-        ("tui/learnetcd_tui/main.py", "from learnetcd_lessons.run import Run"),
-        ("lessons/learnetcd_lessons/lint.py", "from learnetcd_book import frames"),
-        ("lessons/learnetcd_lessons/lint.py", "from learnetcd_lectures.room import Room"),
+        ("tui/learnetcd_tui/main.py", "from learnetcd_lessons.checks.run import Run"),
+        ("lessons/learnetcd_lessons/authoring/lint.py", "from learnetcd_book import frames"),
+        ("lessons/learnetcd_lessons/authoring/lint.py", "from learnetcd_lectures.room import Room"),
     ],
 )
 def test_an_import_against_the_arrows_is_noticed(tmp_path: Path, path: str, statement: str):
@@ -402,7 +409,10 @@ def test_an_import_against_the_arrows_is_noticed(tmp_path: Path, path: str, stat
         ("tui/learnetcd_tui/main.py", "from learnetcd_tui.application import Application"),
         ("tui/learnetcd_tui/panes/log.py", "from ..words import WORDS"),
         ("lessons/learnetcd_lessons/command.py", "from learnetcd_tui.main import run"),
-        ("lectures/learnetcd_lectures/room.py", "from learnetcd_lessons.lesson import read"),
+        (
+            "lectures/learnetcd_lectures/room.py",
+            "from learnetcd_lessons.content.lesson import read",
+        ),
     ],
 )
 def test_an_import_along_the_arrows_is_left_in_peace(tmp_path: Path, path: str, statement: str):

@@ -11,7 +11,7 @@ from shutil import copytree
 import pytest
 
 from learnetcd import cli
-from learnetcd.session.remote_events import RemoteEvents
+from learnetcd.session.real.remote_events import RemoteEvents
 from learnetcd.session.session import Session
 
 RELEASED = Path(__file__).parent / "released/3abfd9b"

@@ -12,13 +12,20 @@ from pathlib import Path
 import pytest
 
 import learnetcd
-from learnetcd.old_names import MOVED, RENAMED, new_path
+from learnetcd.old_names import MOVED_IN, RENAMED, new_path
 from tests.places import ROOT
 
 
-@pytest.mark.parametrize("old", MOVED)
-def test_an_old_path_leads_to_the_module_that_stands_under_the_new_one(old: str):
-    assert import_module(f"learnetcd.{old}") is import_module(f"learnetcd.{new_path(old)}")
+@pytest.mark.parametrize(
+    ("package", "old"), [(package, old) for package, moved in MOVED_IN.items() for old in moved]
+)
+def test_an_old_path_imports_the_module_at_the_new_one(package: str, old: str):
+    assert import_module(f"{package}.{old}") is import_module(f"{package}.{new_path(old, package)}")
+
+
+@pytest.mark.parametrize("old", ["learnetcd_lessons.cells", "learnetcd_lectures.offered"])
+def test_an_old_path_works_as_the_first_import_of_a_program(old: str):
+    subprocess.run([sys.executable, "-c", f"import {old}"], check=True)
 
 
 @pytest.mark.parametrize(
@@ -26,7 +33,7 @@ def test_an_old_path_leads_to_the_module_that_stands_under_the_new_one(old: str)
     [
         ("raft.rules", "core.raft.rules"),
         ("raft.twins", "core.raft.broken_rules"),
-        ("checking.history", "simulator.history"),
+        ("checking.history", "simulator.histories.history"),
         ("survival.command", "cli.check_cluster"),
         ("session.session", "session.session"),
         ("raftery", "raftery"),
@@ -63,7 +70,7 @@ def test_rules_are_switched_by_the_argument_that_the_first_release_had():
 
 
 def test_chapters_find_old_names_in_the_modules_of_the_lessons():
-    from learnetcd_lessons import run, verdict
+    from learnetcd_lessons.checks import run, verdict
 
     assert run.Told is run.Happening
     assert verdict.Verdict is verdict.ExerciseResult
@@ -116,6 +123,10 @@ reveal_type((majority, draw, TWINS))
     assert "Any" not in checked.stdout
 
 
+def read(file: str) -> str:
+    return (ROOT / file).read_text("utf-8")
+
+
 def test_our_own_code_and_docs_use_no_old_path():
     """So that the table can go one day."""
     told = {
@@ -131,8 +142,8 @@ def test_our_own_code_and_docs_use_no_old_path():
         f"{file}: {path}"
         for file in set(files.split()) - told - {"CHANGELOG.md"}
         if not file.startswith("tests/released/")
-        for path in re.findall(r"\blearnetcd\.([a-z_.]+\w)", (ROOT / file).read_text("utf-8"))
-        if new_path(path) != path
+        for package, path in re.findall(r"\b(learnetcd\w*)\.([a-z_.]+\w)", read(file))
+        if package in MOVED_IN and new_path(path, package) != path
     ]
     assert old == []
 

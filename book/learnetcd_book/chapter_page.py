@@ -4,7 +4,8 @@
     ```{quiz} who_is_needed     the question; each answer unfolds and says what is behind it
     ```{exercise} next_leader   the task, and the command that checks it
 
-Paragraphs stay as they are. Cells come with what they print and show (`learnetcd_lessons.output`).
+Paragraphs stay as they are. Cells come with what they print and show
+(`learnetcd_lessons.terminal.output`).
 """
 
 from __future__ import annotations
@@ -17,10 +18,9 @@ from typing import Any
 from learnetcd.session.figures.figure import Figure
 from learnetcd.session.sources import source_of
 from learnetcd_book import frames
-from learnetcd_lessons import cells, configurations, guiding, lesson, notebook, sheet
-from learnetcd_lessons.beliefs import BELIEFS
-from learnetcd_lessons.chapter import QUIZ, Chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks import configurations
+from learnetcd_lessons.checks.beliefs import BELIEFS
+from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
     Exercise,
@@ -32,8 +32,13 @@ from learnetcd_lessons.exercise import (
     Round,
     Wrong,
 )
-from learnetcd_lessons.judging import to_open
-from learnetcd_lessons.output import Output, outputs
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import QUIZ, Chapter
+from learnetcd_lessons.grading import answer_sheet
+from learnetcd_lessons.grading.judging import to_open
+from learnetcd_lessons.jupyter import cells, notebook
+from learnetcd_lessons.terminal import pages
+from learnetcd_lessons.terminal.output import Output, outputs
 
 
 def chapter_page(chapter: Chapter) -> str:
@@ -116,7 +121,7 @@ def raw(markup: str) -> str:
 def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
     """A question; each answer opens, and says what is behind it."""
     rows = [f"<p><strong>A question.</strong> {markup(quiz.question)}</p>"]
-    for option in sheet.shuffled(quiz):
+    for option in answer_sheet.shuffled(quiz):
         if isinstance(option, Right):
             said = f"Right. {markup(option.because)}"
         else:
@@ -142,9 +147,9 @@ def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
     lines = [f"````{{admonition}} Exercise {id_}: {exercise.title}", ":class: exercise", ""]
     lines += [exercise.task.strip(), ""]
     if isinstance(exercise, Predict):
-        lines += [f"```text\n{sheet.legend(exercise)}```", ""]
+        lines += [f"```text\n{answer_sheet.legend(exercise)}```", ""]
         for number, one in enumerate(exercise.rounds, 1):
-            seen = "\n".join(sheet.before(one))
+            seen = "\n".join(answer_sheet.before(one))
             lines += [f"**{number}.** {one.question}", "", f"```text\n{seen}\n```", ""]
             lines += [answers_block(one, f"{id_} {number}"), ""]
     lines += [f"`learnetcd lesson check {id_}`", "````"]
@@ -173,13 +178,13 @@ def answers_block(one: Round, name: str) -> str:
 
     `name` is the exercise and the question, for pages that remember the answer.
     """
-    right = sheet.right_option(one, sheet.played(one)[0].world)
+    right = answer_sheet.right_option(one, answer_sheet.played(one)[0].world)
     buttons = []
     for place, option in enumerate(one.options):
         reply = "Yes, so it is." if place == right else f"No. It is: {one.options[right].text}."
         summary = f"<summary>{markup(option.text)}</summary>"
         buttons.append(f"<details>{summary}<p>{markup(reply)}</p></details>")
-    figure = cells.picture_of(guiding.played(sheet.scene_of(one)))
+    figure = cells.picture_of(pages.played(answer_sheet.scene_of(one)))
     run = (
         f'<details class="run"><summary>The run, for after your answer</summary>'
         f'<div class="run">{figure.svg}</div><pre>{html.escape(figure.text)}</pre></details>'

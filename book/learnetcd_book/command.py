@@ -26,10 +26,10 @@ from typing import TypeVar
 
 from learnetcd.errors import UserError
 from learnetcd_book import registers, scene_pages
-from learnetcd_lessons import guiding
-from learnetcd_lessons.chapter import chapter_by_number, chapters
-from learnetcd_lessons.judging import to_open
-from learnetcd_lessons.lab import needs
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.grading.judging import to_open
+from learnetcd_lessons.jupyter.lab import needs
+from learnetcd_lessons.terminal import pages
 
 HERE = Path(__file__).parent
 Made = TypeVar("Made")
@@ -120,7 +120,7 @@ def recorded_run(name: str, number: int) -> str:
     from learnetcd_book import frames  # of the extra `book`, too
 
     chapter = chapter_by_number(number)
-    return frames.file_of(name, guiding.played(chapter.scene(name)), to_open(chapter, name))
+    return frames.file_of(name, pages.played(chapter.scene(name)), to_open(chapter, name))
 
 
 def script(*, has_python: bool) -> str:

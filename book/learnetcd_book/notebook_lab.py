@@ -21,7 +21,7 @@ from typing import Any
 import learnetcd
 from learnetcd.errors import UserError
 from learnetcd_book.python_runtime import SOURCE
-from learnetcd_lessons.folder import write
+from learnetcd_lessons.grading.folder import write
 
 LOCK = "pyodide-lock.json"
 LISTED = ("micropip", "ipython", "jedi", "typing-extensions")

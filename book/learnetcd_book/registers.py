@@ -21,11 +21,11 @@ from importlib import import_module
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.core.raft.rules import Rules
 from learnetcd.core.tracing import Rule, TraceEvent
-from learnetcd_lessons import lesson
-from learnetcd_lessons.beliefs import BELIEFS, CLAIMS
-from learnetcd_lessons.chapter import Chapter, chapters
-from learnetcd_lessons.course import PATHS
-from learnetcd_lessons.glossary import GLOSSARY
+from learnetcd_lessons.checks.beliefs import BELIEFS, CLAIMS
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.content.glossary import GLOSSARY
 
 TRACING = ("elections", "replication", "membership", "storage", "clients")
 """The modules of trace events, in reading order."""

@@ -16,11 +16,11 @@ from collections.abc import Iterator
 from itertools import groupby
 
 from learnetcd.session.controller.start_here import START_HERE
-from learnetcd.simulator.library import load_scene, scene_names, scenes
-from learnetcd.simulator.scenario import Scene
+from learnetcd.simulator.language.library import load_scene, scene_names, scenes
+from learnetcd.simulator.language.scene_file import Scene
 from learnetcd_book import frames, registers
-from learnetcd_lessons import guiding
-from learnetcd_lessons.chapter import chapters
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.terminal import pages as guiding
 
 LINKED = '<details class="frames" open><summary>The run of this link</summary></details>'
 """The stepper for the run in the page's own address."""

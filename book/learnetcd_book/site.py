@@ -14,9 +14,9 @@ from argparse import Namespace
 from pathlib import Path
 
 from learnetcd_book import command, notebook_lab, python_runtime
-from learnetcd_lessons.chapter import chapters
-from learnetcd_lessons.lab import needs
-from learnetcd_lessons.notebook import text_of
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.jupyter.lab import needs
+from learnetcd_lessons.jupyter.notebook import text_of
 
 
 def run(args: Namespace) -> int:

@@ -23,11 +23,11 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd.simulator.share import read_code
-from learnetcd_lessons import folder
-from learnetcd_lessons.chapter import chapter_by_id, exercise_by_id
-from learnetcd_lessons.guiding import Notebook, exercise_pages
-from learnetcd_lessons.judging import judge
-from learnetcd_lessons.progress import Progress
+from learnetcd_lessons.content.chapter import chapter_by_id, exercise_by_id
+from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.judging import judge
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.terminal.pages import Notebook, exercise_pages
 
 HERE = Path("/lessons")
 """The learner's folder."""

@@ -18,16 +18,16 @@ from pathlib import Path
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.session.figures.operations import operations as drawn
 from learnetcd.session.student_code.trial import loaded_after_trial
-from learnetcd.simulator.history import histories as histories_of
-from learnetcd.simulator.history import judged, witnessed
+from learnetcd.simulator.histories.history import histories as histories_of
+from learnetcd.simulator.histories.history import judged, witnessed
 from learnetcd.simulator.recording import Recording
 from learnetcd.text import count
-from learnetcd.verification import runner
-from learnetcd.verification.mutant import Mutant
-from learnetcd.verification.mutants import MUTANTS
-from learnetcd.verification.pool import SOUND, Report
-from learnetcd.verification.progress_line import ProgressLine
-from learnetcd.verification.verdict import LINEARIZABILITY
+from learnetcd.verification.jobs import runner
+from learnetcd.verification.jobs.pool import SOUND, Report
+from learnetcd.verification.jobs.progress_line import ProgressLine
+from learnetcd.verification.mutation.mutant import Mutant
+from learnetcd.verification.mutation.mutants import MUTANTS
+from learnetcd.verification.random_runs.verdict import LINEARIZABILITY
 
 SECONDS_A_MUTANT = 8.0
 """The CPU time of random runs, before scenes and unit tests run."""
@@ -205,8 +205,8 @@ def crash_line(tally: runner.CrashTally) -> str:
 
 def run_scenes(args: Namespace) -> int:
     """`learnetcd check scenes`: does every scene show its claim?"""
-    from learnetcd.simulator.library import load_scene, scene_names
-    from learnetcd.simulator.scene_runner import play
+    from learnetcd.simulator.language.library import load_scene, scene_names
+    from learnetcd.simulator.language.scene_runner import play
 
     names: Sequence[str] = args.names or scene_names()
     if not names:

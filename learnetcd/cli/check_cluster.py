@@ -15,7 +15,7 @@ import time
 from argparse import Namespace
 from pathlib import Path
 
-from learnetcd.server.local_member import refuse_unless_etcd_is_here
+from learnetcd.server.local.local_member import refuse_unless_etcd_is_here
 from learnetcd.session.figures.operations import operations as drawn
 from learnetcd.text import count
 from learnetcd.verification.fault_injection.fault_test import (

@@ -22,20 +22,20 @@ from learnetcd.core.raft.overrides import OURS, Overrides
 from learnetcd.errors import UserError
 from learnetcd.resource_limits import what_ran_out
 from learnetcd.server import journal
-from learnetcd.server.configuration import read_settings
-from learnetcd.server.data import is_proxy_wanted
-from learnetcd.server.discovery import ClusterIsFull
-from learnetcd.server.help import help_text
+from learnetcd.server.bootstrap.discovery import ClusterIsFull
+from learnetcd.server.data_directory import is_proxy_wanted
 from learnetcd.server.notify import tell_systemd_ready
-from learnetcd.server.peers import Removed
-from learnetcd.server.recording import Recorder, Start, Write
+from learnetcd.server.observe.recording import Recorder, Start, Write
+from learnetcd.server.options.configuration import read_settings
+from learnetcd.server.options.help import help_text
+from learnetcd.server.options.setting_sources import WrongUsage
+from learnetcd.server.options.settings import Settings
 from learnetcd.server.server import Server, end_by, serve_until_ended
-from learnetcd.server.settings import Settings
-from learnetcd.server.sources import WrongUsage
+from learnetcd.server.transport.peers import Removed
 from learnetcd.text import printable_lines, read_text
 
 if TYPE_CHECKING:
-    from learnetcd.server.trace_stream import Words
+    from learnetcd.server.observe.trace_stream import Words
 
 HELP = {"--help", "-help", "-h"}
 VERSION = {"--version", "-version"}
@@ -135,7 +135,7 @@ def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
 
 def serve_proxy(settings: Settings) -> int:
     """Run a proxy."""
-    from learnetcd.server import proxy  # only proxies load it
+    from learnetcd.server.v2proxy import proxy  # only proxies load it
 
     return proxy.serve_until_ended(settings)
 
@@ -145,8 +145,8 @@ def words_of(settings: Settings) -> Words | None:
     if not settings.trace_stream:
         return None
     # Only servers with a trace stream load these.
-    from learnetcd.server.trace_stream import Words
-    from learnetcd.session.member_status import status_of
+    from learnetcd.server.observe.trace_stream import Words
+    from learnetcd.session.real.member_status import status_of
     from learnetcd.simulator.sentences import event_sentence
 
     return Words(event_sentence, status_of)

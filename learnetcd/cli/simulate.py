@@ -22,10 +22,10 @@ from time import monotonic
 
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
-from learnetcd.simulator.library import load_scene
+from learnetcd.simulator.language.library import load_scene
+from learnetcd.simulator.language.scene_file import Line, Scene
+from learnetcd.simulator.language.scene_runner import Result, SceneRunner, improvise, play
 from learnetcd.simulator.recording import BREAKS_OFF, Recording
-from learnetcd.simulator.scenario import Line, Scene
-from learnetcd.simulator.scene_runner import Result, SceneRunner, improvise, play
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import opened
 from learnetcd.simulator.statelines import state_lines
@@ -33,7 +33,7 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.words import client_line
 from learnetcd.simulator.world import World
 from learnetcd.text import harmless, printable, printable_lines
-from learnetcd.verification.progress_line import ProgressLine
+from learnetcd.verification.jobs.progress_line import ProgressLine
 
 
 def run_simulate(args: Namespace) -> int:

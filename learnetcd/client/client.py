@@ -26,8 +26,8 @@ from learnetcd.client.http_transport import HttpTransport
 from learnetcd.client.watch import Watch
 from learnetcd.core.store.path import clean
 from learnetcd.errors import UserError
-from learnetcd.server.credentials import Credentials
-from learnetcd.server.http_client import NOTHING_SHOWN
+from learnetcd.server.http.client import NOTHING_SHOWN
+from learnetcd.server.secure.credentials import Credentials
 
 ANSWER_S = 8.0
 """The limit for one answer. A member that can't commit a write says so after 7 s: 5 s and twice the

@@ -33,7 +33,7 @@ from learnetcd.client.answer import (
     change_from,
 )
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.server.http_client import NoAnswer, NotAsked, NotBelieved
+from learnetcd.server.http.client import NoAnswer, NotAsked, NotBelieved
 
 Answer = TypeVar("Answer")
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}

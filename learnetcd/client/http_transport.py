@@ -19,7 +19,7 @@ from urllib.parse import urlsplit
 import trio
 
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.server.http_client import (
+from learnetcd.server.http.client import (
     PORTS,
     ClientConnection,
     HttpClient,

@@ -29,7 +29,7 @@ import trio
 
 from learnetcd.client.answer import Change
 from learnetcd.client.failover import Members, etcd_index, understood
-from learnetcd.server.http_client import NoAnswer
+from learnetcd.server.http.client import NoAnswer
 
 ASK_ANEW_S = 10.0
 """How long to wait at one member before asking the next one."""

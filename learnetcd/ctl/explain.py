@@ -10,10 +10,10 @@
        Watchers of /msg and of the directories above it got the event: set.
 
 A learnetcd member sends the sentences of its own trace with its answer, if the request has the
-header `X-Learnetcd-Explain` (`learnetcd/server/explaining.py`). For a real etcd, the explanation
-uses three things that a client can see. Each answer has `X-Etcd-Index` (changes of the store),
-`X-Raft-Index` (entries of the log) and `X-Raft-Term`. `/v2/members/leader` names the leader. And a
-watch from the index of the change returns its event at once, from the history.
+header `X-Learnetcd-Explain` (`learnetcd/server/http/explain_header.py`). For a real etcd, the
+explanation uses three things that a client can see. Each answer has `X-Etcd-Index` (changes of the
+store), `X-Raft-Index` (entries of the log) and `X-Raft-Term`. `/v2/members/leader` names the
+leader. And a watch from the index of the change returns its event at once, from the history.
 
 The work of the other members is not visible this way; `learnetcd tui` shows it.
 

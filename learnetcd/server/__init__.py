@@ -4,21 +4,19 @@ The core never reads a clock, a socket or a file. This package does it for the c
 second driver beside the simulator: it puts the same inputs into the same `Member`, but here a timer
 is a timer, a message comes from a socket, and a write ends in a file that must be synced.
 
-| about | pages, in reading order |
+| package | contents |
 |---|---|
-| one server | `clock` `data` `waiting_client` `group_commit` `purging` `member_driver` `server` |
-| its clients | `http_reader` `http_writer` `connection` `poller` `http_server` `passwords` |
-| | `task_pool` `explaining` |
-| the v3 API | the package `v3` |
-| the other members | `response_reader` `http_client` `forward_proxy` `link` `peers` |
-| the first start | `discovery` `srv` `resolving` `joining` `publishing` |
-| TLS | `credentials` `tls_errors` `tls` `tls_trial` `tls_settings` `certificates` |
-| settings | `values` `flags` `environment_file` `successors` `sources` `settings` `retention` |
-| | `configuration` `help` |
-| the proxy | `director` `upstream` `proxy` |
-| what the operator sees | `journal` `leadership` `notify` `usage` |
-| recordings and traces | `recording` `log_tail` `trace_fanout` `trace_stream` `attachment` |
-| a cluster on this machine | `local_member` `local_cluster` `tutorial_cluster` |
-| members that are stepped | `gates` `held_tasks` `temporary_folder` `held_folder` `http_capture` |
-| | `held_cluster` `cluster_thread` |
+| `options` | flags, environment variables and configuration files |
+| `http` | HTTP/1.1, for clients and for requests to peers |
+| `v3` | gRPC, its JSON gateway and the v3 services |
+| `transport` | connections between members |
+| `secure` | TLS, certificates and passwords |
+| `bootstrap` | discovery and the first start |
+| `observe` | recordings, traces and process metrics |
+| `v2proxy` | the v2 proxy |
+| `local` | a cluster of processes on this machine |
+| `stepped` | real members that the user steps |
+
+Modules, in reading order: `clock`, `journal`, `data_directory`, `waiting_client`, `group_commit`,
+`purging`, `gates`, `member_driver`, `notify`, `server`.
 """

@@ -26,7 +26,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.server.settings import Settings
+from learnetcd.server.options.settings import Settings
 from learnetcd.text import printable
 
 LOGGER = logging.getLogger("learnetcd")

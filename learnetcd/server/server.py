@@ -45,31 +45,33 @@ from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.peer.handshake import Local
 from learnetcd.etcd.v3.frames import AROUND_REQUEST
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.server import joining, journal, leadership, publishing
+from learnetcd.server import journal
+from learnetcd.server.bootstrap import attributes, preflight
+from learnetcd.server.bootstrap.preflight import Cluster
 from learnetcd.server.clock import Clock
-from learnetcd.server.data import Data, is_first_start, make_data, open_data
-from learnetcd.server.explaining import Explaining
+from learnetcd.server.data_directory import Data, is_first_start, make_data, open_data
 from learnetcd.server.gates import Gates
-from learnetcd.server.http_client import HttpClient
-from learnetcd.server.http_server import Handle, HttpServer, listen, listen_securely
-from learnetcd.server.joining import Cluster
+from learnetcd.server.http.client import HttpClient
+from learnetcd.server.http.explain_header import Explaining
+from learnetcd.server.http.server import Handle, HttpServer, listen, listen_securely
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.passwords import Bcrypt
-from learnetcd.server.peers import Peers
+from learnetcd.server.observe import leadership
+from learnetcd.server.observe.process_metrics import usage
+from learnetcd.server.observe.recording import Start, record_nothing
+from learnetcd.server.observe.trace_fanout import TraceFanout
+from learnetcd.server.options.settings import Settings
 from learnetcd.server.purging import DiskUse
-from learnetcd.server.recording import Start, record_nothing
-from learnetcd.server.settings import Settings
-from learnetcd.server.tls import Tls
-from learnetcd.server.tls_settings import clients_files, peers_files, secured
-from learnetcd.server.trace_fanout import TraceFanout
-from learnetcd.server.usage import usage
+from learnetcd.server.secure.passwords import Bcrypt
+from learnetcd.server.secure.tls import Tls
+from learnetcd.server.secure.tls_settings import clients_files, peers_files, secured
+from learnetcd.server.transport.peers import Peers
 from learnetcd.server.v3.compacting import keep_compacting
 from learnetcd.server.v3.keepalive import rules_of
 from learnetcd.server.v3.loading import LateV3Api
 from learnetcd.server.v3.tokens import TTL_S, Tokens
 
 if TYPE_CHECKING:
-    from learnetcd.server.trace_stream import Words
+    from learnetcd.server.observe.trace_stream import Words
 
 ENDINGS = (signal.SIGTERM, signal.SIGINT)
 CLIENT_PORT, PEER_PORT = 2379, 2380
@@ -150,7 +152,7 @@ async def serve(
     files = files or RealFiles()
     settings = secured(settings)
     # Before our own ports are open: else members that start together would wait for each other.
-    cluster = await joining.find_cluster(settings) if is_first_start(files, settings) else None
+    cluster = await preflight.find_cluster(settings) if is_first_start(files, settings) else None
     with ExitStack() as opened:
         ports = open_ports(settings, opened)
         data = data_of(files, settings, cluster)
@@ -263,7 +265,7 @@ def assemble(
     explaining = Explaining(api.handle, listening)
     handle: Handle = explaining.handle
     if settings.trace_stream:
-        from learnetcd.server.trace_stream import TraceStream  # only such servers load it
+        from learnetcd.server.observe.trace_stream import TraceStream  # only such servers load it
 
         assert words is not None, "a trace stream needs its texts"
         handle = TraceStream(explaining.handle, driver, listening, words, settings, facts).handle
@@ -363,7 +365,7 @@ async def run_parts(server: Server, started: Callable[[Server], None], begun: tr
         await begun.wait()
         nursery.start_soon(server.peers_server.run, server.ports.peers)
         nursery.start_soon(server.peers.run)
-        nursery.start_soon(publishing.keep_version, driver, server.peers)
+        nursery.start_soon(attributes.keep_version, driver, server.peers)
         nursery.start_soon(leadership.report_leaders, driver)
         nursery.start_soon(server.v3_api.end_streams_without_leader)
         nursery.start_soon(keep_compacting, driver, server.settings)
@@ -373,7 +375,7 @@ async def run_parts(server: Server, started: Callable[[Server], None], begun: tr
 async def serve_clients(server: Server, started: Callable[[Server], None]) -> None:
     """Accept clients, as soon as the member knows that its cluster has a quorum."""
     driver, settings = server.driver, server.settings
-    await publishing.publish(driver, settings)
+    await attributes.publish(driver, settings)
     journal.info("ready to serve client requests", urls=settings.listen_client_urls)
     started(server)
     await server.clients_server.run(server.ports.clients)

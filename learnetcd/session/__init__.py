@@ -15,17 +15,17 @@ story of the run in words (with answers to *why*), and pictures that mark what c
 
 The same scene, seed and acts give the same pictures and the same sentences on every machine.
 
-| about | pages, in reading order |
+| package | contents |
 |---|---|
-| what a view shows | `views` `symbols` `request_outcomes` `dissector` `marks` |
-| | `keyspace` `v3_keyspace` `grpc_exchange` `exchange` `pictures` `member_status` |
-| what happened, and why | `narration` `subjects` `why` `entries` `votes` `v3_causes` |
-| | `causes` |
-| several steps as one picture | `origins` `spans` `histories` |
-| what can happen next; source code | `choosing` `predictions` `reads` `sources` |
-| the session itself | `watch_expression` `changes` `history` `class_votes` `comparing` `lock` |
-| | `reader` `command_lines` `acting` `branching` `looking` `session` |
-| the same over real members | `live_views` `real_scene` `lockstep` `live` |
-| servers that run by themselves | `etcd_status` `remote_events` `read_only` |
-| | `attached_replay` `attached` |
+| `views` | what a screen can show, as plain values |
+| `build_views` | how those values are computed from a run |
+| `explain` | answers to *why* |
+| `figures` | pictures of a run |
+| `controller` | the keys and commands that all screens share |
+| `real` | sessions over real servers |
+| `student_code` | a learner's own Raft in place of ours |
+
+Modules, in reading order: `run_tree`, `navigation`, `actions`, `branching`, `queries`, `session`,
+`changes`, `next_steps`, `predictions`, `reads`, `spans`, `client_histories`, `comparing`,
+`class_votes`, `watch_expression`, `command_lines`, `sources`, `symbols`, `lock`.
 """

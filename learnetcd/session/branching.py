@@ -14,14 +14,14 @@ from dataclasses import replace
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.session import comparing
-from learnetcd.session.acting import Acting
+from learnetcd.session.actions import Actions
 from learnetcd.session.comparing import Comparison
-from learnetcd.session.history import History, Position
 from learnetcd.session.lock import locked
+from learnetcd.session.run_tree import History, Position
 from learnetcd.session.views import BranchView
 
 
-class Branching(Acting):
+class Branching(Actions):
     """A user's place in a run, with ways to other branches and histories."""
 
     def __init__(self, history: History) -> None:

@@ -21,7 +21,7 @@ from typing import NamedTuple
 
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator import moment
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Decision, PassTime
 from learnetcd.simulator.grains import Scout
 from learnetcd.simulator.sentences import act_sentence
@@ -56,7 +56,7 @@ def _facts_of(world: World, member: int) -> Facts:
     raft = world.member(member).raft
     log, end = raft.log, raft.log.durable_index
     return Facts(
-        role="paused" if world.paused(member) else moment.role_name(world, member),
+        role="paused" if world.paused(member) else world_queries.role_name(world, member),
         term=raft.term,
         vote=member_name(raft.vote) if raft.vote != NO_MEMBER else "none",
         disk=f"{end}@{log.term_at(end)}" if end else "empty",
@@ -75,7 +75,7 @@ def plan(world: World, recorded: Iterable[Decision] = ()) -> tuple[list[Decision
     while (decision := scout.next()) is not None:
         if scout.world.now >= (recorded_until if scout.follows else until):
             break
-        by_itself = isinstance(decision, PassTime) or moment.happens_by_itself(
+        by_itself = isinstance(decision, PassTime) or world_queries.happens_by_itself(
             scout.world, decision
         )
         scout.decide(decision)
@@ -97,7 +97,7 @@ def _finish_instant(scout: Scout) -> None:
     now = scout.world.now
     while decision := scout.find(lambda due: due.at <= now):
         scout.decide(decision)
-    while decision := moment.local_work(scout.world, scout.world.member_ids):
+    while decision := world_queries.local_work(scout.world, scout.world.member_ids):
         if scout.follows and decision != scout.next_recorded:
             return
         scout.decide(decision)
@@ -128,7 +128,7 @@ def nothing_changed(world: World, waited_ms: int) -> str:
     """Why nothing changes, and what would change something."""
     if not world.alive_ids:
         return "Nothing can change: all members are down. U starts the chosen one again."
-    leader = moment.leader_of_latest_term(world)
+    leader = world_queries.leader_of_latest_term(world)
     why = f"{member_name(leader)} leads and only sends heartbeats" if leader else "nothing is due"
     return (
         f"Nothing has changed for {waited_ms} ms: {why}. "

@@ -11,8 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from learnetcd.session.history import History
-from learnetcd.session.subjects import Explanation, Subject
+from learnetcd.session.explain.subjects import Explanation, Subject
+from learnetcd.session.run_tree import History
 from learnetcd.session.views import LandmarkView, Narration
 from learnetcd.simulator.class_vote import ClassVote
 

@@ -15,7 +15,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from itertools import zip_longest
 
-from learnetcd.session.history import History
+from learnetcd.session.run_tree import History
 from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.world import World
 

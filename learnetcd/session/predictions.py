@@ -25,10 +25,10 @@ from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name
-from learnetcd.session import why
-from learnetcd.session.narration import Story
-from learnetcd.session.subjects import Explanation, Subject
-from learnetcd.simulator import moment
+from learnetcd.session.build_views.narration import Story
+from learnetcd.session.explain import why
+from learnetcd.session.explain.subjects import Explanation, Subject
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.words import payload_text, request_text
@@ -71,10 +71,10 @@ def question_at(world: World, known: Collection[str] = ()) -> Prediction | None:
 
 
 def _questions(world: World) -> Iterator[Prediction]:
-    leader = moment.leader_of_latest_term(world)
-    if not leader or not moment.reaches_a_quorum(world, leader):
+    leader = world_queries.leader_of_latest_term(world)
+    if not leader or not world_queries.reaches_a_quorum(world, leader):
         yield from _who_leads_next(world, leader)
-    for member in moment.living(world):
+    for member in world_queries.living(world):
         if isinstance(member.raft.role, Leader):
             yield from _is_it_committed(member.raft)
     for request_id in world.clients.pending:
@@ -99,18 +99,18 @@ def judge(question: Prediction, answer: int, timeline: Timeline, story: Story) -
 def _who_leads_next(world: World, old: int) -> Iterator[Prediction]:
     able = [
         member.id
-        for member in moment.living(world)
+        for member in world_queries.living(world)
         if member.id != old and not member.raft.configuration.is_learner(member.id)
     ]
     if not able:
         return
     # If no member can win, terms rise without end; that is one question, not one for each term.
-    can_win = any(moment.reaches_a_quorum(world, member) for member in able)
-    term = max(moment.term(world, member) for member in able) if can_win else "no end"
+    can_win = any(world_queries.reaches_a_quorum(world, member) for member in able)
+    term = max(world_queries.term(world, member) for member in able) if can_win else "no end"
     now = f"{member_name(old)} leads, but reaches no quorum" if old else "There is no leader"
 
     def next_leader(world: World) -> int | None:
-        leader = moment.leader_of_latest_term(world)
+        leader = world_queries.leader_of_latest_term(world)
         return leader if leader in able else None
 
     def outcome(world: World) -> int | None:
@@ -147,7 +147,7 @@ def _is_it_committed(leader: Raft) -> Iterator[Prediction]:
 
 def _fate_of(entry: Entry, world: World) -> int | None:
     """0 if a member has committed it, 1 if a member has committed another one at its index."""
-    for member in moment.living(world):
+    for member in world_queries.living(world):
         log = member.raft.log
         if log.commit_index >= entry.index and (term := log.term_at(entry.index)) is not None:
             return 0 if term == entry.term else 1
@@ -191,11 +191,11 @@ def what_comes_next(world: World) -> Prediction:
         return next((option for option, is_new in enumerate(changes) if is_new), None)
 
     def subject(now: World) -> Subject:
-        latest = max(moment.living(now), key=lambda member: member.raft.term)
+        latest = max(world_queries.living(now), key=lambda member: member.raft.term)
         if outcome(now) == 1:
             return Subject.entry(latest.id, latest.raft.log.commit_index)
-        leader = moment.leader_of_latest_term(now)
-        others = [member.id for member in moment.living(now) if member.id != leader]
+        leader = world_queries.leader_of_latest_term(now)
+        others = [member.id for member in world_queries.living(now) if member.id != leader]
         return Subject.role(others[0] if outcome(now) is None and others else latest.id)
 
     return Prediction(
@@ -213,6 +213,6 @@ def what_comes_next(world: World) -> Prediction:
 
 def _story_so_far(world: World) -> tuple[int, int]:
     """The latest term and commit index that a member has had."""
-    members = moment.living(world)
+    members = world_queries.living(world)
     terms = (member.raft.term for member in members)
     return max(terms, default=0), max((m.raft.log.commit_index for m in members), default=0)

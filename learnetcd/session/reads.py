@@ -15,9 +15,9 @@ from __future__ import annotations
 from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind
 from learnetcd.core.tracing import TraceEvent, member_name
 from learnetcd.core.tracing.replication import LeaderAppended
-from learnetcd.session.pictures import result_text
-from learnetcd.session.request_outcomes import RequestOutcomes
-from learnetcd.session.subjects import Explanation, Line
+from learnetcd.session.build_views.cluster_view import result_text
+from learnetcd.session.build_views.request_outcomes import RequestOutcomes
+from learnetcd.session.explain.subjects import Explanation, Line
 from learnetcd.simulator.decisions import Deliver, Drop, FireTimer, Submit, Sync
 from learnetcd.simulator.world import World
 

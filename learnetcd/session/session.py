@@ -24,16 +24,16 @@ from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.session.history import History, Origin, begin
+from learnetcd.session.explain.subjects import Explanation, Subject
 from learnetcd.session.lock import locked
-from learnetcd.session.looking import Looking
-from learnetcd.session.reader import SLICE, Reached
+from learnetcd.session.navigation import SLICE, Reached
+from learnetcd.session.queries import Queries
+from learnetcd.session.run_tree import History, Origin, begin
 from learnetcd.session.student_code.adapters import with_student_code
 from learnetcd.session.student_code.file import StudentCode
-from learnetcd.session.subjects import Explanation, Subject
-from learnetcd.simulator import library
 from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.invariants import Judge
+from learnetcd.simulator.language import library
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import code_of, opened
@@ -45,7 +45,7 @@ AT_ONCE = 10_000
 __all__ = ["Explanation", "Grain", "Reached", "Session", "Subject"]
 
 
-class Session(Looking):
+class Session(Queries):
     """One simulated cluster, and the place of its user in the run."""
 
     @staticmethod

@@ -25,9 +25,9 @@ from learnetcd.core.raft.messages import RequestPreVoteReply as PreVoteReply
 from learnetcd.core.store.event import Event
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
-from learnetcd.session.narration import FAULTS, Story
+from learnetcd.session.build_views.narration import FAULTS, Story
 from learnetcd.session.views import MessageView, SignView, SpanView, StepView, StretchView
-from learnetcd.simulator import moment
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Cut, Decision, Deliver
 from learnetcd.simulator.network import Packet, PacketKey, describe_cut
@@ -105,7 +105,7 @@ class Walk:
         pending, violated = set(world.clients.pending), self._violated()
         told = {number: len(world.clients[number].notices) for number in world.clients.watching}
         world.decide(decision)
-        member = moment.member_of(decision)
+        member = world_queries.member_of(decision)
         self.steps.append(StepView(world.step, world.now, member, world.cause))
         self._end_messages(arriving)
         for packet in world.network.packets.values():
@@ -176,8 +176,10 @@ class Walk:
 
     def _facts_of(self, member: int) -> Facts:
         world = self.world
-        role = "paused" if world.paused(member) else moment.role_name(world, member)
-        return Facts(role, moment.term(world, member), moment.commit_index(world, member))
+        role = "paused" if world.paused(member) else world_queries.role_name(world, member)
+        return Facts(
+            role, world_queries.term(world, member), world_queries.commit_index(world, member)
+        )
 
     def _note_fault(self, decision: Decision, member: int) -> None:
         if isinstance(decision, Cut):

@@ -42,7 +42,7 @@ from typing import Any
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name
-from learnetcd.simulator import moment
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
 
 LONGEST = 200
@@ -106,8 +106,8 @@ def _of_log(name: str) -> Callable[[SeenMember], Any]:
 
 
 FIELDS: Mapping[str, Callable[[SeenMember], Any]] = {
-    "role": lambda one: moment.role_name(one.world, one.id),
-    "term": lambda one: moment.term(one.world, one.id),
+    "role": lambda one: world_queries.role_name(one.world, one.id),
+    "term": lambda one: world_queries.term(one.world, one.id),
     "vote": _of_raft("vote"),
     "leader": _of_raft("leader"),
     "alive": lambda one: one.world.alive(one.id),
@@ -122,15 +122,17 @@ FIELDS: Mapping[str, Callable[[SeenMember], Any]] = {
 
 NAMES: Mapping[str, Callable[[World], Any]] = {
     "leader": lambda world: (
-        SeenMember(world, leader) if (leader := moment.leader_of_latest_term(world)) else None
+        SeenMember(world, leader)
+        if (leader := world_queries.leader_of_latest_term(world))
+        else None
     ),
     "members": lambda world: SeenMembers(tuple(SeenMember(world, m) for m in world.member_ids)),
-    "can_commit": moment.can_commit,
-    "can_elect": moment.can_elect,
+    "can_commit": world_queries.can_commit,
+    "can_elect": world_queries.can_elect,
     "now_ms": lambda world: world.now,
     "step": lambda world: world.step,
     "in_flight": lambda world: len(world.network.packets),
-    "violated": lambda world: list(moment.violated(world)),
+    "violated": lambda world: list(world_queries.violated(world)),
 }
 """All names but those of the members."""
 
@@ -264,7 +266,7 @@ def _value(node: ast.expr, world: World) -> Any:  # noqa: ANN401 (a value of any
             member = _value(of, world)
             if not isinstance(member, SeenMember):
                 raise TypeError(f"only a member has keys, as in S1[{key!r}]")
-            return moment.value_at(world, member.id, key)
+            return world_queries.value_at(world, member.id, key)
         case ast.Tuple(elts=elements) | ast.List(elts=elements):
             return [_value(element, world) for element in elements]
         case ast.Call(func=ast.Name(id=name), args=arguments):

@@ -9,13 +9,15 @@ events, run it again, run it differently, and inspect it without disturbing it.
     world.decide(world.next_decision())         # whatever is due next: here, S2's disk is done
     print(world.now, world.choices())
 
-Pages, in reading order: `request_words` (what clients ask), `decisions` (what can happen),
-`initial_disk`, `setup` (the start), `disk`, `file_disk`, `disk_faults`, `network`, `machine` and
-`clients` (what is around a member), `world`, `deciding` and `interventions` (carrying decisions
-out), `digest` (naming a state), `schedule` (what comes next), `timeline` (going back),
-`class_vote`, `recording`, `share` (keeping a run as text) and `live_recorder` (recording a real
-server). Then how people use a world: `moment`, `conditions`, `grains`, `words`, `statelines`,
-`sentences` (looking and telling), `v3_acts`, `account_acts` and `acts` (what is typed), `scenario`,
-`scene_runner`, `library` (scenes). Last, whether the answers to clients are consistent:
-`linearizability`, `history`, `v3_history`.
+| package | contents |
+|---|---|
+| `decisions` | everything that can happen next |
+| `disks` | simulated disks and their faults |
+| `invariants` | what must hold after every step |
+| `histories` | client histories and the linearizability checker |
+| `language` | typed commands, conditions and scene files |
+
+Modules, in reading order: `request_words`, `setup`, `network`, `machine`, `clients`, `world`,
+`transitions`, `interventions`, `schedule`, `world_queries`, `digest`, `timeline`, `grains`,
+`class_vote`, `recording`, `share`, `live_recorder`, `words`, `statelines`, `sentences`.
 """

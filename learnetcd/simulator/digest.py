@@ -33,7 +33,7 @@ from learnetcd.core.raft.rules import Rules
 from learnetcd.core.store import Store
 from learnetcd.core.store.errors import EtcdError
 from learnetcd.core.wire.rpcpb.errors import Refused
-from learnetcd.simulator.disk import Disk, DiskRefused, Row
+from learnetcd.simulator.disks.disk import Disk, DiskRefused, Row
 
 if TYPE_CHECKING:
     from learnetcd.simulator.world import World

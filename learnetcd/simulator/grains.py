@@ -23,7 +23,7 @@ from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.core.tracing.clients import RequestAnswered, RequestTimedOut
 from learnetcd.core.tracing.elections import LeaderLearned
-from learnetcd.simulator import moment
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Decision, Deliver, FireTimer
 from learnetcd.simulator.world import Due, World
 
@@ -110,7 +110,7 @@ def _one_message(scout: Scout) -> None:
     while (decision := scout.next()) is not None and not limit.reached():
         is_a_step = _is_a_step(scout.world, decision)
         scout.decide(decision)
-        member = moment.member_of(decision)
+        member = world_queries.member_of(decision)
         if is_a_step or scout.landmarks:
             _finish_local_work(scout, {member})
             return
@@ -124,7 +124,7 @@ def _is_a_step(world: World, decision: Decision) -> bool:
         case FireTimer(member=member):
             return not isinstance(world.member(member).raft.role, Leader)
         case _:
-            return not moment.happens_by_itself(world, decision)
+            return not world_queries.happens_by_itself(world, decision)
 
 
 def _one_turn(scout: Scout) -> None:
@@ -132,9 +132,9 @@ def _one_turn(scout: Scout) -> None:
     if decision is None:
         return
     scout.decide(decision)
-    member, now = moment.member_of(decision), scout.world.now
+    member, now = world_queries.member_of(decision), scout.world.now
     while decision := scout.find(
-        lambda due: due.at <= now and moment.member_of(due.decision) == member
+        lambda due: due.at <= now and world_queries.member_of(due.decision) == member
     ):
         scout.decide(decision)
 
@@ -148,12 +148,12 @@ def _one_change(scout: Scout) -> None:
     limit = _Limit(scout)
     before = _what_members_hold(scout.world)
     while (decision := scout.next()) is not None and not limit.reached():
-        is_act = not moment.happens_by_itself(scout.world, decision)
+        is_act = not world_queries.happens_by_itself(scout.world, decision)
         scout.decide(decision)
         if scout.landmarks or is_act or limit.broke_a_rule():
-            _finish_instant(scout, set(scout.landmarks) | {moment.member_of(decision)})
+            _finish_instant(scout, set(scout.landmarks) | {world_queries.member_of(decision)})
             return
-        if moment.is_quiet(scout.world) and _what_members_hold(scout.world) != before:
+        if world_queries.is_quiet(scout.world) and _what_members_hold(scout.world) != before:
             _finish_instant(scout, set())
             return
 
@@ -164,7 +164,7 @@ class _Limit:
     def __init__(self, scout: Scout) -> None:
         self.scout = scout
         world = scout.world
-        configs = [world.config(member) for member in moment.members(world)]
+        configs = [world.config(member) for member in world_queries.members(world)]
         self.until = world.now + 2 * max(c.election_ticks * c.tick_ms for c in configs)
         self.violations = _violations(world)
 
@@ -182,7 +182,7 @@ def _violations(world: World) -> int:
 def _what_members_hold(world: World) -> tuple[object, ...]:
     """Leader, term, vote, log and commit index of all members: a reader sees when they change."""
     held = []
-    for member in moment.living(world):
+    for member in world_queries.living(world):
         raft, log = member.raft, member.raft.log
         who = (raft.id, raft.leader, raft.term, raft.vote)
         held.append((who, log.last_index, log.last_term, log.commit_index))
@@ -205,7 +205,7 @@ def _finish_instant(scout: Scout, members: set[int]) -> None:
 
 def _finish_local_work(scout: Scout, members: set[int]) -> None:
     known = sorted(members & set(scout.world.member_ids))
-    while (decision := moment.local_work(scout.world, known)) is not None:
+    while (decision := world_queries.local_work(scout.world, known)) is not None:
         if scout.follows and decision != scout.next_recorded:
             return
         scout.decide(decision)

@@ -74,8 +74,8 @@ from learnetcd.simulator.decisions import (
     TellUnreachable,
     Transfer,
 )
-from learnetcd.simulator.disk import DiskRefused
-from learnetcd.simulator.disk_faults import DISK_FAULTS, FLIPPED, NO_START
+from learnetcd.simulator.disks.disk import DiskRefused
+from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, FLIPPED, NO_START
 from learnetcd.simulator.machine import GATES
 from learnetcd.simulator.network import packet_name
 from learnetcd.simulator.setup import FILES, within_7

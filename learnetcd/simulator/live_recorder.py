@@ -81,7 +81,7 @@ from learnetcd.simulator.decisions import (
     Transfer,
 )
 from learnetcd.simulator.digest import RECENT, mark_of_members
-from learnetcd.simulator.initial_disk import InitialDisk
+from learnetcd.simulator.disks.initial_disk import InitialDisk
 from learnetcd.simulator.recording import Mark, Pen
 from learnetcd.simulator.setup import Knob, Setup
 from learnetcd.simulator.timeline import FRAME

@@ -26,8 +26,8 @@ from learnetcd.core.raft.entry import Snapshot
 from learnetcd.core.raft.seeded_random import draw
 from learnetcd.core.tracing import Tracer
 from learnetcd.simulator.decisions import ApplyCommitted, Decision, FireTimer, KeepSnapshot, Sync
-from learnetcd.simulator.disk import Disk
-from learnetcd.simulator.disk_faults import FULL, LYING, SOUND, TORN, WriteFailed
+from learnetcd.simulator.disks.disk import Disk
+from learnetcd.simulator.disks.disk_faults import FULL, LYING, SOUND, TORN, WriteFailed
 from learnetcd.simulator.setup import Setup
 
 EXACT = 1000

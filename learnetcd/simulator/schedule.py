@@ -6,7 +6,7 @@
 `carry_out` is where the decisions go: `world.decide`, or a timeline's, which remembers them.
 
 Left out: chance. The decisions of `run` follow from the world alone;
-`verification.random_scheduler` draws them at random.
+`verification.random_runs.random_scheduler` draws them at random.
 """
 
 from __future__ import annotations

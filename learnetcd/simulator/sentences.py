@@ -27,7 +27,7 @@ from learnetcd.core.tracing.clients import (
 )
 from learnetcd.core.tracing.elections import OldTermIgnored
 from learnetcd.core.tracing.storage import DeadlineSet, EntryApplied, KeysExpired
-from learnetcd.simulator import moment
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import (
     Cancel,
     Crash,
@@ -58,7 +58,7 @@ from learnetcd.simulator.decisions import (
     StartMember,
     Submit,
 )
-from learnetcd.simulator.disk_faults import fault_sentence
+from learnetcd.simulator.disks.disk_faults import fault_sentence
 from learnetcd.simulator.interventions import message_of
 from learnetcd.simulator.machine import EXACT, GATES
 from learnetcd.simulator.network import describe_cut
@@ -230,5 +230,5 @@ def arrival_sentence(world: World, decision: Decision) -> str:
         case Submit(member=member, request_id=number):
             return f"{member_name(member)} is down: client c{number} is refused."
         case _:
-            name = member_name(moment.member_of(decision))
+            name = member_name(world_queries.member_of(decision))
             return f"{name} went on: nothing new."

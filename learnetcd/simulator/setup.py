@@ -35,8 +35,8 @@ from learnetcd.core.raft.entry import Snapshot, Stored
 from learnetcd.core.raft.overrides import Overrides
 from learnetcd.errors import UserError, unknown_name, would_be_written
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator import initial_disk
-from learnetcd.simulator.initial_disk import InitialDisk
+from learnetcd.simulator.disks import initial_disk
+from learnetcd.simulator.disks.initial_disk import InitialDisk
 
 WALL_MS = 1_500_000_000_000
 """The wall clock when a run begins (a day in July 2017): times to live count from it."""

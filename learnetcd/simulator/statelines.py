@@ -18,7 +18,7 @@ from collections.abc import Sequence
 
 from learnetcd.core.raft.entry import NO_MEMBER, Entry
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator import moment
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.words import entry_text
 from learnetcd.simulator.world import World
 
@@ -33,7 +33,7 @@ ROLE_LETTERS = {
 
 def state_lines(world: World, last: int | None = None) -> tuple[str, ...]:
     """One line for each member, in order; with all entries, or with so many from the end."""
-    return tuple(state_line(world, member, last) for member in moment.members(world))
+    return tuple(state_line(world, member, last) for member in world_queries.members(world))
 
 
 def state_line(world: World, member: int, last: int | None = None) -> str:
@@ -49,12 +49,12 @@ def state_line(world: World, member: int, last: int | None = None) -> str:
             log.snapshot_index,
         )
     else:
-        stored = moment.on_disk(world, member)
+        stored = world_queries.on_disk(world, member)
         state = stored.hard_state
         entries = stored.entries
         term, vote, commit_index = state.term, state.vote, state.commit_index
         begins_after = stored.snapshot.index
-    role = ROLE_LETTERS[moment.role_name(world, member)]
+    role = ROLE_LETTERS[world_queries.role_name(world, member)]
     whom = "." if vote == NO_MEMBER else str(vote)
     head = f"{member_name(member)} {role} t{term} v{whom} c{commit_index}"
     return f"{head} {_log(entries, begins_after, last)}"

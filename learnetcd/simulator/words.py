@@ -53,7 +53,7 @@ from learnetcd.core.store import Event, Node, timestamp
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.disk import Record
+from learnetcd.simulator.disks.disk import Record
 from learnetcd.simulator.setup import WALL_MS
 
 # --- entries and requests -------------------------------------------------------------------------

@@ -6,7 +6,7 @@
     now          640 ms
 
 Nothing happens without a decision. `choices` says what can happen, `next_decision` what is due
-first, and `decide` carries one decision out (see `deciding`). A caller may choose a later one: the
+first, and `decide` carries one decision out (`transitions`). A caller may choose a later one: the
 clock goes there, and the earlier ones are overdue until they are chosen. Time never goes back.
 
 A fork of a world costs next to nothing: both share all machines, and copy one before a change.
@@ -39,7 +39,6 @@ from learnetcd.core.tracing import Tracer, discard, member_name
 from learnetcd.core.tracing.storage import MemberPanicked
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.clients import ClientRecord, Clients
-from learnetcd.simulator.deciding import decide
 from learnetcd.simulator.decisions import (
     Decision,
     Deliver,
@@ -50,13 +49,14 @@ from learnetcd.simulator.decisions import (
     Report,
 )
 from learnetcd.simulator.digest import RECENT, digest, mark
-from learnetcd.simulator.disk import Disk, DiskFailed, ValueDisk
-from learnetcd.simulator.disk_faults import SOUND, MemberStopped, WriteFailed
-from learnetcd.simulator.file_disk import FileDisk
+from learnetcd.simulator.disks.disk import Disk, DiskFailed, ValueDisk
+from learnetcd.simulator.disks.disk_faults import SOUND, MemberStopped, WriteFailed
+from learnetcd.simulator.disks.file_disk import FileDisk
 from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.machine import ARRIVAL, GATE_OF, REPORT, DueKey, Machine, is_before
 from learnetcd.simulator.network import Network, Packet, PacketKey, packet_name
 from learnetcd.simulator.setup import FILES, Setup
+from learnetcd.simulator.transitions import decide
 
 __all__ = ["ClientRecord", "Due", "Impossible", "Observer", "World"]
 
@@ -274,7 +274,7 @@ class World:
         """Carry out one decision, or raise `Impossible` and change nothing."""
         decide(self, decision)
 
-    # -- carrying out (for `deciding` and `interventions`) ------------------------------------
+    # -- carrying out (for `transitions` and `interventions`) ---------------------------------
 
     def happens(self, at: int, cause: int = 0) -> None:
         """Begin to carry out a decision: move the clock, unless the decision is overdue."""

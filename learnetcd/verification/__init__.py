@@ -3,10 +3,15 @@
 `docs/verification.md` says what each method proves, and how to read a finding. The subpackages
 `fault_injection` and `bench` run real servers.
 
-Pages, in reading order: `mutant`, `raft_mutants`, `disk_mutants`, `store_mutants`,
-`server_mutants`, `access_mutants`, `v3_mutants`, `mutants` (95 classic bugs), `patching` (how one
-gets into a program); `swarm_plans`, `v3_requests`, `random_scheduler`, `verdict`, `events`, `swarm`
-(random runs); `disk_model`, `disk_workloads`, `crashes` (crash points); `start_states`, `moves`,
-`state_key`, `model_checker`, `shrinking`, `findings` (model checking); `searches`, `seeds`,
-`child`, `pool`, `workers`, `runner`, `progress_line` (the processes that run all this).
+| package | contents |
+|---|---|
+| `random_runs` | seeded simulations with random faults |
+| `model` | the model checker |
+| `crash_points` | power failures at every file system call |
+| `mutation` | planted bugs that the checks must find |
+| `jobs` | the processes that run all of these |
+| `fault_injection` | real servers, killed and partitioned |
+| `bench` | speed and memory, next to etcd's |
+
+Modules, in reading order: `jepsen_history`, `shrinking`.
 """

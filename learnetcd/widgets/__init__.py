@@ -14,7 +14,7 @@ step is one message to the browser. Without a kernel, for example in a viewer of
 picture stays, with its text.
 
 Pages, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `looks`, `browser_bridge`,
-`results`, `tables`, `expressions`, `cluster`, `live`.
+`results`, `tables`, `cluster_methods`, `cluster`, `live`.
 """
 
 from typing import TYPE_CHECKING

@@ -21,7 +21,7 @@ import traitlets
 
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
-from learnetcd.widgets.expressions import Expressions, figure_of_now, refuse_unless_whole
+from learnetcd.widgets.cluster_methods import Expressions, figure_of_now, refuse_unless_whole
 from learnetcd.widgets.looks import style_sheet
 
 

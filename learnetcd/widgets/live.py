@@ -19,10 +19,10 @@ import atexit
 import time
 from pathlib import Path
 
-from learnetcd.session.live import LiveSession
+from learnetcd.session.real.live import LiveSession
 from learnetcd.session.session import Session
 from learnetcd.widgets.cluster import Cluster
-from learnetcd.widgets.expressions import refuse_unless_whole
+from learnetcd.widgets.cluster_methods import refuse_unless_whole
 
 
 class LiveCluster(Cluster):

@@ -14,7 +14,7 @@ one of `learnetcd tui`, with slides over it. Students answer on their phones:
 
 | about | pages, in reading order |
 |---|---|
-| a lecture | `lecture` `rehearsal` `chapter_lecture` `offered` |
+| a lecture | `lecture` `rehearsal` `chapter_lecture` `catalogue` |
 | the room | `room` `room_picture` `room_files` `room_server` `qr_code` `measure` |
 | a class | `class_record` `recorded` `presentation` `comparison` |
 | the two screens | `big_type` `slides` `presenter` `notes` |

@@ -12,9 +12,9 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from learnetcd.simulator.scenario import Scene
-from learnetcd_lessons import lesson
-from learnetcd_lessons.chapter import Chapter
+from learnetcd.simulator.language.scene_file import Scene
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import Chapter
 
 MINUTES = 10
 CARD_S, ACT_S, QUIZ_S = 20, 12, 75

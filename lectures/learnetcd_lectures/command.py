@@ -15,10 +15,10 @@ from learnetcd.errors import UserError
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.text import printable
+from learnetcd_lectures.catalogue import SUFFIX, lecture_text, lectures
 from learnetcd_lectures.class_record import ClassRecord, unfinished
 from learnetcd_lectures.comparison import collect_votes, comparison, files_named
 from learnetcd_lectures.lecture import parse
-from learnetcd_lectures.offered import SUFFIX, lecture_text, lectures
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.recorded import keep
 from learnetcd_lectures.rehearsal import Rehearsed, rehearse

@@ -20,8 +20,8 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.class_vote import ClassVote
 from learnetcd.simulator.recording import HEADER, Recording
 from learnetcd.text import printable, read_text
+from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import RECORD, RECORDING, ClassRecord, records
-from learnetcd_lectures.offered import lecture_text
 
 WORDS, COLUMN = 40, 14
 

@@ -36,12 +36,12 @@ from dataclasses import dataclass, replace
 from learnetcd.errors import UserError, did_you_mean, unknown_name
 from learnetcd.session.controller.keys import key_of_label
 from learnetcd.session.controller.lists import LISTS
-from learnetcd.simulator import scenario
+from learnetcd.simulator.language import scene_file
 from learnetcd.text import plain, printable
 from learnetcd_lectures.room import Question
-from learnetcd_lessons.chapter import chapter_by_number
-from learnetcd_lessons.exercise import Right
-from learnetcd_lessons.sheet import shuffled
+from learnetcd_lessons.checks.exercise import Right
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.grading.answer_sheet import shuffled
 from learnetcd_tui.narrate import keys_in
 
 HEAD = ("title", "minutes")
@@ -114,7 +114,7 @@ class Answered(Part):
 class Shown(Part):
     """Something happens to the cluster; what the class must see then."""
 
-    expected: tuple[scenario.Line, ...] = ()
+    expected: tuple[scene_file.Line, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,7 +166,7 @@ def parse(name: str, text: str) -> Lecture:
                 notes.append(line[1:].strip())
             elif line[0] == "-" and line[1:].strip():
                 add_point(parts, number, line[1:].strip())
-            elif line[0] in scenario.SIGNS and line[1:].strip():
+            elif line[0] in scene_file.SIGNS and line[1:].strip():
                 add_expected(parts, number, line)
             else:
                 parts += read_parts(number, " ".join(notes), line)
@@ -215,7 +215,7 @@ def add_point(parts: list[Part], number: int, text: str) -> None:
 
 def add_expected(parts: list[Part], number: int, line: str) -> None:
     """What the class must see after the line above."""
-    (expected,) = scenario.body_line(number, line)
+    (expected,) = scene_file.body_line(number, line)
     match parts[-1:]:
         case [Opened() | Done() as shown]:
             parts[-1] = replace(shown, expected=(*shown.expected, expected))
@@ -251,7 +251,7 @@ def check_act(line: str) -> None:
     """Refuse what is neither keys nor an act."""
     if key_of_label(line.split(" ")[0]) is None:
         try:
-            next(scenario.body_line(0, line))
+            next(scene_file.body_line(0, line))
         except UserError as error:
             raise UserError(f"{error} Or write keys, such as `.` or `2 K`.") from None
         return

@@ -20,9 +20,9 @@ from learnetcd.session.controller.keys import Key
 from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.session.views import Narration
-from learnetcd.simulator import library
-from learnetcd.simulator.scenario import Line
-from learnetcd.simulator.scene_runner import absent
+from learnetcd.simulator.language import library
+from learnetcd.simulator.language.scene_file import Line
+from learnetcd.simulator.language.scene_runner import absent
 from learnetcd_lectures.lecture import (
     Answered,
     Asked,
@@ -33,8 +33,8 @@ from learnetcd_lectures.lecture import (
     Part,
     Shown,
 )
-from learnetcd_lessons.chapter import chapter_by_number
-from learnetcd_lessons.guiding import opened
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.terminal.pages import opened
 from learnetcd_tui.narrate import keys_in
 
 SHOWN = 3

@@ -40,12 +40,12 @@ import trio
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse
-from learnetcd.server.cluster_thread import ClusterThread
-from learnetcd.server.configuration import is_ip_address
-from learnetcd.server.connection import Connection, Stream
-from learnetcd.server.http_reader import HttpReader
-from learnetcd.server.http_server import HttpServer
+from learnetcd.server.http.connection import Connection, Stream
+from learnetcd.server.http.reader import HttpReader
+from learnetcd.server.http.server import HttpServer
+from learnetcd.server.options.configuration import is_ip_address
 from learnetcd.server.server import listen_at
+from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_files import (
     SAFE,

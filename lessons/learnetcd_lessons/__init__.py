@@ -8,13 +8,18 @@ the learner predicts a run, makes something happen in a cluster, breaks an invar
 function that takes the place of ours in a member. The lessons contain no second explanation of
 Raft: the sentences about a run come from the rules that decided in it.
 
-Pages, in reading order: `beliefs`, `glossary`, `exercise`, `one_page`, `chapter`, `lesson`, `run`,
-`goals`, `sheet`, `verdict`, `server_commands`, `servers`, `judging`, `clients`, `own_member`,
-`own_server`, `child`, `folder`, `course`, `progress`, `gathering`, `results`, `watching`, `output`,
-`filling`, `telling`, `guiding`, `offered`, `placement`, `command`, `strip`, `cells`, `cards`,
-`configurations`, `forming`, `host_form`, `notebook`, `lab`, `lint`, `skeleton`, the package
-`belief_test`, `certificate` and `certificate_command`. And `book`, an old path: the book is a
-package of its own now.
+| package | contents |
+|---|---|
+| `content` | chapters and learning paths |
+| `chapters` | the text and exercises of each chapter |
+| `checks` | the kinds of exercises, and how an attempt is run |
+| `grading` | the learner's folder, results and progress |
+| `terminal` | lessons on the command line and in the TUI |
+| `jupyter` | lessons as notebooks |
+| `belief_test` | the pre- and post-test |
+| `authoring` | tools for writing a chapter |
+
+Modules, in reading order: `command`, `certificate`, `certificate_command`, `book`.
 """
 
 import learnetcd  # noqa: F401  # installs the finder for this package's old module paths

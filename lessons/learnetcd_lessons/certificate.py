@@ -25,10 +25,11 @@ from tempfile import TemporaryDirectory
 from learnetcd import __version__
 from learnetcd.errors import UserError
 from learnetcd.text import printable, read_text
-from learnetcd_lessons import folder
 from learnetcd_lessons.belief_test.answers import Answers
 from learnetcd_lessons.belief_test.findings import marks_of, right_answers
-from learnetcd_lessons.chapter import (
+from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import (
     QUIZ,
     chapter_by_id,
     chapters,
@@ -36,10 +37,9 @@ from learnetcd_lessons.chapter import (
     ids_of,
     title_of,
 )
-from learnetcd_lessons.exercise import BreakIt, MakeIt, Predict
-from learnetcd_lessons.judging import RECORDING, judge
-from learnetcd_lessons.progress import Progress
-from learnetcd_lessons.verdict import ExerciseResult
+from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.judging import RECORDING, judge
+from learnetcd_lessons.grading.progress import Progress
 
 FILE = "certificate.html"
 WORK = re.compile(r'^<script type="application/json" id="work">(.*)</script>$', re.M)

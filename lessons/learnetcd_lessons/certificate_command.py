@@ -5,8 +5,9 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-from learnetcd_lessons import certificate, folder
-from learnetcd_lessons.telling import count
+from learnetcd_lessons import certificate
+from learnetcd_lessons.grading import folder
+from learnetcd_lessons.terminal.messages import count
 
 
 def run_certificate(args: argparse.Namespace) -> int:

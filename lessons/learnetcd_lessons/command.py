@@ -14,19 +14,11 @@ from pathlib import Path
 
 from learnetcd.cli import HintingParser, how_help_looks
 from learnetcd.errors import UserError, did_you_mean
-from learnetcd.simulator import acts, conditions
-from learnetcd_lessons import (
-    folder,
-    gathering,
-    placement,
-    results,
-    telling,
-    watching,
-)
+from learnetcd.simulator.language import acts, conditions
 from learnetcd_lessons.belief_test.command import run_beliefs, run_test
 from learnetcd_lessons.belief_test.paper import FORMS
 from learnetcd_lessons.certificate_command import run_certificate, run_verify
-from learnetcd_lessons.chapter import (
+from learnetcd_lessons.content.chapter import (
     MEMBER,
     QUIZ,
     chapter_by_number,
@@ -34,10 +26,12 @@ from learnetcd_lessons.chapter import (
     exercise_by_id,
     ids_of,
 )
-from learnetcd_lessons.course import PATHS
-from learnetcd_lessons.filling import fitted
-from learnetcd_lessons.judging import RECORDING, judge
-from learnetcd_lessons.progress import Progress
+from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.grading import folder, member_file, results
+from learnetcd_lessons.grading.judging import RECORDING, judge
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.terminal import file_watch, messages, placement
+from learnetcd_lessons.terminal.wrap import fitted
 
 STORY = """\
 Chapters about how etcd works, each with exercises: predict what a cluster will do, make
@@ -147,9 +141,9 @@ def build_parser() -> argparse.ArgumentParser:
 def show_overview() -> int:
     """List all chapters and exercises."""
     progress = Progress.read(here) if (here := folder.around()) else None
-    print(telling.overview(progress))
-    print(f"\n{telling.glance(progress)}\n")  # what a small terminal still shows of it
-    print(telling.what_next(progress))
+    print(messages.overview(progress))
+    print(f"\n{messages.glance(progress)}\n")  # what a small terminal still shows of it
+    print(messages.what_next(progress))
     return 0
 
 
@@ -161,9 +155,9 @@ def read(number: int, words: Sequence[str]) -> int:
     args, chapter = parser.parse_args(words), chapter_by_number(number)
     here = folder.around()
     if args.text or not all(s.isatty() for s in (sys.stdin, sys.stdout, sys.stderr)):
-        print(telling.chapter_text(chapter, None if here is None else Progress.read(here)))
+        print(messages.chapter_text(chapter, None if here is None else Progress.read(here)))
         return 0
-    from learnetcd_lessons.guiding import (
+    from learnetcd_lessons.terminal.pages import (
         guide,
         played,
     )  # the screen takes a fifth of a second to import
@@ -192,14 +186,14 @@ def run_path(args: argparse.Namespace) -> int:
     """Show the four paths, or choose one of them."""
     progress = Progress.read(here) if (here := folder.around()) else None
     if args.path is None:
-        print(f"{telling.glance(progress)}\n\n{telling.what_next(progress)}")
+        print(f"{messages.glance(progress)}\n\n{messages.what_next(progress)}")
         return 0
     path = PATHS[args.path]
     if progress:
         progress.path = path.name
         progress.save()
-    print(telling.path_text(path, progress))
-    print(f"\n{telling.what_next(progress, path.chapters()[0].number)}")
+    print(messages.path_text(path, progress))
+    print(f"\n{messages.what_next(progress, path.chapters()[0].number)}")
     return 0
 
 
@@ -231,8 +225,8 @@ def check(here: Path, progress: Progress, id_: str) -> bool:
     progress.refresh()
     is_news = progress.note(id_, verdict)
     progress.save()
-    print(f"\n{telling.outcome(id_, verdict)}")
-    if is_news and (more := telling.after_success(id_)):
+    print(f"\n{messages.outcome(id_, verdict)}")
+    if is_news and (more := messages.after_success(id_)):
         print(more)
     return verdict.passed
 
@@ -245,7 +239,7 @@ def watch(here: Path, progress: Progress, wanted: str | None) -> int:
         path = folder.path_of(here, id_)
         keys = "[Enter] next" if done else "[Enter] check again   [h] hint   [n] next"
         print(f"\n{path.relative_to(here)} is watched.   {keys}   [q] quit", flush=True)
-        match watching.wait(path):
+        match file_watch.wait(path):
             case "q":
                 return 0
             case "h":
@@ -303,14 +297,14 @@ def run_solution(args: argparse.Namespace) -> int:
         )
     if id_.endswith(QUIZ):
         raise UserError("You have the solution: all your answers are right.")
-    print(telling.solution(here, id_))
+    print(messages.solution(here, id_))
     return 0
 
 
 def run_gather(args: argparse.Namespace) -> int:
     """Make one member of all parts that are solved."""
     here = folder.find(Path())
-    for line in gathering.gather(here, Progress.read(here)):
+    for line in member_file.gather(here, Progress.read(here)):
         print(line, flush=True)
     return 0
 
@@ -357,7 +351,7 @@ def run_acts(args: argparse.Namespace) -> int:
 
 def run_lint(args: argparse.Namespace) -> int:
     """Print the faults of one chapter, or of all."""
-    from learnetcd_lessons.lint import lint, unshown  # learners never need it
+    from learnetcd_lessons.authoring.lint import lint, unshown  # learners never need it
 
     checked = chapters() if args.number is None else (chapter_by_number(args.number),)
     faults = [fault for chapter in checked for fault in lint(chapter)]
@@ -365,13 +359,13 @@ def run_lint(args: argparse.Namespace) -> int:
         print(fault)
     if args.number is None:
         print(f"No chapter shows this code, in which a rule decides: {', '.join(unshown())}.")
-    print(f"{telling.count(len(checked), 'chapter')}, {telling.count(len(faults), 'fault')}.")
+    print(f"{messages.count(len(checked), 'chapter')}, {messages.count(len(faults), 'fault')}.")
     return 1 if faults else 0
 
 
 def run_new(args: argparse.Namespace) -> int:
     """Write a chapter to fill in."""
-    from learnetcd_lessons.skeleton import begin_chapter
+    from learnetcd_lessons.authoring.skeleton import begin_chapter
 
     for path in begin_chapter(args.number, args.name):
         print(f"  {path}")

@@ -21,8 +21,8 @@ from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, play
 from learnetcd.recipes.lock import locked
 from learnetcd.server import server
-from learnetcd.server.http_client import HttpClient, NotAsked
-from learnetcd.server.settings import Settings
+from learnetcd.server.http.client import HttpClient, NotAsked
+from learnetcd.server.options.settings import Settings
 from learnetcd.simulator.decisions import Crash, Pause, Resume
 from tests.processes import OURS, Process
 

@@ -11,7 +11,7 @@ from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.wire.etcdserverpb import Metadata
 from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.storage import create, open_storage
-from learnetcd.server.local_member import LocalMember, free_ports
+from learnetcd.server.local.local_member import LocalMember, free_ports
 from learnetcd.verification.fault_injection.faults import tear
 from learnetcd.verification.fault_injection.faulty_files import DiskFault, FaultyFiles
 from learnetcd.verification.fault_injection.members import MemberProcess

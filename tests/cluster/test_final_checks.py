@@ -12,7 +12,7 @@ from trio.testing import MockClock
 from learnetcd.cli import check_cluster
 from learnetcd.core.member.request import KeyRequest, Method
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.simulator.history import Operation, Reply
+from learnetcd.simulator.histories.history import Operation, Reply
 from learnetcd.verification.fault_injection.client_history import (
     MOST_AHEAD,
     ClientHistory,

@@ -10,7 +10,7 @@ from learnetcd.client.v3.answer import Change, Pair
 from learnetcd.client.v3.client import operation
 from learnetcd.client.v3.requests import Key, delete, get, put
 from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutResponse, TxnRequest
-from learnetcd.server.http_client import HttpClient
+from learnetcd.server.http.client import HttpClient
 from learnetcd.verification.fault_injection.client_history import ClientHistory
 from learnetcd.verification.fault_injection.clients import ANSWER_S
 from learnetcd.verification.fault_injection.members import until
@@ -186,8 +186,8 @@ def test_a_key_that_survives_the_end_of_its_lease_is_noticed():
 
 FORGETFUL = """
 import sys
-from learnetcd.verification.mutant import Edit, Mutant
-from learnetcd.verification.patching import patch
+from learnetcd.verification.mutation.mutant import Edit, Mutant
+from learnetcd.verification.mutation.patching import patch
 
 here = "before = keys.put(request.key, value, lease)"
 forget = "before = keys.get(request.key) if value.endswith(b'7') else "

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from learnetcd.ctl.v3 import check
+from learnetcd.ctl.v3.commands import check
 from tests.ctl.running import CTL, environment, run
 from tests.processes import TIMEOUT_S
 

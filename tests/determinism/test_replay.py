@@ -16,16 +16,16 @@ import pytest
 
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.timeline import Timeline, replay
-from learnetcd.verification.swarm import run
-from learnetcd.verification.swarm_plans import plan_of
+from learnetcd.verification.random_runs.swarm import run
+from learnetcd.verification.random_runs.swarm_plans import plan_of
 
 GOLDEN = Path(__file__).parent / "golden.txt"
 SEED = 27
 
 PRINT_DIGESTS = """
 from dataclasses import replace
-from learnetcd.verification.swarm_plans import plan_of
-from learnetcd.verification.swarm import run
+from learnetcd.verification.random_runs.swarm_plans import plan_of
+from learnetcd.verification.random_runs.swarm import run
 from learnetcd.simulator.timeline import replay
 for seed in (1, 2, 17, 27):
     result = run(replace(plan_of(seed), steps=600))

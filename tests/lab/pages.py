@@ -4,8 +4,8 @@ from pathlib import Path
 
 from learnetcd.widgets.looks import style_sheet
 from learnetcd_book import command, frames
-from learnetcd_lessons import guiding
-from learnetcd_lessons.chapter import chapter_by_number
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.terminal import pages
 from tests.places import ROOT
 
 PAGE = """<!doctype html><meta name="viewport" content="width=device-width">
@@ -16,7 +16,7 @@ PAGE = """<!doctype html><meta name="viewport" content="width=device-width">
 
 def write_pages(folder: Path, bodies: dict[str, str], *, has_python: bool) -> None:
     """Write pages by their names, with the run `first-leader`."""
-    session = guiding.played(chapter_by_number(3).scene("first-leader"))
+    session = pages.played(chapter_by_number(3).scene("first-leader"))
     run = frames.file_of("first-leader", session, "learnetcd tui --scene first-leader")
     texts = {
         **{name: PAGE.format(body=body) for name, body in bodies.items()},

@@ -11,7 +11,7 @@ from learnetcd.verification.bench import site as bench
 from learnetcd_book import frames, notebook_lab, python_runtime
 from learnetcd_book.chapter_page import work_here
 from learnetcd_book.scene_pages import LINKED
-from learnetcd_lessons.chapter import exercise_by_id
+from learnetcd_lessons.content.chapter import exercise_by_id
 from tests.lab.conftest import WRONG, notebook, strangers
 from tests.lab.pages import write_pages
 

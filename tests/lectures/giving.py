@@ -5,9 +5,9 @@ from pathlib import Path
 
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
+from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecture import parse
-from learnetcd_lectures.offered import lecture_text
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import Rehearsed, rehearse
 from learnetcd_lectures.room import Room

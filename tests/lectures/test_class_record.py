@@ -12,10 +12,10 @@ from learnetcd.errors import UserError
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_lectures import command
+from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.class_record import ClassRecord, home, records, unfinished
 from learnetcd_lectures.lecture import Asked
 from learnetcd_lectures.notes import Notes, notes
-from learnetcd_lectures.offered import lecture_names
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.presenter import Presenter
 from tests.lectures.giving import begun, rehearsed

@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.chapter_lecture import chapter_text, spoken
 from learnetcd_lectures.command import write_new
 from learnetcd_lectures.lecture import Answered, BadLecture, Card, Opened, parse
-from learnetcd_lectures.offered import lecture_text
 from learnetcd_lectures.rehearsal import rehearse
-from learnetcd_lessons.chapter import Chapter, chapters
+from learnetcd_lessons.content.chapter import Chapter, chapters
 
 BEGIN = "title: Mine\nscene: first-leader\n"
 ASK = "ask: Who leads?\n"

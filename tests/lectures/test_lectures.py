@@ -2,8 +2,8 @@
 
 import pytest
 
+from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecture import Answered, Done
-from learnetcd_lectures.offered import lecture_names
 from learnetcd_lectures.rehearsal import press
 from tests.lectures.giving import begun, rehearsed
 

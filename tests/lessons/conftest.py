@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd_lessons import folder
+from learnetcd_lessons.grading import folder
 
 OFFLINE = Path(__file__).parent / "offline"
 NOTES = runpy.run_path(str(OFFLINE / "sitecustomize.py"))["NOTES"]

@@ -10,14 +10,14 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
-from learnetcd_lessons import folder
 from learnetcd_lessons.belief_test.answers import FILE, Answers
 from learnetcd_lessons.belief_test.notebook import ask
 from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, Paper, right_place
 from learnetcd_lessons.belief_test.question import Asked
-from learnetcd_lessons.beliefs import BELIEFS
-from learnetcd_lessons.chapter import chapters
-from learnetcd_lessons.exercise import Predict
+from learnetcd_lessons.checks.beliefs import BELIEFS
+from learnetcd_lessons.checks.exercise import Predict
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.grading import folder
 
 ALL = range(1, len(QUESTIONS) + 1)
 

@@ -12,10 +12,11 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd_book import frames
-from learnetcd_lessons import guiding, lab
-from learnetcd_lessons.beliefs import BELIEFS, CLAIMS
-from learnetcd_lessons.chapter import chapter_by_number, chapters
-from learnetcd_lessons.glossary import GLOSSARY
+from learnetcd_lessons.checks.beliefs import BELIEFS, CLAIMS
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.content.glossary import GLOSSARY
+from learnetcd_lessons.jupyter import lab
+from learnetcd_lessons.terminal import pages as guiding
 
 
 class Page(HTMLParser):

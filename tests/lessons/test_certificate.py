@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from learnetcd.cli import main
-from learnetcd_lessons import folder
-from learnetcd_lessons.chapter import chapter_by_number
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.grading import folder
 
 STORED = Path(__file__).parent / "certificate.html"
 """Written by `learnetcd lesson certificate` of an earlier day."""

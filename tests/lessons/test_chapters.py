@@ -2,9 +2,9 @@
 
 import pytest
 
-from learnetcd_lessons.chapter import Chapter, chapters
-from learnetcd_lessons.exercise import Commands
-from learnetcd_lessons.lint import lint
+from learnetcd_lessons.authoring.lint import lint
+from learnetcd_lessons.checks.exercise import Commands
+from learnetcd_lessons.content.chapter import Chapter, chapters
 
 
 def starts_servers(chapter: Chapter) -> bool:

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd_lessons import servers
-from learnetcd_lessons.chapter import Chapter, chapters
-from learnetcd_lessons.lint import lint
+from learnetcd_lessons.authoring.lint import lint
+from learnetcd_lessons.checks import servers
+from learnetcd_lessons.content.chapter import Chapter, chapters
 from tests.lessons.test_chapters import starts_servers
 from tests.warm import WarmProcess
 

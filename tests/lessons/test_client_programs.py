@@ -8,9 +8,9 @@ from collections.abc import Callable
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.clients import Client, NoAnswer, Refused, first_mistake
-from learnetcd_lessons.exercise import ClientProgram, Hints, Weather
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused, first_mistake
+from learnetcd_lessons.checks.exercise import ClientProgram, Hints, Weather
+from learnetcd_lessons.checks.run import Run
 
 CALM = Weather("calm", "elect S1; settle")
 HINTS = Hints("?", "", "")

@@ -10,13 +10,15 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd.session.session import Session
-from learnetcd_lessons import command, folder, placement, sheet
-from learnetcd_lessons.chapter import Chapter, chapter_by_number, chapters
-from learnetcd_lessons.course import PATHS
-from learnetcd_lessons.exercise import Right
-from learnetcd_lessons.progress import Progress
-from learnetcd_lessons.run import Run
-from learnetcd_lessons.verdict import ExerciseResult
+from learnetcd_lessons import command
+from learnetcd_lessons.checks.exercise import Right
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.terminal import placement
 
 STREAMS = ("stdin", "stdout", "stderr")
 SOLVED = "\ntime out S1\ntime out S2\ntime out S3\n"
@@ -206,7 +208,7 @@ def test_a_few_questions_find_the_chapter_to_begin_with(capsys: pytest.CaptureFi
     right = "".join(
         next(
             letter
-            for letter, option in zip("ABC", sheet.shuffled(quiz), strict=True)
+            for letter, option in zip("ABC", answer_sheet.shuffled(quiz), strict=True)
             if isinstance(option, Right)
         )
         for _, quiz in placement.questions()

@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.simulator.scenario import parse
-from learnetcd_lessons import folder, sheet
-from learnetcd_lessons.chapter import chapter_by_number
-from learnetcd_lessons.exercise import BreakIt, MakeIt, Predict, Right
-from learnetcd_lessons.judging import judge
-from learnetcd_lessons.run import Run
+from learnetcd.simulator.language.scene_file import parse
+from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict, Right
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading.judging import judge
 
 VOTES = chapter_by_number(3)
 
@@ -158,7 +158,7 @@ def answer(here: Path, id_: str, *letters: str) -> None:
     path = folder.path_of(here, id_)
     text = path.read_text()
     for number, letter in enumerate(letters, 1):
-        text = sheet.with_answer(text, number, letter)
+        text = answer_sheet.with_answer(text, number, letter)
     path.write_text(text)
 
 
@@ -190,9 +190,9 @@ def test_a_wrong_prediction_takes_a_quarter_of_a_screen():
         exercise = chapter_by_number(chapter).exercise(name)
         assert isinstance(exercise, Predict)
         for one in exercise.rounds:
-            run, asked_at = sheet.played(one)
-            option = one.options[sheet.right_option(one, run.world)]
-            story = run.decisive(asked_at, sheet.decided_at(option, run, asked_at))
+            run, asked_at = answer_sheet.played(one)
+            option = one.options[answer_sheet.right_option(one, run.world)]
+            story = run.decisive(asked_at, answer_sheet.decided_at(option, run, asked_at))
             assert 1 <= len(story) <= 5
             assert "nothing else happened" not in story[0]
 
@@ -201,7 +201,7 @@ def test_a_long_run_is_told_in_few_sentences_and_in_order():
     which_part = chapter_by_number(4).exercise("which_part")
     assert isinstance(which_part, Predict)
     for one in which_part.rounds:
-        run, asked_at = sheet.played(one)
+        run, asked_at = answer_sheet.played(one)
         story = run.story(after=asked_at)
         times = [int(line.split()[0]) for line in story]
         assert times == sorted(times)
@@ -211,7 +211,9 @@ def test_a_long_run_is_told_in_few_sentences_and_in_order():
 def test_the_leaders_time_does_not_bury_what_clients_were_told():
     statements = chapter_by_number(15).exercise("seven_statements")
     assert isinstance(statements, Predict)
-    run, asked_at = sheet.played(statements.rounds[2])  # keys with a time to live, for ten seconds
+    run, asked_at = answer_sheet.played(
+        statements.rounds[2]
+    )  # keys with a time to live, for ten seconds
     story = run.story(after=asked_at)
     assert [line.split("S1 ")[1].split()[0] for line in story] == [
         *("committed", "answers", "committed", "answers", "answers"),
@@ -221,7 +223,10 @@ def test_the_leaders_time_does_not_bury_what_clients_were_told():
 def test_all_predictions_right(here: Path):
     exercise = VOTES.exercises[0]
     assert isinstance(exercise, Predict)
-    letters = ["ABCD"[sheet.right_option(r, sheet.played(r)[0].world)] for r in exercise.rounds]
+    letters = [
+        "ABCD"[answer_sheet.right_option(r, answer_sheet.played(r)[0].world)]
+        for r in exercise.rounds
+    ]
     assert len(set(letters)) > 2, "an exercise whose answer is always the same is none"
     answer(here, "3.1", *letters)
     verdict = judge(here, "3.1")
@@ -244,10 +249,10 @@ def test_a_lost_answer_line_is_named(here: Path):
 def test_a_wrong_quiz_answer_names_the_belief_and_a_run_that_refutes_it(here: Path):
     quiz = VOTES.quiz("split")
     number = VOTES.quizzes.index(quiz) + 1
-    options = sheet.shuffled(quiz)
+    options = answer_sheet.shuffled(quiz)
     wrong = next(place for place, one in enumerate(options) if "parts" in one.text)
     path = folder.path_of(here, "3.quiz")
-    path.write_text(sheet.with_answer(path.read_text(), number, "ABC"[wrong]))
+    path.write_text(answer_sheet.with_answer(path.read_text(), number, "ABC"[wrong]))
     verdict = judge(here, "3.quiz")
     assert "many believe this: A split vote is a split brain." in verdict.sentence
     assert "learnetcd tui --scene split" in verdict.sentence
@@ -255,7 +260,9 @@ def test_a_wrong_quiz_answer_names_the_belief_and_a_run_that_refutes_it(here: Pa
 
 def test_right_quiz_answers_pass(here: Path):
     places = [
-        next(place for place, one in enumerate(sheet.shuffled(quiz)) if isinstance(one, Right))
+        next(
+            place for place, one in enumerate(answer_sheet.shuffled(quiz)) if isinstance(one, Right)
+        )
         for quiz in VOTES.quizzes
     ]
     assert len(set(places)) > 1, "the right answer should not always stand at the same place"

@@ -3,8 +3,8 @@
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd_lessons import lesson
-from learnetcd_lessons.lesson import Asked, Cell, Played, Prose, Source, Tried, Typed
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.lesson import Asked, Cell, Played, Prose, Source, Tried, Typed
 
 TEXT = """\
 ---

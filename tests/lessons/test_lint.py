@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd_lessons import lint as linting
-from learnetcd_lessons.chapter import Attempt, Chapter, chapter_by_number, chapters
-from learnetcd_lessons.exercise import Exercise, Hints, Predict, Quiz
-from learnetcd_lessons.lint import lint
-from learnetcd_lessons.skeleton import begin_chapter
+from learnetcd_lessons.authoring import lint as linting
+from learnetcd_lessons.authoring.lint import lint
+from learnetcd_lessons.authoring.skeleton import begin_chapter
+from learnetcd_lessons.checks.exercise import Exercise, Hints, Predict, Quiz
+from learnetcd_lessons.content.chapter import Attempt, Chapter, chapter_by_number, chapters
 
 
 def test_a_mistake_in_code_has_only_the_functions_that_differ():

@@ -3,17 +3,17 @@
 import pytest
 
 from learnetcd.core.tracing.replication import AppendRefused
-from learnetcd.simulator.scenario import parse
-from learnetcd_lessons import sheet
-from learnetcd_lessons.chapter import chapter_by_number
+from learnetcd.simulator.language.scene_file import parse
 from learnetcd_lessons.chapters.log_repair.exercises import (
     BEGIN,
     COUNTS,
     HOW_MANY_PROBES,
     a_longer_log_was_repaired,
 )
-from learnetcd_lessons.exercise import Round
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.exercise import Round
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.grading import answer_sheet
 
 BEGIN_MS = 5050
 SCENES = ("entry-by-entry", "term-by-term")
@@ -22,20 +22,20 @@ SCENES = ("entry-by-entry", "term-by-term")
 @pytest.mark.parametrize("one", HOW_MANY_PROBES.rounds, ids=lambda one: one.question[:20])
 def test_the_right_answer_is_the_number_of_refused_guesses(one: Round):
     assert one.start.endswith(BEGIN)
-    run = Run.of(sheet.scene_of(one))
+    run = Run.of(answer_sheet.scene_of(one))
     refused = {  # a guess may be sent twice
         refusal.event.verdict.facts.previous_index
         for refusal in run.events(AppendRefused)
         if refusal.at_ms > BEGIN_MS
     }
-    assert sheet.right_option(one, run.world) == len(refused)
+    assert answer_sheet.right_option(one, run.world) == len(refused)
 
 
 def test_all_numbers_of_refusals_occur():
     rounds = HOW_MANY_PROBES.rounds
-    assert {sheet.right_option(one, sheet.played(one)[0].world) for one in rounds} == {
-        *range(len(COUNTS))
-    }
+    assert {
+        answer_sheet.right_option(one, answer_sheet.played(one)[0].world) for one in rounds
+    } == {*range(len(COUNTS))}
 
 
 def test_the_two_staircases_begin_with_the_same_logs():

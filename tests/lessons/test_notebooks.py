@@ -9,11 +9,12 @@ import pytest
 
 from learnetcd.cli import main
 from learnetcd.extras import how_to_add
-from learnetcd_lessons import folder, lab, notebook
-from learnetcd_lessons.cells import Lesson
-from learnetcd_lessons.chapter import Chapter, chapter_by_number, chapters
-from learnetcd_lessons.judging import judge
-from learnetcd_lessons.progress import Progress
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.judging import judge
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter import lab, notebook
+from learnetcd_lessons.jupyter.cells import Lesson
 from tests.places import ROOT
 
 NOTEBOOKS = ROOT / "notebooks"

@@ -3,8 +3,8 @@
 from pathlib import Path
 
 from learnetcd.session.student_code.file import loaded
-from learnetcd_lessons.chapter import MEMBER, whole_member
-from learnetcd_lessons.own_member import plays_as_expected, telling_scenes
+from learnetcd_lessons.checks.own_member import plays_as_expected, telling_scenes
+from learnetcd_lessons.content.chapter import MEMBER, whole_member
 
 SLOWER = "\n\ndef must_sync(before, after, entries):\n    return True\n"
 

@@ -6,7 +6,7 @@ from math import comb
 import pytest
 
 from learnetcd.core.raft.quorum import majority, tolerance
-from learnetcd_lessons.chapter import chapter_by_number
+from learnetcd_lessons.content.chapter import chapter_by_number
 
 SECONDS = {"hours": 3600, "minutes": 60, "seconds": 1}
 ROW = re.compile(r"\| (\d) \| (\d) \| (\d) \| ([\d.]+) (\w+) \|")

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.servers import Servers
+from learnetcd_lessons.checks.servers import Servers
 
 
 @pytest.mark.parametrize(

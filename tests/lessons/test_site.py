@@ -6,14 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.simulator.library import scene_names
-from learnetcd.simulator.scenario import parse
+from learnetcd.simulator.language.library import scene_names
+from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.share import code_of
 from learnetcd_book import in_page, scene_pages, work_in_page
-from learnetcd_lessons import folder
-from learnetcd_lessons.chapter import exercise_by_id
-from learnetcd_lessons.judging import judge
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import exercise_by_id
+from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.judging import judge
 
 
 @pytest.fixture

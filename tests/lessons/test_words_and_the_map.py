@@ -5,10 +5,10 @@ from types import ModuleType
 import pytest
 
 from learnetcd.session.figures.request_path import stations
-from learnetcd.simulator.scenario import parse
+from learnetcd.simulator.language.scene_file import parse
 from learnetcd_lessons.chapters.words_and_the_map import exercises
 from learnetcd_lessons.chapters.words_and_the_map.exercises import check_order
-from learnetcd_lessons.guiding import opened
+from learnetcd_lessons.terminal.pages import opened
 
 NAMES = {
     (1, "is asked"): exercises.ASKED,

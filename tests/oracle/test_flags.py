@@ -8,10 +8,10 @@ import pytest
 import trio
 
 from learnetcd.errors import UserError
-from learnetcd.server.configuration import read_settings
-from learnetcd.server.flags import FLAGS, FORMERLY, OURS
-from learnetcd.server.joining import check_own_urls
-from learnetcd.server.sources import WrongUsage
+from learnetcd.server.bootstrap.preflight import check_own_urls
+from learnetcd.server.options.configuration import read_settings
+from learnetcd.server.options.flags import FLAGS, FORMERLY, OURS
+from learnetcd.server.options.setting_sources import WrongUsage
 from tests.processes import environment
 
 TIMEOUT_S = 10

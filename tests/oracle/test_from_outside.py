@@ -6,14 +6,14 @@ from pathlib import Path
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.server import certificates
-from learnetcd.server.credentials import credentials_in
-from learnetcd.session.attached import AttachedSession
+from learnetcd.server.secure import certificates
+from learnetcd.server.secure.credentials import credentials_in
+from learnetcd.session.real.attached import AttachedSession
 from tests.certificates import pki
 from tests.conformance.clusters import Cluster
 from tests.ctl.running import run
 from tests.processes import REAL, Process, free_ports, url_of
-from tests.session.test_attached import said, wait
+from tests.session.real.test_attached import said, wait
 
 
 def test_a_write_to_etcd_is_explained_by_headers_and_watches(

@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 from learnetcd.verification.bench.servers import Server, rate
-from learnetcd_lessons import lesson
-from learnetcd_lessons.chapter import Chapter, chapters
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import Chapter, chapters
 from tests.conformance.clusters import Cluster
 from tests.processes import OURS, REAL, TIMEOUT_S, Process, environment, free_ports, url_of
 

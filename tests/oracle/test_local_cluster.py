@@ -3,7 +3,7 @@
 import signal
 
 from tests.processes import free_ports_in_a_row
-from tests.server.test_local_cluster import TIMEOUT_S, Terminal
+from tests.server.local.test_local_cluster import TIMEOUT_S, Terminal
 
 
 def test_real_etcds_are_started_and_ended_in_the_same_way(folder):

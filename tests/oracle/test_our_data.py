@@ -17,7 +17,7 @@ from learnetcd.etcd.disk.errors import Locked
 from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.disk.recovery import recover
 from learnetcd.etcd.disk.storage import create, open_storage
-from learnetcd.verification.disk_model import is_same
+from learnetcd.verification.crash_points.disk_model import is_same
 from tests.processes import REAL, Process, environment
 
 ME = Metadata(0xBC62EF954E5DA7A3, 0x0BB456C3EFE14711)

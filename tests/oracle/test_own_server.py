@@ -3,9 +3,9 @@
 import subprocess
 from pathlib import Path
 
-from learnetcd.server.local_member import environment, free_addresses, local_members
-from learnetcd_lessons.chapter import MEMBER, chapter_by_number, whole_member
-from learnetcd_lessons.own_server import serves_beside_etcd
+from learnetcd.server.local.local_member import environment, free_addresses, local_members
+from learnetcd_lessons.checks.own_server import serves_beside_etcd
+from learnetcd_lessons.content.chapter import MEMBER, chapter_by_number, whole_member
 
 
 def test_a_member_of_a_learners_own_serves_beside_two_real_etcds(tmp_path: Path):

@@ -10,7 +10,7 @@ from urllib.request import HTTPSHandler, ProxyHandler, build_opener
 
 import pytest
 
-from learnetcd.server import certificates
+from learnetcd.server.secure import certificates
 from tests.certificates import SecureCluster, context, pki
 from tests.conformance.cases import proxy_before
 from tests.conformance.clusters import Cluster, wait_until

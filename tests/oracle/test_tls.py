@@ -11,7 +11,7 @@ from urllib.request import HTTPSHandler, ProxyHandler, Request, build_opener
 
 import pytest
 
-from learnetcd.server import certificates
+from learnetcd.server.secure import certificates
 from tests.certificates import SecureCluster, context, pki
 from tests.conformance.clusters import wait_until
 from tests.processes import OURS, REAL

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from learnetcd import cli
-from learnetcd.recipes.demo import guest, performance
+from learnetcd.recipes.demo import command, guest
 from learnetcd.recipes.demo.plays import PLAYS, PlayResult
 
 
@@ -84,7 +84,7 @@ def test_a_naive_form_that_works_is_followed_by_the_fault_that_breaks_it(
 
     if fault is not None and fault not in PLAYS[name].faults:
         fault = "paused"
-    monkeypatch.setattr(performance, "perform", hold)
+    monkeypatch.setattr(command, "perform", hold)
     typed = ["demo", name, "--naive", *(["--fault", fault] if fault else [])]
     assert cli.main(typed) == 0
     last = capsys.readouterr().out.splitlines()[-1]

@@ -17,8 +17,8 @@ import os
 import sys
 from collections.abc import Callable
 
-from learnetcd.verification.mutants import MUTANTS
-from learnetcd.verification.patching import patch
+from learnetcd.verification.mutation.mutants import MUTANTS
+from learnetcd.verification.mutation.patching import patch
 
 SURVIVED = ""
 WORKERS = 2
@@ -27,8 +27,8 @@ WORKERS = 2
 def play_in_child(broken: str, names: list[str]) -> dict[str, str]:
     """Break this process, play the scenes, and say for each how it failed."""
     patch(next(mutant for mutant in MUTANTS if mutant.id == broken))
-    from learnetcd.simulator.library import load_scene
-    from learnetcd.simulator.scene_runner import play
+    from learnetcd.simulator.language.library import load_scene
+    from learnetcd.simulator.language.scene_runner import play
 
     found = {}
     for name in names:

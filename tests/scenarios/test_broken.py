@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
-from learnetcd.simulator.library import load_scene, scene_names
-from learnetcd.simulator.scene_runner import play, with_broken_rule
-from learnetcd.verification.mutants import MUTANTS
+from learnetcd.simulator.language.library import load_scene, scene_names
+from learnetcd.simulator.language.scene_runner import play, with_broken_rule
+from learnetcd.verification.mutation.mutants import MUTANTS
 
 SCRIPT = Path(__file__).parent / "broken_members.py"
 PAIRS = [(name, broken) for name in scene_names() for broken in load_scene(name).fails_under]

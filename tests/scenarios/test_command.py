@@ -6,7 +6,7 @@ import pytest
 
 from learnetcd import cli
 from learnetcd.simulator.decisions import Campaign
-from learnetcd.simulator.library import scene_text
+from learnetcd.simulator.language.library import scene_text
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import code_of

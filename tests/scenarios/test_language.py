@@ -3,11 +3,11 @@
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.simulator import acts, conditions
 from learnetcd.simulator.grains import Grain
-from learnetcd.simulator.library import scene_names, scene_text
-from learnetcd.simulator.scenario import BadScene, head_of, parse, render
-from learnetcd.simulator.scene_runner import SceneRunner, improvise, play
+from learnetcd.simulator.language import acts, conditions
+from learnetcd.simulator.language.library import scene_names, scene_text
+from learnetcd.simulator.language.scene_file import BadScene, head_of, parse, render
+from learnetcd.simulator.language.scene_runner import SceneRunner, improvise, play
 from learnetcd.simulator.setup import EXAMPLES, Setup
 from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.world import World

@@ -3,8 +3,8 @@
 import pytest
 
 from learnetcd.session.session import Session
-from learnetcd.simulator.library import load_scene, scenes
-from learnetcd.simulator.scene_runner import SceneRunner
+from learnetcd.simulator.language.library import load_scene, scenes
+from learnetcd.simulator.language.scene_runner import SceneRunner
 
 ONE_OF_EACH_TOPIC = sorted({info.topic: info.name for info in scenes()}.values())
 

@@ -13,10 +13,10 @@ import pytest
 
 import learnetcd.simulator
 from learnetcd.errors import UserError
-from learnetcd.simulator.library import load_scene, scene_names, scene_text, scenes
+from learnetcd.simulator.language.library import load_scene, scene_names, scene_text, scenes
+from learnetcd.simulator.language.scene_file import TOPICS
+from learnetcd.simulator.language.scene_runner import play
 from learnetcd.simulator.recording import Recording
-from learnetcd.simulator.scenario import TOPICS
-from learnetcd.simulator.scene_runner import play
 from learnetcd.simulator.timeline import Timeline
 
 FOLDER = Path(learnetcd.simulator.__file__).parent / "scenes"

@@ -9,7 +9,7 @@ import trio.testing
 from learnetcd.core.member.request import Answer, KeyRequest, Method, Outcome
 from learnetcd.core.store.errors import RAFT_INTERNAL, EtcdError
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Submission
-from learnetcd.server.http_server import HttpServer
+from learnetcd.server.http.server import HttpServer
 from tests.processes import TIMEOUT_S
 from tests.server.in_process import InProcess, eventually, tests_with
 

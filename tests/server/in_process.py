@@ -5,7 +5,7 @@ from typing import TypeVar
 
 import trio
 
-from learnetcd.server.http_server import HttpServer, listen
+from learnetcd.server.http.server import HttpServer, listen
 from tests.processes import TIMEOUT_S
 
 

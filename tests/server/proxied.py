@@ -10,12 +10,12 @@ import trio
 import trio.testing
 
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse
-from learnetcd.server.connection import Connection, Stream
-from learnetcd.server.director import Director
-from learnetcd.server.http_client import HttpClient
-from learnetcd.server.http_server import HttpServer, listen
-from learnetcd.server.proxy import Proxy
-from learnetcd.server.settings import Settings
+from learnetcd.server.http.client import HttpClient
+from learnetcd.server.http.connection import Connection, Stream
+from learnetcd.server.http.server import HttpServer, listen
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.v2proxy.director import Director
+from learnetcd.server.v2proxy.proxy import Proxy
 from tests.processes import TIMEOUT_S
 
 FLOOD = 12 << 20

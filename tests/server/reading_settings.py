@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from learnetcd.server.configuration import read_settings
-from learnetcd.server.settings import Settings
+from learnetcd.server.options.configuration import read_settings
+from learnetcd.server.options.settings import Settings
 
 CONF = (Path(__file__).parent / "etcd.conf").read_text(encoding="utf-8")
 """The environment file of the etcd package, every line of it in use or with a `#` before it."""

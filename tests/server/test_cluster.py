@@ -16,13 +16,14 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.etcd.api.version import version_in
 from learnetcd.etcd.disk.real_files import RealFiles
-from learnetcd.server import joining, journal, publishing
+from learnetcd.server import journal
 from learnetcd.server import server as servers
-from learnetcd.server.data import is_first_start
-from learnetcd.server.http_client import HttpClient, NoAnswer
-from learnetcd.server.joining import find_cluster
-from learnetcd.server.recording import record_nothing
-from learnetcd.server.settings import InitialMember, Settings
+from learnetcd.server.bootstrap import attributes, preflight
+from learnetcd.server.bootstrap.preflight import find_cluster
+from learnetcd.server.data_directory import is_first_start
+from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.observe.recording import record_nothing
+from learnetcd.server.options.settings import InitialMember, Settings
 from tests.processes import TIMEOUT_S, free_url
 
 
@@ -312,7 +313,7 @@ async def version_spoken(cluster, place):
 
 def test_a_cluster_speaks_a_newer_version_when_the_last_member_is_there(folder, monkeypatch):
     """A silent member might have an old version."""
-    monkeypatch.setattr(publishing, "VERSIONS_S", 0.2)
+    monkeypatch.setattr(attributes, "VERSIONS_S", 0.2)
 
     async def play():
         async with HttpClient(TIMEOUT_S) as client, trio.open_nursery() as nursery:
@@ -433,7 +434,7 @@ def test_members_of_two_clusters_that_meet_are_named_in_the_journal(folder, monk
         """As if all were started at the same moment."""
 
     monkeypatch.setattr(journal, "warn", warn)
-    monkeypatch.setattr(joining, "check_that_id_is_new", ask_nobody)
+    monkeypatch.setattr(preflight, "check_that_id_is_new", ask_nobody)
 
     async def play():
         settings = settings_of_three(folder)

@@ -10,7 +10,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.server import journal
-from learnetcd.server.settings import Settings
+from learnetcd.server.options.settings import Settings
 
 
 @pytest.fixture(autouse=True)

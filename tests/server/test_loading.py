@@ -46,7 +46,13 @@ def test_a_server_for_v2_loads_the_services_of_v3_with_their_first_call(start):
         return set(re.findall(r"^import time:.*\| +(\S+)$", server.said(), re.MULTILINE))
 
     of_v3 = {"learnetcd.server.v3.handlers", "learnetcd.etcd.v3.services"}
-    unused = {"argparse", "bcrypt", "h2", "learnetcd.server.proxy", "learnetcd.server.certificates"}
+    unused = {
+        "argparse",
+        "bcrypt",
+        "h2",
+        "learnetcd.server.v2proxy.proxy",
+        "learnetcd.server.secure.certificates",
+    }
     with client_of(server) as client:
         assert status(client, "PUT", "/v2/keys/x?value=1") == 201
         assert status(client, "GET", "/favicon.ico") == 404

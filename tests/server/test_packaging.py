@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.server.configuration import read_settings
-from learnetcd.server.environment_file import from_environment_file
 from learnetcd.server.notify import tell_systemd_ready
-from learnetcd.server.settings import Settings
+from learnetcd.server.options.configuration import read_settings
+from learnetcd.server.options.environment_file import from_environment_file
+from learnetcd.server.options.settings import Settings
 from tests.places import ROOT
 
 PACKAGING = ROOT / "packaging"

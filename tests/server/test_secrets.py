@@ -11,12 +11,12 @@ import trio
 
 from learnetcd.etcd.api.trace_json import plain_sentence
 from learnetcd.server import server as servers
-from learnetcd.server.http_capture import without_secrets
-from learnetcd.server.http_client import HttpClient
-from learnetcd.server.passwords import Bcrypt
+from learnetcd.server.http.capture import without_secrets
+from learnetcd.server.http.client import HttpClient
+from learnetcd.server.observe.trace_stream import Words
+from learnetcd.server.secure.passwords import Bcrypt
 from learnetcd.server.server import Server
-from learnetcd.server.trace_stream import Words
-from learnetcd.session.member_status import status_of
+from learnetcd.session.real.member_status import status_of
 from learnetcd.simulator.recording import Recording
 from tests.processes import OURS, Process
 from tests.server.in_process import eventually

@@ -16,7 +16,7 @@ from learnetcd.cli import serve as command
 from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.disk.recovery import recover
-from learnetcd.server.settings import Settings
+from learnetcd.server.options.settings import Settings
 from tests.processes import OURS, TIMEOUT_S, Process, ports_of_its_own, serve
 
 Start = Callable[..., Process]

@@ -13,10 +13,10 @@ from learnetcd.core.member.inputs import Input, RequestSubmitted, WallClockRead,
 from learnetcd.core.member.request import ClusterRequest
 from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.server.gates import Gates
-from learnetcd.server.http_client import HttpClient
+from learnetcd.server.http.client import HttpClient
+from learnetcd.server.observe.trace_stream import Words
+from learnetcd.server.options.settings import Settings
 from learnetcd.server.server import Server, config_of, serve
-from learnetcd.server.settings import Settings
-from learnetcd.server.trace_stream import Words
 from tests.core.raft.network import Host, add, begin
 from tests.processes import TIMEOUT_S, free_url
 

@@ -8,8 +8,8 @@ P is a client who asks, from another terminal if the members are real; G is one 
 import re
 from abc import ABC, abstractmethod
 
-from learnetcd.session.live import LiveSession
-from learnetcd.session.real_scene import real_scene
+from learnetcd.session.real.live import LiveSession
+from learnetcd.session.real.real_scene import real_scene
 from learnetcd.session.session import Grain, Session
 from tests.session.live import WALL_MS, choose_ports, wait_for
 

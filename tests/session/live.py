@@ -7,7 +7,7 @@ import urllib.error
 import urllib.request
 from contextlib import contextmanager
 
-from learnetcd.session.live import LiveSession
+from learnetcd.session.real.live import LiveSession
 from learnetcd.session.session import Grain
 from tests.processes import TIMEOUT_S, free_ports, url_of
 

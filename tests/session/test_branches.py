@@ -6,8 +6,8 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.session.session import Grain, Session
-from learnetcd.simulator import scene_runner
-from learnetcd.simulator.library import load_scene
+from learnetcd.simulator.language import scene_runner
+from learnetcd.simulator.language.library import load_scene
 
 
 def test_an_act_on_the_past_opens_a_branch_named_by_the_act(led: Session):

@@ -3,8 +3,8 @@
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd.session.explain.subjects import Subject
 from learnetcd.session.session import Session
-from learnetcd.session.subjects import Subject
 
 
 @pytest.fixture

@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
-from learnetcd.simulator import conditions
+from learnetcd.simulator.language import conditions
 
 
 @pytest.mark.parametrize(

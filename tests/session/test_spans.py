@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.session.history import Origin, begin
+from learnetcd.session.run_tree import Origin, begin
 from learnetcd.session.session import Grain, Session
 from learnetcd.simulator.setup import Setup
 

@@ -39,11 +39,11 @@ from learnetcd.core.raft.messages import Heartbeat
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk import mapping
 from learnetcd.session.controller.controller import Controller
+from learnetcd.session.explain.subjects import Subject
 from learnetcd.session.session import Session
-from learnetcd.session.subjects import Subject
 from learnetcd.simulator.decisions import Cut, Heal, Impossible, Receive, Submit
 from learnetcd.simulator.digest import digest, mark_of_members
-from learnetcd.simulator.initial_disk import InitialDisk
+from learnetcd.simulator.disks.initial_disk import InitialDisk
 from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.live_recorder import LiveRecorder
 from learnetcd.simulator.recording import Recording

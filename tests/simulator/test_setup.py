@@ -5,7 +5,7 @@ import pytest
 from learnetcd.core.raft.config import PROFILES, UNLIMITED, ReadOption
 from learnetcd.errors import UserError
 from learnetcd.simulator.setup import Setup
-from learnetcd.verification.swarm_plans import plan_of
+from learnetcd.verification.random_runs.swarm_plans import plan_of
 
 FULL = Setup(
     members=(1, 2, 3),

@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd.core.member.request import KeyRequest, Method, Outcome, WatchRequest
 from learnetcd.errors import UserError
-from learnetcd.simulator import acts, conditions, schedule
+from learnetcd.simulator import schedule
 from learnetcd.simulator.decisions import (
     Campaign,
     Cancel,
@@ -14,6 +14,7 @@ from learnetcd.simulator.decisions import (
     Skew,
     Submit,
 )
+from learnetcd.simulator.language import acts, conditions
 from learnetcd.simulator.setup import WALL_MS, Setup
 from learnetcd.simulator.words import notices_text
 from learnetcd.simulator.world import Impossible, World

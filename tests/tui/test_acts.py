@@ -11,7 +11,7 @@ import pytest
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView, PacketView
-from learnetcd.simulator.library import scene_text
+from learnetcd.simulator.language.library import scene_text
 from learnetcd_tui.narrate import carry_out
 
 

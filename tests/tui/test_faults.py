@@ -6,7 +6,7 @@ from test_narrate import told
 
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
-from learnetcd.simulator.disk_faults import DISK_FAULTS
+from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
 from learnetcd_tui.app import Application
 
 SIZES = [(80, 24), (120, 40)]

@@ -8,8 +8,8 @@ import pytest
 
 from learnetcd import cli
 from learnetcd.core.member.request import KeyRequest, Method
-from learnetcd.simulator.acts import parse
 from learnetcd.simulator.decisions import Submit
+from learnetcd.simulator.language.acts import parse
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline

@@ -13,7 +13,7 @@ from learnetcd.session.controller.controller import ACTS, Controller
 from learnetcd.session.controller.keys import KEYS
 from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.session import Session
-from learnetcd.simulator.library import scene_names
+from learnetcd.simulator.language.library import scene_names
 from learnetcd_tui.app import Application
 from learnetcd_tui.contents import CONTENTS
 from learnetcd_tui.pane import Pane

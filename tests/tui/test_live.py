@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.server.temporary_folder import LentFolder
+from learnetcd.server.local.temporary_folder import LentFolder
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application

@@ -14,8 +14,8 @@ from learnetcd.session.controller.differences import DIFFERENCES
 from learnetcd.session.controller.glossary import GLOSSARY
 from learnetcd.session.controller.start_here import START_HERE
 from learnetcd.session.session import Session
-from learnetcd.simulator.library import scene_names
-from learnetcd_lessons.offered import lessons
+from learnetcd.simulator.language.library import scene_names
+from learnetcd_lessons.terminal.menu import lessons
 from learnetcd_tui.app import Application
 from learnetcd_tui.main import LARGE, asks_for_nothing, lessons_named, open_session
 from learnetcd_tui.panes import start

@@ -11,7 +11,8 @@ import pytest
 from learnetcd.cli import check, main
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.share import opened
-from learnetcd.verification import seeds, swarm_plans
+from learnetcd.verification.jobs import seeds
+from learnetcd.verification.random_runs import swarm_plans
 
 
 def test_one_seed_is_run_again(capsys: pytest.CaptureFixture[str]):

@@ -12,8 +12,8 @@ from learnetcd.etcd.disk import scan, snapshots, storage, tail, wal
 from learnetcd.etcd.disk.backend import Backend
 from learnetcd.etcd.disk.directory import SnapshotName
 from learnetcd.etcd.disk.memory_files import MemoryFile, MemoryFiles
-from learnetcd.verification.crashes import Crashes
-from learnetcd.verification.disk_model import NOTHING, DiskModel
+from learnetcd.verification.crash_points.crashes import Crashes
+from learnetcd.verification.crash_points.disk_model import NOTHING, DiskModel
 
 
 def crashes_of(seed):
@@ -186,7 +186,7 @@ def test_many_lives_are_tried_by_two_processes(capsys):
 
 def test_a_loss_is_told_with_its_seed_and_its_point(capsys, monkeypatch):
     report = {"seed": 41, "points": 812, "found": "sync x.wal", "sentence": "everything is gone"}
-    monkeypatch.setattr("learnetcd.verification.runner.tried", lambda *_, **__: iter([report]))
+    monkeypatch.setattr("learnetcd.verification.jobs.runner.tried", lambda *_, **__: iter([report]))
     assert main(["check", "crashes"]) == 1
     out = capsys.readouterr().out
     assert "Seed 41, point 812, before: sync x.wal\n  everything is gone" in out

@@ -4,11 +4,13 @@ import doctest
 
 import pytest
 
-from learnetcd.simulator import history, linearizability
-from learnetcd.verification import events
+from learnetcd.simulator.histories import history, linearizability
+from learnetcd.verification import jepsen_history
 
 
-@pytest.mark.parametrize(("module", "examples"), [(linearizability, 9), (events, 5), (history, 9)])
+@pytest.mark.parametrize(
+    ("module", "examples"), [(linearizability, 9), (jepsen_history, 5), (history, 9)]
+)
 def test_every_example_of_the_public_call_is_true(module, examples: int):
     result = doctest.testmod(module)
     assert (result.failed, result.attempted) == (0, examples)

@@ -23,13 +23,13 @@ from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import code_of, read_code
 from learnetcd.simulator.world import World
-from learnetcd.verification import model_checker as search_page
-from learnetcd.verification.model_checker import Search
-from learnetcd.verification.moves import Bounds, moves
+from learnetcd.verification.model import model_checker as search_page
+from learnetcd.verification.model.model_checker import Search
+from learnetcd.verification.model.moves import Bounds, moves
+from learnetcd.verification.model.start_states import of_scene, start_states
+from learnetcd.verification.model.state_key import key_of
+from learnetcd.verification.random_runs.swarm_plans import Chance
 from learnetcd.verification.shrinking import breaks, shrink, wishes_of
-from learnetcd.verification.start_states import of_scene, start_states
-from learnetcd.verification.state_key import key_of
-from learnetcd.verification.swarm_plans import Chance
 
 SOUND = Setup()
 NO_BOUNDS = Bounds(0, 0, 0)

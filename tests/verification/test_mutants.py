@@ -5,11 +5,11 @@ import sys
 
 import pytest
 
-from learnetcd.verification import runner
-from learnetcd.verification.mutant import NO_RUN, Mutant
-from learnetcd.verification.mutants import MUTANTS
-from learnetcd.verification.raft_mutants import RAFT_MUTANTS
-from learnetcd.verification.swarm_plans import HINTS
+from learnetcd.verification.jobs import runner
+from learnetcd.verification.mutation.mutant import NO_RUN, Mutant
+from learnetcd.verification.mutation.mutants import MUTANTS
+from learnetcd.verification.mutation.raft_mutants import RAFT_MUTANTS
+from learnetcd.verification.random_runs.swarm_plans import HINTS
 from tests.places import ROOT
 
 EVERY = pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: f"{mutant.id}-{mutant.name}")
@@ -53,8 +53,8 @@ def test_a_mutant_asks_for_a_kind_of_run_that_there_is(mutant: Mutant):
 
 def test_a_mutant_lives_only_in_the_process_that_was_told_to_be_it():
     code = (
-        "from learnetcd.verification.mutants import MUTANTS\n"
-        "from learnetcd.verification.patching import patch\n"
+        "from learnetcd.verification.mutation.mutants import MUTANTS\n"
+        "from learnetcd.verification.mutation.patching import patch\n"
         "patch(next(one for one in MUTANTS if one.id == 'B25'))\n"
         "from learnetcd.core.raft import majority\n"
         "print(majority(4))\n"
@@ -75,7 +75,7 @@ def test_a_mutant_lives_only_in_the_process_that_was_told_to_be_it():
 
 def test_a_process_that_has_imported_the_core_is_not_patched_any_more():
     from learnetcd.core.raft import majority
-    from learnetcd.verification.patching import patch
+    from learnetcd.verification.mutation.patching import patch
 
     with pytest.raises(AssertionError, match="imported already"):
         patch(next(one for one in MUTANTS if one.id == "B25"))

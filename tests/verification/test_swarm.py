@@ -9,8 +9,8 @@ from learnetcd.simulator.decisions import Crash
 from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import FILES
-from learnetcd.verification.swarm import Run, run
-from learnetcd.verification.swarm_plans import FEATURES, HINTS, KEYS, plan_of
+from learnetcd.verification.random_runs.swarm import Run, run
+from learnetcd.verification.random_runs.swarm_plans import FEATURES, HINTS, KEYS, plan_of
 
 
 @cache

@@ -12,7 +12,7 @@ import pytest
 from learnetcd.cli import main
 from learnetcd.errors import UserError
 from learnetcd.extras import how_to_add
-from learnetcd.verification import runner, seeds, workers
+from learnetcd.verification.jobs import runner, seeds, workers
 
 distributed = pytest.importorskip("distributed")
 

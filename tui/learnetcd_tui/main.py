@@ -23,7 +23,7 @@ from urllib.parse import urlsplit
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.ctl import credentials
 from learnetcd.errors import UserError, unknown_name
-from learnetcd.session.read_only import ReadableSession
+from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.student_code.trial import loaded_after_trial
 from learnetcd.text import plain, printable
@@ -151,8 +151,10 @@ def refuse_what_does_not_go_together(args: argparse.Namespace) -> None:
 
 def open_live(args: argparse.Namespace) -> Session:
     """Real members, in a folder of theirs."""
-    from learnetcd.session.live import LiveSession  # the simulator needs neither sockets nor trio
-    from learnetcd.session.real_scene import real_scene
+    from learnetcd.session.real.live import (
+        LiveSession,  # the simulator needs neither sockets nor trio
+    )
+    from learnetcd.session.real.real_scene import real_scene
 
     wall_ms = time.time_ns() // 1_000_000
     scene = real_scene(args.scene) if args.scene else None
@@ -180,8 +182,8 @@ def open_live(args: argparse.Namespace) -> Session:
 
 def open_attached(urls: list[str], typed: dict[str, str]) -> ReadableSession:
     """Servers that run elsewhere, with these credentials or those of etcdctl's variables."""
-    from learnetcd.server.credentials import credentials_in
-    from learnetcd.session.attached import AttachedSession  # the simulator needs no sockets
+    from learnetcd.server.secure.credentials import credentials_in
+    from learnetcd.session.real.attached import AttachedSession  # the simulator needs no sockets
 
     for url in urls:
         if not is_address_of_a_server(url):

@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING
 
 from platformdirs import user_state_path
 
-from learnetcd.session.read_only import ReadableSession
+from learnetcd.session.real.read_only import ReadableSession
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer

@@ -290,7 +290,7 @@ shortens it, prints it, and writes a recording that the tui opens.
   learnetcd check model --scene fig8-on      search from the first state of a scene
   learnetcd check model --own mine.py        members run your code
 """,
-        work="learnetcd.verification.findings:run_search",
+        work="learnetcd.verification.jobs.findings:run_search",
         computes=True,
         add_options=add_search_options,
     ),

@@ -60,7 +60,7 @@ def add_tui_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--own-at", metavar="S1,S2", help="--own: only in these members (default: in all)"
     )
-    parser.set_defaults(lessons="learnetcd_lessons.offered:lessons")
+    parser.set_defaults(lessons="learnetcd_lessons.terminal.menu:lessons")
 
 
 def add_lab_options(parser: ArgumentParser) -> None:
@@ -207,7 +207,7 @@ In a cell or a terminal of JupyterLab it only writes the notebooks: open them th
   learnetcd lab raft                         in the folder `raft`
   learnetcd lab --no-browser                 print the address, open no browser
 """,
-        work="learnetcd_lessons.lab:run",
+        work="learnetcd_lessons.jupyter.lab:run",
         add_options=add_lab_options,
     ),
     Command(

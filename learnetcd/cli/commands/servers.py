@@ -127,7 +127,7 @@ Kill one of them and watch the others. Ctrl+C ends all of them.
   learnetcd cluster --tls                    encrypted; a line names the files for clients
   learnetcd cluster article                  etcd-0-8, etcd-0-17 and etcd-0-14
 """,
-        work="learnetcd.server.local_cluster:run",
+        work="learnetcd.server.local.local_cluster:run",
         computes=True,
         add_options=add_real_cluster_options,
     ),
@@ -144,7 +144,7 @@ The command then prints the flags with which members and clients use them.
   learnetcd certs pki --hosts infra0.example.com,10.0.0.1
   learnetcd certs pki --client alice         its owner is the user alice, without a password
 """,
-        work="learnetcd.server.certificates:run",
+        work="learnetcd.server.secure.certificates:run",
         add_options=add_certs_options,
     ),
     Command(
@@ -164,7 +164,7 @@ recipe keeps it. Exit code 0 if the guarantee was kept, 1 if not.
   learnetcd demo discovery --against http://127.0.0.1:2379
   learnetcd demo lock --against https://127.0.0.1:2379 --ca-file pki/ca.pem -u alice
 """,
-        work="learnetcd.recipes.demo.performance:run",
+        work="learnetcd.recipes.demo.command:run",
         add_options=add_demo_options,
     ),
     Command(

@@ -31,8 +31,8 @@ from learnetcd.core.wire.rpcpb.errors import (
 )
 from learnetcd.etcd.v3.message_json import read_message, to_json
 from learnetcd.etcd.v3.refusals import status_in
-from learnetcd.server.credentials import Credentials
-from learnetcd.server.http_client import NoAnswer
+from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.secure.credentials import Credentials
 
 Some = TypeVar("Some", bound=Message)
 

@@ -50,8 +50,8 @@ from learnetcd.core.wire.rpcpb.kv import (
 )
 from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
 from learnetcd.core.wire.rpcpb.values import KeyValue
-from learnetcd.server.credentials import Credentials
-from learnetcd.server.http_client import NOTHING_SHOWN
+from learnetcd.server.http.client import NOTHING_SHOWN
+from learnetcd.server.secure.credentials import Credentials
 
 Response: TypeAlias = RangeResponse | PutResponse | DeleteRangeResponse
 

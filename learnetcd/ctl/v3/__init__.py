@@ -18,8 +18,7 @@ over its variable; etcdctl refuses to have both.
 |---|---|
 | from a command line to a call | `verbs` `flags` `numbers` `settings` `line` |
 | the requests | `gateway` `grpc` |
-| the verbs | `keys` `txn` `watching` `leases` `cluster` `members` `maintenance` |
-| | `snapshot` `restore` `locks` `accounts` `mirror` `check` |
+| the verbs | the package `commands` |
 | what the user reads | `output` `go_fields` `failures` `hints` `explain` |
 | more comfort | `completion` `shell` |
 """

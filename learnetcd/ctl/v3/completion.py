@@ -18,7 +18,7 @@ from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.failures import CommandEnded, Trouble
 from learnetcd.ctl.flags import Flag, Misused, Value
-from learnetcd.ctl.v3 import keys
+from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.flags import parse
 from learnetcd.ctl.v3.gateway import ask
 from learnetcd.ctl.v3.settings import GLOBAL_FLAGS, settings

@@ -21,21 +21,32 @@ def about_lease(verb: str, usage: str, work: str, needs: str, *flags: Flag) -> V
     """Return a verb with one argument: the id of a lease, or its time to live."""
     argument = "<ttl>" if verb == "grant" else "<leaseID>"
     otherwise = f"lease {verb} command needs {needs}"
-    return Verb(f"lease {verb}", usage, argument, f"v3.leases:{work}", flags, "", 1, otherwise)
+    return Verb(
+        f"lease {verb}", usage, argument, f"v3.commands.leases:{work}", flags, "", 1, otherwise
+    )
 
 
 def about_member(verb: str, usage: str, *flags: Flag) -> Verb:
     """Return a verb with one argument: the id of a member."""
     otherwise = "member ID is not provided"
     return Verb(
-        f"member {verb}", usage, "<memberID>", f"v3.members:{verb}", flags, "", 1, otherwise
+        f"member {verb}",
+        usage,
+        "<memberID>",
+        f"v3.commands.members:{verb}",
+        flags,
+        "",
+        1,
+        otherwise,
     )
 
 
 def about_alarms(verb: str, usage: str, work: str) -> Verb:
     """Return a verb without arguments."""
     otherwise = f"alarm {verb} command accepts no arguments"
-    return Verb(f"alarm {verb}", usage, " ", f"v3.maintenance:{work}", (), "", 0, otherwise)
+    return Verb(
+        f"alarm {verb}", usage, " ", f"v3.commands.maintenance:{work}", (), "", 0, otherwise
+    )
 
 
 def about_accounts(verb: str, usage: str, arguments: str, needs: str, *flags: Flag) -> Verb:
@@ -43,7 +54,7 @@ def about_accounts(verb: str, usage: str, arguments: str, needs: str, *flags: Fl
     group, _, name = verb.partition(" ")
     work = name if group == "auth" else f"{group}_{name.replace('-', '_')}"
     exactly = arguments.count("<") if needs else None
-    return Verb(verb, usage, arguments, f"v3.accounts:{work}", flags, "", exactly, needs)
+    return Verb(verb, usage, arguments, f"v3.commands.accounts:{work}", flags, "", exactly, needs)
 
 
 ONE_USER = "command requires user name as its argument"
@@ -133,7 +144,7 @@ def a_check(verb: str, usage: str) -> Verb:
         switch("auto-compact", "then forget the old revisions"),
         switch("auto-defrag", "then give the free space back to the disk"),
     )
-    return Verb(f"check {verb}", usage, " ", f"v3.check:{verb}", flags)
+    return Verb(f"check {verb}", usage, " ", f"v3.commands.check:{verb}", flags)
 
 
 VERBS = (
@@ -141,7 +152,7 @@ VERBS = (
         "put",
         "write a key",
         "<key> <value> (<value> can also be given from stdin)",
-        "v3.keys:put",
+        "v3.commands.keys:put",
         (
             text("lease", "lease ID (in hexadecimal) to attach to the key"),
             PREV_KV,
@@ -158,7 +169,7 @@ $ put <key> -- <value>""",
         "get",
         "read a key or a range of keys",
         "<key> [range_end]",
-        "v3.keys:get",
+        "v3.commands.keys:get",
         (
             PREFIX,
             FROM_KEY,
@@ -175,7 +186,7 @@ $ put <key> -- <value>""",
         "del",
         "delete a key or a range of keys",
         "<key> [range_end]",
-        "v3.keys:delete",
+        "v3.commands.keys:delete",
         (
             PREFIX,
             FROM_KEY,
@@ -186,7 +197,7 @@ $ put <key> -- <value>""",
         "txn",
         "do several requests at once, under conditions",
         " ",
-        "v3.txn:txn",
+        "v3.commands.txn:txn",
         (switch("interactive, i", "say what comes next"),),
         description="""\
 Reads conditions, requests and other requests from stdin, each list up to
@@ -202,7 +213,7 @@ del b""",
         "watch",
         "show each change of a key or of a range of keys",
         "<key> [range_end] [-- command args...]",
-        "v3.watching:watch",
+        "v3.commands.watching:watch",
         (PREFIX, REV, PREV_KV, switch("interactive, i", "begin a watch for each line of stdin")),
     ),
     about_lease("grant", "make a lease", "grant", "TTL argument"),
@@ -214,7 +225,7 @@ del b""",
         "lease ID as argument",
         switch("keys", "also show its keys"),
     ),
-    Verb("lease list", "list all leases", " ", "v3.leases:list_leases"),
+    Verb("lease list", "list all leases", " ", "v3.commands.leases:list_leases"),
     about_lease(
         "keep-alive",
         "renew a lease until Ctrl+C",
@@ -226,7 +237,7 @@ del b""",
         "lock",
         "wait for a lock; hold it while a command runs, or until Ctrl+C",
         "<lockname> [exec-command arg1 arg2 ...]",
-        "v3.locks:lock",
+        "v3.commands.locks:lock",
         (Flag(("ttl",), FlagKind.NUMBER, "so many seconds after a crash the lock is free", "10"),),
         description="""\
 When the command has flags, insert '--' before it:
@@ -237,15 +248,15 @@ $ lock <lockname> -- make -j 4""",
         "elect",
         "wait until this client leads, and lead until Ctrl+C",
         "<election-name> [proposal]",
-        "v3.locks:elect",
+        "v3.commands.locks:elect",
         (switch("listen, l", "show who leads"),),
     ),
-    Verb("member list", "list the members", " ", "v3.members:show_members"),
+    Verb("member list", "list the members", " ", "v3.commands.members:show_members"),
     Verb(
         "member add",
         "add a member",
         "<memberName>",
-        "v3.members:add",
+        "v3.commands.members:add",
         (PEER_URLS, switch("learner", "give it no vote yet")),
         exactly=1,
         otherwise="member name not provided",
@@ -257,30 +268,30 @@ $ lock <lockname> -- make -j 4""",
         "move-leader",
         "let another member lead",
         "<transferee-member-id>",
-        "v3.members:move_leader",
+        "v3.commands.members:move_leader",
         exactly=1,
         otherwise="move-leader command needs 1 argument",
     ),
-    Verb("endpoint health", "check each endpoint", " ", "v3.cluster:health", (CLUSTER,)),
+    Verb("endpoint health", "check each endpoint", " ", "v3.commands.cluster:health", (CLUSTER,)),
     Verb(
         "endpoint hashkv",
         "show a checksum of the keys on each endpoint",
         " ",
-        "v3.cluster:hash_keys",
+        "v3.commands.cluster:hash_keys",
         (CLUSTER, Flag(("rev",), FlagKind.NUMBER, "hash the keys up to this revision", "all")),
     ),
     Verb(
         "endpoint status",
         "show what each endpoint knows of itself",
         " ",
-        "v3.cluster:status",
+        "v3.commands.cluster:status",
         (CLUSTER,),
     ),
     Verb(
         "compaction",
         "forget what keys were like before a revision",
         "<revision>",
-        "v3.maintenance:compaction",
+        "v3.commands.maintenance:compaction",
         (switch("physical", "wait until the old values have left the database"),),
         exactly=1,
         otherwise="compaction command needs 1 argument",
@@ -289,14 +300,14 @@ $ lock <lockname> -- make -j 4""",
         "defrag",
         "give the free space of the databases back to the disk",
         " ",
-        "v3.maintenance:defragment",
+        "v3.commands.maintenance:defragment",
         (CLUSTER, text("data-dir", "the data directory of a member that does not run")),
     ),
     Verb(
         "snapshot save",
         "copy the database of a member into a file",
         "<filename>",
-        "v3.snapshot:save",
+        "v3.commands.snapshot:save",
         exactly=1,
         otherwise="snapshot save expects one argument",
     ),
@@ -304,7 +315,7 @@ $ lock <lockname> -- make -j 4""",
         "snapshot status",
         "show what is in a snapshot",
         "<filename>",
-        "v3.snapshot:status",
+        "v3.commands.snapshot:status",
         description="In the simple format: hash, revision, total keys, total size.",
         exactly=1,
         otherwise="snapshot status requires exactly one argument",
@@ -313,7 +324,7 @@ $ lock <lockname> -- make -j 4""",
         "snapshot restore",
         "make the data directory of a new member from a snapshot",
         "<filename>",
-        "v3.restore:restore",
+        "v3.commands.restore:restore",
         (
             text("data-dir", "the new data directory (default: NAME.etcd)"),
             text("wal-dir", "the directory for the log, if it is another one"),
@@ -328,7 +339,7 @@ $ lock <lockname> -- make -j 4""",
         "make-mirror",
         "copy all keys to another cluster, then each change, until Ctrl+C",
         "<destination>",
-        "v3.mirror:make_mirror",
+        "v3.commands.mirror:make_mirror",
         (
             text("prefix", "only keys that begin so"),
             text("dest-prefix", "what they begin with in the other cluster, in place of this"),
@@ -350,15 +361,15 @@ $ lock <lockname> -- make -j 4""",
         "shell",
         "a prompt for these commands, with completion; shows the curl line of each",
         " ",
-        "v3.shell:shell",
+        "v3.commands.shell:shell",
     ),
     Verb(
         "completion",
         "print the completion script for bash, zsh or fish",
         "<shell>",
-        "v3.completion:completion",
+        "v3.commands.completion:completion",
     ),
-    Verb("version", "print the version", " ", "v3.line:version"),
+    Verb("version", "print the version", " ", "v3.commands.line:version"),
 )
 
 GROUPS = {verb.name.split()[0] for verb in VERBS if " " in verb.name}

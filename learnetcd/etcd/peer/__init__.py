@@ -12,7 +12,7 @@ And a follower asks the leader what only that one knows: how long leases of the 
 whether a learner may vote.
 
 These pages encode and decode the messages, and decide which requests are refused. They open no
-socket: `learnetcd.server.peers` does.
+socket: `learnetcd.server.transport.peers` does.
 
 Pages, in reading order: `messages`, `streams`, `delivery`, `handshake`, `leases`, `promotion`,
 `endpoints`.

@@ -17,7 +17,7 @@ hit a program; the fourth kills the cluster's leader.
 The tests and the lessons run the same demos on a simulated cluster, in simulated time.
 
 Pages, in reading order: `access` (the API that the programs use), `demo_runner` (programs and
-faults), `plays` (the seven demos and their verdicts), `performance` (the command), `guest` (a demo
+faults), `plays` (the seven demos and their verdicts), `command` (the command), `guest` (a demo
 at a cluster that is not ours), `rehearsal` (a demo on a simulated cluster), `simulated_cluster`,
 `simulated_gateway`.
 """

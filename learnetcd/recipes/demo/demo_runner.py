@@ -24,7 +24,7 @@ import trio
 from learnetcd.client import AnyClient, Client, ClientError, NobodyAnswered, Unknown
 from learnetcd.client.failover import Body, Transport
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.server.http_client import NoAnswer, NotAsked
+from learnetcd.server.http.client import NoAnswer, NotAsked
 
 Answer = TypeVar("Answer")
 Connect: TypeAlias = Callable[[Sequence[str], Transport], AnyClient]

@@ -30,7 +30,7 @@ from learnetcd.etcd.api.api import Api
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Result, Submission
 from learnetcd.etcd.api.server_info import Facts
 from learnetcd.recipes.demo.simulated_gateway import submission
-from learnetcd.server.http_client import NoAnswer, NotAsked
+from learnetcd.server.http.client import NoAnswer, NotAsked
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Cancel, Decision, Impossible, PassTime, Submit
 from learnetcd.simulator.setup import Setup

@@ -12,8 +12,8 @@ from learnetcd.core.wire.rpcpb.watch import WatchRequest
 from learnetcd.etcd.api.http import HttpResponse, Submission
 from learnetcd.etcd.v3 import gateway
 from learnetcd.etcd.v3.message_json import from_json, to_json
-from learnetcd.server.v3.asking import response_in
 from learnetcd.server.v3.gateway import refusal
+from learnetcd.server.v3.member_requests import response_in
 
 
 def submission(path: str, body: bytes) -> Submission:

@@ -5,12 +5,12 @@
         a `call`, the same for both
         `callers`                        which user is it?
         `handlers`                       which page answers?
-        `asking`                         the member is asked, as for the v2 API
+        `member_requests`                         the member is asked, as for the v2 API
 
 | about | pages, in reading order |
 |---|---|
 | a call | `call` `grpc_call` `keepalive` `header_cache` `http2` `grpc_connection` `gateway` |
-| its answer | `asking` `tokens` `callers` `accounts` `leases` `watch` `queues` `members` |
-| | `maintenance` `handlers` `loading` |
+| its answer | `member_requests` `tokens` `callers` `accounts` `leases` `watch` |
+| | `lock_service` `members` `maintenance` `handlers` `loading` |
 | without a client | `database` saves the keys; `compacting` forgets old revisions |
 """

@@ -32,9 +32,9 @@ from learnetcd.core.wire.rpcpb.internal import InternalAuthenticateRequest
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.etcd.api.server_info import Passwords
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.v3.asking import ask
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Callers
+from learnetcd.server.v3.member_requests import ask
 
 TOKEN_LETTERS = 16
 

@@ -27,8 +27,8 @@ from learnetcd.core.mvcc.account_rules import NOBODY, Caller
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import INVALID_TOKEN, Refused
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.v3.asking import ask
 from learnetcd.server.v3.call import Call
+from learnetcd.server.v3.member_requests import ask
 
 INDEX = re.compile(r"\.([0-9]{1,20})$", re.ASCII)
 

@@ -14,9 +14,9 @@ from learnetcd.core.wire.rpcpb.errors import Refused
 from learnetcd.core.wire.rpcpb.kv import CompactionRequest
 from learnetcd.server import journal
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.retention import Retention, retention_of
-from learnetcd.server.settings import Settings
-from learnetcd.server.v3.asking import ask
+from learnetcd.server.options.retention import Retention, retention_of
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.v3.member_requests import ask
 
 
 async def keep_compacting(driver: MemberDriver, settings: Settings) -> None:

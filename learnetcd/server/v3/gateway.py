@@ -32,9 +32,9 @@ from learnetcd.etcd.v3 import gateway
 from learnetcd.etcd.v3.frames import too_large
 from learnetcd.etcd.v3.message_json import BadJson, all_from_json, to_json
 from learnetcd.etcd.v3.services import Method, path_of, unknown
-from learnetcd.server.connection import Connection, Stream
-from learnetcd.server.explaining import REQUEST_HEADER, Explaining
-from learnetcd.server.http_server import HttpServer
+from learnetcd.server.http.connection import Connection, Stream
+from learnetcd.server.http.explain_header import REQUEST_HEADER, Explaining
+from learnetcd.server.http.server import HttpServer
 from learnetcd.server.v3.call import Call, read_aside
 from learnetcd.server.waiting_client import ON_QUESTION
 

@@ -48,14 +48,14 @@ from learnetcd.core.wire.rpcpb.errors import Refused, Status
 from learnetcd.etcd.v3.frames import framed
 from learnetcd.etcd.v3.headers import as_text, is_grpc, timeout_s
 from learnetcd.etcd.v3.services import METHODS, unknown
-from learnetcd.server.connection import HEAD_S, LINGER_S, READ_BYTES, TAKING_S
+from learnetcd.server.http.connection import HEAD_S, LINGER_S, READ_BYTES, TAKING_S
 from learnetcd.server.v3.call import Handler
 from learnetcd.server.v3.grpc_call import GrpcCall
 from learnetcd.server.v3.http2 import Http2
 from learnetcd.server.v3.keepalive import PingCount
 
 if TYPE_CHECKING:
-    from learnetcd.server.http_server import HttpServer
+    from learnetcd.server.http.server import HttpServer
 
 PIECE = 1 << 16
 """So many bytes leave at a time."""

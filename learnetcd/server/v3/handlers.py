@@ -1,12 +1,12 @@
 """The handlers of the v3 API: which call is answered by which function.
 
-    /etcdserverpb.KV/Put                    the member: `asking`
+    /etcdserverpb.KV/Put                    the member: `member_requests`
     /etcdserverpb.Lease/LeaseKeepAlive      the leader: `leases`
     /etcdserverpb.Watch/Watch               a stream of events: `watch`
     /etcdserverpb.Auth/Authenticate         a token for a password: `accounts`
     /etcdserverpb.Cluster/MemberAdd         the cluster: `members`
     /etcdserverpb.Maintenance/Status        this member's own state: `maintenance`
-    /v3lockpb.Lock/Lock                     a queue of keys: `queues`
+    /v3lockpb.Lock/Lock                     a queue of keys: `lock_service`
 
 Clients may ask for an answer only if there is a leader (`hasleader`). Then a call without a leader
 is refused at once, and a stream ends when there was none for three election timeouts.
@@ -33,10 +33,9 @@ from learnetcd.etcd.api.server_info import Facts
 from learnetcd.etcd.v3 import state
 from learnetcd.etcd.v3.services import METHODS, path_of
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.peers import Peers
-from learnetcd.server.v3 import queues
+from learnetcd.server.transport.peers import Peers
+from learnetcd.server.v3 import lock_service
 from learnetcd.server.v3.accounts import AccountService
-from learnetcd.server.v3.asking import ask
 from learnetcd.server.v3.call import Call, Handler
 from learnetcd.server.v3.callers import Callers
 from learnetcd.server.v3.leases import keep_alive, time_to_live
@@ -48,6 +47,7 @@ from learnetcd.server.v3.maintenance import (
     snapshot,
     status,
 )
+from learnetcd.server.v3.member_requests import ask
 from learnetcd.server.v3.members import change_members, list_members, promote
 from learnetcd.server.v3.watch import watch
 
@@ -107,13 +107,13 @@ class V3Api:
             "Auth/Authenticate": accounts.authenticate,
             "Auth/UserAdd": accounts.keep_password,
             "Auth/UserChangePassword": accounts.keep_password,
-            "v3lockpb.Lock/Lock": partial(queues.lock, self._callers),
-            "v3lockpb.Lock/Unlock": partial(queues.unlock, self._callers),
-            "v3electionpb.Election/Campaign": partial(queues.campaign, self._callers),
-            "v3electionpb.Election/Proclaim": partial(queues.proclaim, self._callers),
-            "v3electionpb.Election/Leader": partial(queues.tell_leader, self._callers),
-            "v3electionpb.Election/Observe": partial(queues.observe, self._callers),
-            "v3electionpb.Election/Resign": partial(queues.resign, self._callers),
+            "v3lockpb.Lock/Lock": partial(lock_service.lock, self._callers),
+            "v3lockpb.Lock/Unlock": partial(lock_service.unlock, self._callers),
+            "v3electionpb.Election/Campaign": partial(lock_service.campaign, self._callers),
+            "v3electionpb.Election/Proclaim": partial(lock_service.proclaim, self._callers),
+            "v3electionpb.Election/Leader": partial(lock_service.tell_leader, self._callers),
+            "v3electionpb.Election/Observe": partial(lock_service.observe, self._callers),
+            "v3electionpb.Election/Resign": partial(lock_service.resign, self._callers),
         }
         self.handlers: dict[str, Handler] = {
             path_of(name): partial(self._answer, name, handler)

@@ -18,7 +18,7 @@ from dataclasses import replace
 
 from learnetcd.duration import duration
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.server.settings import Settings
+from learnetcd.server.options.settings import Settings
 
 MOST_STRIKES = 2
 IDLE_S = 2 * 60 * 60

@@ -30,10 +30,10 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.etcd.peer.leases import Question, told_by, written
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.peers import Peers
-from learnetcd.server.v3.asking import ask
+from learnetcd.server.transport.peers import Peers
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Callers
+from learnetcd.server.v3.member_requests import ask
 
 ASK_AGAIN_S = 0.05
 

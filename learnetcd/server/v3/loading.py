@@ -19,10 +19,10 @@ from learnetcd.etcd.api import responses
 if TYPE_CHECKING:
     from learnetcd.etcd.api.http import HttpRequest, HttpResponse
     from learnetcd.etcd.api.server_info import Facts
-    from learnetcd.server.connection import Stream
-    from learnetcd.server.explaining import Explaining
-    from learnetcd.server.http_server import HttpServer
-    from learnetcd.server.peers import Peers
+    from learnetcd.server.http.connection import Stream
+    from learnetcd.server.http.explain_header import Explaining
+    from learnetcd.server.http.server import HttpServer
+    from learnetcd.server.transport.peers import Peers
     from learnetcd.server.v3.call import Handler
     from learnetcd.server.v3.handlers import V3Api
 

@@ -20,7 +20,7 @@ from learnetcd.etcd.api.server_info import Facts
 from learnetcd.etcd.peer import promotion
 from learnetcd.etcd.v3 import membership, state
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.peers import Peers
+from learnetcd.server.transport.peers import Peers
 from learnetcd.server.v3.call import Call
 
 ASK_AGAIN_S = 0.05

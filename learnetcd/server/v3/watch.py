@@ -38,9 +38,9 @@ from learnetcd.core.wire.rpcpb.watch import (
 )
 from learnetcd.etcd.v3.fragments import fragments
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.v3.asking import response_in, why_not
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Callers
+from learnetcd.server.v3.member_requests import response_in, why_not
 
 MOST_UNSENT = 128
 """Responses that a stream keeps for its client."""

@@ -11,8 +11,8 @@ from __future__ import annotations
 from learnetcd.errors import UserError
 from learnetcd.session.controller.target import Target
 from learnetcd.session.controller.view_state import WhyAnswer
-from learnetcd.session.read_only import ReadableSession
-from learnetcd.session.subjects import Subject
+from learnetcd.session.explain.subjects import Subject
+from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.views import ClusterView, PacketView, ProxyView
 
 DIRECTOR = "etcd proxy/httpproxy/director.go"

@@ -15,35 +15,35 @@ from dataclasses import replace
 from learnetcd.errors import UserError
 from learnetcd.session.controller import answers, speed
 from learnetcd.session.controller.acts import (
-    breaking,
     changing_members,
     exporting,
-    going,
+    faults,
     predicting,
+    requests,
     setting,
-    talking,
+    stepping,
 )
 from learnetcd.session.controller.score import Score
 from learnetcd.session.controller.target import Target
 from learnetcd.session.controller.view_state import Card, Source, Standing, ViewState, WhyAnswer
 from learnetcd.session.controller.words import delivers, own_names
 from learnetcd.session.predictions import Prediction
-from learnetcd.session.read_only import ReadableSession
+from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView, Narration, PacketView
 
 ACTS = (
-    going.ACTS
-    | breaking.ACTS
+    stepping.ACTS
+    | faults.ACTS
     | changing_members.ACTS
-    | talking.ACTS
+    | requests.ACTS
     | predicting.ACTS
     | setting.ACTS
     | exporting.ACTS
 )
 """The functions of the acts, by name."""
 
-FELT = {*breaking.ACTS, *changing_members.ACTS, "put", "get", "ask_v3", "rule"}
+FELT = {*faults.ACTS, *changing_members.ACTS, "put", "get", "ask_v3", "rule"}
 """The acts that real members would feel."""
 
 UNBOUND_MS = 10_000
@@ -125,7 +125,7 @@ class Controller:
         self.notice = session.missing or claim or session.greeting
         self.bound_for = None
         if self.is_opening:
-            going.wait_for(self, session.view().length)
+            stepping.wait_for(self, session.view().length)
 
     def turn_to(self, other: Session) -> None:
         """Go on with another run; a simulated run so far stays as a branch, and undo leads back."""

@@ -18,8 +18,8 @@ from learnetcd.session.controller.differences import DIFFERENCES
 from learnetcd.session.controller.glossary import GLOSSARY
 from learnetcd.session.controller.start_here import START_HERE
 from learnetcd.session.session import Session
-from learnetcd.simulator import library
-from learnetcd.simulator.disk_faults import DISK_FAULTS, fault_sentence
+from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, fault_sentence
+from learnetcd.simulator.language import library
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.session.views import MemberView, PacketView
-from learnetcd.simulator.acts import FORMS
+from learnetcd.simulator.language.acts import FORMS
 
 READS = ("local", "quorum", "index", "watch", "stream")
 PROCESS, GATES, CLOCKS, MEMBERS = "process", "gates", "clocks", "members"

@@ -7,7 +7,8 @@ A line leads from a step to the one that it caused: from sending a message to it
 write to its sync. A dashed line leads from a vote or an acknowledgement to the step in which there
 were enough of them.
 
-Source: `learnetcd/session/origins.py`, which finds the steps; Lamport 1978 for "happened before".
+Source: `learnetcd/session/explain/origins.py`, which finds the steps; Lamport 1978 for "happened
+before".
 """
 
 from __future__ import annotations

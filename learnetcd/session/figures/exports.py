@@ -23,9 +23,9 @@ from learnetcd.session.figures.request_path import request_path
 from learnetcd.session.figures.role_diagram import role_diagram
 from learnetcd.session.figures.shiviz import shiviz
 from learnetcd.session.figures.space_time import space_time
-from learnetcd.session.read_only import ReadableSession
+from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.views import ClusterView, Narration
-from learnetcd.simulator.history import Judged
+from learnetcd.simulator.histories.history import Judged
 
 PICTURES = {
     "space-time": "all messages between the members, step by step",

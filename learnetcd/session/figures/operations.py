@@ -35,8 +35,12 @@ from learnetcd.session.figures.svg import (
     polygon,
     words,
 )
-from learnetcd.simulator.history import SOME_VALUE, Operation, Value, after
-from learnetcd.simulator.linearizability import Impossible, LinearizabilityResult, Linearizable
+from learnetcd.simulator.histories.history import SOME_VALUE, Operation, Value, after
+from learnetcd.simulator.histories.linearizability import (
+    Impossible,
+    LinearizabilityResult,
+    Linearizable,
+)
 from learnetcd.simulator.words import request_text
 from learnetcd.text import printable
 

@@ -31,9 +31,9 @@ from learnetcd.core.tracing.replication import (
 from learnetcd.core.tracing.storage import EntryApplied
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.session.build_views.request_outcomes import places_of_entries
 from learnetcd.session.figures.figure import Figure
 from learnetcd.session.figures.svg import Markup, element, group, picture, words
-from learnetcd.session.request_outcomes import places_of_entries
 from learnetcd.session.session import Session
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.world import World

@@ -34,8 +34,8 @@ from learnetcd.etcd.disk.record import TYPES, RecordType
 from learnetcd.session.student_code import values
 from learnetcd.session.student_code.calling import OwnFault
 from learnetcd.session.student_code.values import ReadLog
-from learnetcd.simulator.disk import DiskFailed, Reading, Record, Row
-from learnetcd.simulator.file_disk import SEGMENT_BYTES, bytes_of, value_of
+from learnetcd.simulator.disks.disk import DiskFailed, Reading, Record, Row
+from learnetcd.simulator.disks.file_disk import SEGMENT_BYTES, bytes_of, value_of
 
 TEARING = 710
 """The first number of the random draws."""

@@ -29,9 +29,9 @@ from learnetcd.session.student_code.cases import CASES, LATER
 from learnetcd.session.student_code.file import StudentCode
 from learnetcd.session.student_code.parts import FUNCTIONS
 from learnetcd.simulator.decisions import Decision, Deliver, Impossible
-from learnetcd.simulator.library import load_scene
+from learnetcd.simulator.language.library import load_scene
+from learnetcd.simulator.language.scene_file import Scene
 from learnetcd.simulator.recording import Recording
-from learnetcd.simulator.scenario import Scene
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World

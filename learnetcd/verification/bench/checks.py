@@ -21,11 +21,11 @@ from collections.abc import Iterator
 
 from learnetcd.simulator.setup import FILES, Setup
 from learnetcd.verification.bench.figure import Figure, missed, print_table
-from learnetcd.verification.model_checker import Search, let_garbage_wait
-from learnetcd.verification.moves import Bounds
-from learnetcd.verification.start_states import StartState, start_states
-from learnetcd.verification.swarm import run as run_plan
-from learnetcd.verification.swarm_plans import plan_of
+from learnetcd.verification.model.model_checker import Search, let_garbage_wait
+from learnetcd.verification.model.moves import Bounds
+from learnetcd.verification.model.start_states import StartState, start_states
+from learnetcd.verification.random_runs.swarm import run as run_plan
+from learnetcd.verification.random_runs.swarm_plans import plan_of
 
 SECONDS = 5.0
 """The time of each search."""

@@ -23,7 +23,7 @@ from statistics import median
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from learnetcd.server.local_member import LocalMember, free_addresses, local_members
+from learnetcd.server.local.local_member import LocalMember, free_addresses, local_members
 from learnetcd.verification.bench.failover import Prober
 from learnetcd.verification.bench.figure import Figure, Part, measure, missed
 from learnetcd.verification.bench.http import refuse_unless_comparable

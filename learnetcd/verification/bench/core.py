@@ -31,8 +31,8 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.verification.bench.figure import Figure, missed, print_table
-from learnetcd.verification.swarm import run as run_plan
-from learnetcd.verification.swarm_plans import plan_of
+from learnetcd.verification.random_runs.swarm import run as run_plan
+from learnetcd.verification.random_runs.swarm_plans import plan_of
 
 MEMBERS = (1, 2, 3)
 

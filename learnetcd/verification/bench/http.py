@@ -27,7 +27,7 @@ from learnetcd.core.wire.etcdserverpb import Metadata
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.disk.storage import create
-from learnetcd.server import certificates
+from learnetcd.server.secure import certificates
 from learnetcd.verification.bench.figure import Figure, Part, measure, missed
 from learnetcd.verification.bench.lock import lock
 from learnetcd.verification.bench.proxy import proxy

@@ -17,7 +17,7 @@ import trio
 
 from learnetcd.client import Client
 from learnetcd.recipes.lock import locked
-from learnetcd.server.local_member import url_of
+from learnetcd.server.local.local_member import url_of
 from learnetcd.verification.bench.figure import Figure, some
 from learnetcd.verification.bench.servers import Server
 

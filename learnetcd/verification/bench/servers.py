@@ -20,7 +20,7 @@ from pathlib import Path
 
 from learnetcd import compiled
 from learnetcd.errors import UserError
-from learnetcd.server.local_member import ETCD, OURS, environment, free_ports, url_of
+from learnetcd.server.local.local_member import ETCD, OURS, environment, free_ports, url_of
 from learnetcd.verification.bench.figure import some
 from learnetcd.verification.bench.load import connect, read_answer, request
 

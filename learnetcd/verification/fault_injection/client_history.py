@@ -25,7 +25,7 @@ from learnetcd.core.store.errors import KEY_NOT_FOUND
 from learnetcd.core.store.history import CAPACITY
 from learnetcd.core.store.node import SECOND_NS
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.simulator.history import SOME_VALUE, Operation, Reply
+from learnetcd.simulator.histories.history import SOME_VALUE, Operation, Reply
 from learnetcd.verification.fault_injection.placed import Placed
 from learnetcd.verification.fault_injection.v3.history import V3History
 

@@ -19,8 +19,8 @@ from urllib.parse import urlencode
 import trio
 
 from learnetcd.core.member.request import KeyRequest, Method, ReadKind
-from learnetcd.server.http_client import HttpClient, NoAnswer, NotAsked
-from learnetcd.simulator.history import Operation
+from learnetcd.server.http.client import HttpClient, NoAnswer, NotAsked
+from learnetcd.simulator.histories.history import Operation
 from learnetcd.verification.fault_injection.client_history import (
     WRITES,
     ClientHistory,

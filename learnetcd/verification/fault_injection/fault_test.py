@@ -22,9 +22,9 @@ import trio
 
 from learnetcd.core.member.request import KeyRequest, Method
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.server.http_client import HttpClient, NoAnswer
-from learnetcd.server.local_member import Address, free_ports, url_of
-from learnetcd.simulator.history import Judged
+from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.local.local_member import Address, free_ports, url_of
+from learnetcd.simulator.histories.history import Judged
 from learnetcd.verification.fault_injection import faults, final_checks
 from learnetcd.verification.fault_injection.client_history import ClientHistory, Json, leaves
 from learnetcd.verification.fault_injection.clients import ROOT, KeyClient, TestClient

@@ -19,8 +19,8 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from learnetcd.simulator.history import Judged, judged
-from learnetcd.simulator.linearizability import Linearizable as Found
+from learnetcd.simulator.histories.history import Judged, judged
+from learnetcd.simulator.histories.linearizability import Linearizable as Found
 from learnetcd.verification.fault_injection.client_history import ClientHistory, Json, Seen, leaves
 from learnetcd.verification.fault_injection.deadlines import broken_deadlines
 from learnetcd.verification.fault_injection.index_order import Contents, disorder

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.server import journal
-from learnetcd.server.configuration import read_settings
+from learnetcd.server.options.configuration import read_settings
 from learnetcd.server.server import end_by, ignore_start, serve_until_ended
 from learnetcd.verification.fault_injection.faulty_files import FaultyFiles
 

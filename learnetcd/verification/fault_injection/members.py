@@ -16,8 +16,8 @@ from pathlib import Path
 
 import trio
 
-from learnetcd.server.http_client import HttpClient, NoAnswer
-from learnetcd.server.local_member import (
+from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.local.local_member import (
     ETCD,
     Address,
     LocalMember,

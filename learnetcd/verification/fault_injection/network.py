@@ -22,7 +22,7 @@ import trio
 from learnetcd.core.member import identity
 from learnetcd.core.member.cluster import name_of
 from learnetcd.etcd.peer.handshake import FROM
-from learnetcd.server.local_member import LOOPBACK
+from learnetcd.server.local.local_member import LOOPBACK
 
 PIECE_BYTES = 1 << 16
 MOST_HEAD_BYTES = 1 << 14

@@ -7,11 +7,12 @@ from argparse import Namespace
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd_lessons import folder, guiding, sheet
 from learnetcd_lessons.belief_test import findings
 from learnetcd_lessons.belief_test.answers import Answers, in_words
 from learnetcd_lessons.belief_test.paper import QUESTIONS, Paper
 from learnetcd_lessons.belief_test.sitting import sit
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.terminal import pages
 
 
 def run_test(args: Namespace) -> int:
@@ -62,8 +63,8 @@ def review(form: str, number: int) -> int:
 
         text = f"{one.question}\n\n{said} It lies ahead: . or n goes along it."
         guide = Guide([Page(f"Question {number}, {form} the chapters", text)])
-        return run_on_screen(guiding.played(sheet.scene_of(one)), light=False, guide=guide)
-    run, asked_at = sheet.played(one)
+        return run_on_screen(pages.played(answer_sheet.scene_of(one)), light=False, guide=guide)
+    run, asked_at = answer_sheet.played(one)
     story = "\n".join(run.story(after=asked_at))
     print(f"{paper.text(number)}\n\n{said} What happened:\n\n{story}")
     return 0

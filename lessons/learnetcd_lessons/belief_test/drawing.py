@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.tracing import member_name
-from learnetcd.session.pictures import Painter
+from learnetcd.session.build_views.cluster_view import Painter
 from learnetcd.session.symbols import role_word
 from learnetcd.session.views import Mark, MemberView, PacketView
 from learnetcd.simulator.network import describe_cut

@@ -21,8 +21,8 @@ from learnetcd_lessons.belief_test.answers import Answers, in_words
 from learnetcd_lessons.belief_test.drawing import WIDTH
 from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, Paper
 from learnetcd_lessons.belief_test.question import Answer, Question
-from learnetcd_lessons.beliefs import BELIEFS
-from learnetcd_lessons.chapter import Chapter, chapters
+from learnetcd_lessons.checks.beliefs import BELIEFS
+from learnetcd_lessons.content.chapter import Chapter, chapters
 
 
 @dataclass(frozen=True, slots=True)

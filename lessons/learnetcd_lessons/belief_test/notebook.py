@@ -13,11 +13,11 @@ from __future__ import annotations
 from pathlib import Path
 from string import ascii_uppercase
 
-from learnetcd_lessons import folder
 from learnetcd_lessons.belief_test.answers import DONT_KNOW, Answers, in_words
 from learnetcd_lessons.belief_test.findings import report
 from learnetcd_lessons.belief_test.paper import Paper
-from learnetcd_lessons.cells import Said, asked
+from learnetcd_lessons.grading import folder
+from learnetcd_lessons.jupyter.cells import Said, asked
 
 
 def ask(form: str = "") -> object:

@@ -15,10 +15,10 @@ from functools import cache
 from string import ascii_uppercase
 from textwrap import wrap
 
-from learnetcd_lessons import sheet
 from learnetcd_lessons.belief_test import clients, elections, operation, writes
 from learnetcd_lessons.belief_test.drawing import WIDTH, drawn
 from learnetcd_lessons.belief_test.question import Answer, Asked, Question
+from learnetcd_lessons.grading import answer_sheet
 
 FORMS = ("before", "after")
 QUESTIONS: tuple[Question, ...] = (
@@ -53,7 +53,7 @@ class Paper:
     def moment(self, number: int) -> str:
         """The cluster, and the question about it."""
         one = self.round(number)
-        return "\n".join([*drawn(sheet.begun(one).world), "", *wrap(one.question, WIDTH)])
+        return "\n".join([*drawn(answer_sheet.begun(one).world), "", *wrap(one.question, WIDTH)])
 
     def text(self, number: int) -> str:
         """The same, with the options."""
@@ -66,10 +66,10 @@ class Paper:
 def shown_options(paper: Paper, number: int) -> tuple[Answer, ...]:
     """The options in a random order, the same for all persons."""
     name = f"{QUESTIONS[number - 1].name} {paper.form}"
-    return sheet.mixed(paper.round(number).options, name)
+    return answer_sheet.mixed(paper.round(number).options, name)
 
 
 @cache
 def right_place(one: Asked) -> int:
     """The place of the right option; the run is played once, also for a whole class."""
-    return sheet.right_option(one, sheet.ended(one)[0].world)
+    return answer_sheet.right_option(one, answer_sheet.ended(one)[0].world)

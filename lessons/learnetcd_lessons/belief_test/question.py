@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from learnetcd_lessons.exercise import Option, Round
+from learnetcd_lessons.checks.exercise import Option, Round
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import Hints, MakeIt, Quiz, Right, Statement, Wrong
-from learnetcd_lessons.goals import leaders
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.exercise import Hints, MakeIt, Quiz, Right, Statement, Wrong
+from learnetcd_lessons.checks.goals import leaders
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- make it happen -------------------------------------------------------------------------------
 

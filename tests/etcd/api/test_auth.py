@@ -16,7 +16,7 @@ from learnetcd.etcd.api import accounts
 from learnetcd.etcd.api.accounts import Permissions, matches
 from learnetcd.etcd.api.credentials import name_and_password
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, SlowWork
-from learnetcd.server.passwords import Bcrypt
+from learnetcd.server.secure.passwords import Bcrypt
 from tests.etcd.api.alone import Alone, Backwards, Client
 
 USERS, ROLES = "/v2/auth/users", "/v2/auth/roles"

@@ -14,7 +14,7 @@ from learnetcd.etcd.api import request_lines
 from learnetcd.etcd.api.form import form_of
 from learnetcd.etcd.api.keys import request_of
 from learnetcd.etcd.api.target import paths_of
-from learnetcd.server.http_reader import HttpReader
+from learnetcd.server.http.reader import HttpReader
 
 texts = st.text(st.characters(exclude_categories=["Cs"]), min_size=1, max_size=8)
 keys = st.text("abc/é %+&=?#;", min_size=1, max_size=6).map(lambda key: f"/k{key.strip('/')}k")

@@ -11,7 +11,7 @@ from learnetcd.etcd.disk.directory import Directory
 from learnetcd.etcd.disk.errors import DiskFailed
 from learnetcd.etcd.disk.memory_files import Fault, MemoryFiles, PowerFailed
 from learnetcd.etcd.disk.recovery import is_new
-from learnetcd.verification.disk_model import NOTHING, is_same
+from learnetcd.verification.crash_points.disk_model import NOTHING, is_same
 from tests.etcd.disk.workload import ME, ROOT, SEGMENT_BYTES, Play, add, life_of_a_member, text
 
 

@@ -14,7 +14,7 @@ from learnetcd.etcd.disk.memory_files import MemoryFiles
 from learnetcd.etcd.disk.recovery import is_new, recover
 from learnetcd.etcd.disk.scan import scan
 from learnetcd.etcd.disk.wal import create_wal
-from learnetcd.verification.disk_model import is_same
+from learnetcd.verification.crash_points.disk_model import is_same
 from tests.etcd.disk.workload import ME, MEMBERS, ROOT, SEGMENT_BYTES, Play, add, snapshot_at, text
 
 WAL = f"{ROOT}/member/wal"

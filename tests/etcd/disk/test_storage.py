@@ -20,7 +20,7 @@ from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.disk.record import MAX_DATA
 from learnetcd.etcd.disk.scan import scan
 from learnetcd.etcd.disk.window import last_window, may_be_one_window
-from learnetcd.verification.disk_model import is_same
+from learnetcd.verification.crash_points.disk_model import is_same
 from tests import places
 from tests.etcd.disk.workload import ME, ROOT, SEGMENT_BYTES, Play, life_of_a_member, text
 

@@ -5,7 +5,7 @@ from learnetcd.core.raft.entry import Entry, HardState, Snapshot
 from learnetcd.core.store import Store
 from learnetcd.core.wire.etcdserverpb import Metadata
 from learnetcd.etcd.disk import storage
-from learnetcd.verification.disk_model import DiskModel
+from learnetcd.verification.crash_points.disk_model import DiskModel
 
 ROOT = "data"
 ME = Metadata(0xBC62EF954E5DA7A3, 0x0BB456C3EFE14711)

@@ -23,7 +23,7 @@ from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
 from learnetcd.core.wire.rpcpb.watch import WatchRequest, WatchResponse
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.etcd.v3.frames import FrameReader, framed
-from learnetcd.server.http_server import HttpServer
+from learnetcd.server.http.server import HttpServer
 from learnetcd.server.v3.call import Call
 from tests.processes import TIMEOUT_S
 from tests.server.in_process import InProcess, tests_with

@@ -17,7 +17,7 @@ from h2.events import (
 from hyperframe.frame import SettingsFrame
 
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
-from learnetcd.server import http_server
+from learnetcd.server.http import server as http_server
 from learnetcd.server.v3 import grpc_connection
 from tests.processes import TIMEOUT_S
 from tests.server.v3.grpc_clients import PUT, RANGE, WATCH, Client, run

@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd.server.settings import Settings
+from learnetcd.server.options.settings import Settings
 from learnetcd.server.v3.keepalive import IDLE_S, Keepalive, PingCount, rules_of
 
 

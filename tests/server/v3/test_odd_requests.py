@@ -16,7 +16,7 @@ import pytest
 from learnetcd.core.wire.proto3 import CODECS, Message, Presence, Row, Scalar
 from learnetcd.etcd.v3.message_json import to_json
 from learnetcd.etcd.v3.services import GATEWAY
-from learnetcd.server.explaining import REQUEST_HEADER
+from learnetcd.server.http.explain_header import REQUEST_HEADER
 from learnetcd.server.v3.gateway import ENDLESS
 from learnetcd.session.session import Session, Subject
 from tests.processes import OURS, TIMEOUT_S, Process

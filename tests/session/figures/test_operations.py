@@ -13,8 +13,8 @@ from learnetcd.errors import UserError
 from learnetcd.session.figures.exports import Wish, export
 from learnetcd.session.figures.operations import MOST_BARS, Chart, chosen, operations
 from learnetcd.session.session import Session
-from learnetcd.simulator.history import Operation, Reply, after
-from learnetcd.simulator.linearizability import LinearizabilityResult, Linearizable, check
+from learnetcd.simulator.histories.history import Operation, Reply, after
+from learnetcd.simulator.histories.linearizability import LinearizabilityResult, Linearizable, check
 from learnetcd.simulator.recording import Recording
 from tests.session.figures.drawings import SVG, opened, played, said
 

@@ -6,9 +6,9 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.session.figures.probes import probes
-from learnetcd.session.history import Origin, begin
+from learnetcd.session.run_tree import Origin, begin
 from learnetcd.session.session import Session
-from learnetcd.simulator import library
+from learnetcd.simulator.language import library
 from tests.session.figures.drawings import opened, said
 
 

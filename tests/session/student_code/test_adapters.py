@@ -11,10 +11,10 @@ from learnetcd.session.session import Session
 from learnetcd.session.student_code import FUNCTIONS, Entry, loaded
 from learnetcd.session.student_code.adapters import with_student_code
 from learnetcd.session.student_code.disk import OwnDisk
-from learnetcd.simulator.file_disk import SEGMENT_BYTES
+from learnetcd.simulator.disks.file_disk import SEGMENT_BYTES
 from learnetcd.simulator.setup import VALUES, Setup
-from learnetcd.verification.swarm import run
-from learnetcd.verification.swarm_plans import plan_of
+from learnetcd.verification.random_runs.swarm import run
+from learnetcd.verification.random_runs.swarm_plans import plan_of
 from learnetcd_tui.main import members_named
 
 from . import files

@@ -25,7 +25,7 @@ from learnetcd.session.student_code.divergence import (
 )
 from learnetcd.session.student_code.parts import FUNCTIONS
 from learnetcd.session.student_code.values import AppendRequest
-from learnetcd.simulator.library import load_scene
+from learnetcd.simulator.language.library import load_scene
 from learnetcd.simulator.timeline import Timeline
 
 from . import files

@@ -9,7 +9,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.session.student_code import trial
-from learnetcd.verification import runner
+from learnetcd.verification.jobs import runner
 
 PART = "\ndef grant_vote(voter, request):\n    return False\n"
 

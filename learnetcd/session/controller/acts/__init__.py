@@ -1,5 +1,5 @@
 """The acts: what a key means at the controller, one plain function each, `act(controller, words)`.
 
-Pages, in reading order: `going`, `breaking`, `changing_members`, `talking`, `predicting`,
+Pages, in reading order: `stepping`, `faults`, `changing_members`, `requests`, `predicting`,
 `setting`, `exporting`.
 """

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.session.controller.acts.breaking import more
+from learnetcd.session.controller.acts.faults import more
 from learnetcd.session.session import Session
 
 if TYPE_CHECKING:

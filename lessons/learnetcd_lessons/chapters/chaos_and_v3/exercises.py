@@ -5,9 +5,8 @@ from __future__ import annotations
 from itertools import pairwise
 
 from learnetcd.simulator.decisions import Campaign, SetTimer, Skew
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.clients import ME
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.clients import ME
+from learnetcd_lessons.checks.exercise import (
     BreakIt,
     ClientProgram,
     Hints,
@@ -21,8 +20,9 @@ from learnetcd_lessons.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.goals import disturbed
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.goals import disturbed
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- make it happen -------------------------------------------------------------------------------
 

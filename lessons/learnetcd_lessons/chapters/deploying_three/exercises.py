@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from types import ModuleType
 
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.configurations import configuration_of, files
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.cluster_formation import formed
+from learnetcd_lessons.checks.configurations import configuration_of, files
+from learnetcd_lessons.checks.exercise import (
     Code,
     Commands,
     Hints,
@@ -18,8 +18,8 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.forming import formed
-from learnetcd_lessons.servers import Servers
+from learnetcd_lessons.checks.servers import Servers
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 

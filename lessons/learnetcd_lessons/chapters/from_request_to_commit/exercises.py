@@ -5,10 +5,9 @@ from __future__ import annotations
 from learnetcd.core.member.request import KeyRequest, Outcome
 from learnetcd.core.tracing.replication import EntriesRemoved, LeaderAppended
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.moment import value_at
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.clients import ME
-from learnetcd_lessons.exercise import (
+from learnetcd.simulator.world_queries import value_at
+from learnetcd_lessons.checks.clients import ME
+from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     Code,
     Hints,
@@ -22,7 +21,8 @@ from learnetcd_lessons.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
 from learnetcd.core.tracing.replication import EntriesAccepted, EntriesRemoved
-from learnetcd.simulator.moment import leader_of_latest_term
 from learnetcd.simulator.world import World
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd.simulator.world_queries import leader_of_latest_term
+from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
     Hints,
@@ -20,7 +19,8 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 

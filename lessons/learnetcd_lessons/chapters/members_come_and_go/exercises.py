@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.core.raft.configuration import ConfigChange, changed
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
     Commands,
@@ -17,7 +16,8 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.servers import Servers, on_disk
+from learnetcd_lessons.checks.servers import Servers, on_disk
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 

@@ -6,8 +6,7 @@ from types import ModuleType
 
 from learnetcd.core.member.identity import member_id
 from learnetcd.core.tracing.elections import BecameLeader
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     MakeIt,
@@ -19,7 +18,8 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- code: read an answer -------------------------------------------------------------------------
 

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator import moment
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd.simulator import world_queries
+from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     MakeIt,
@@ -17,7 +16,8 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- make it happen -------------------------------------------------------------------------------
 
@@ -25,9 +25,9 @@ from learnetcd_lessons.run import Run
 def it_stands_still(run: Run) -> str:
     """No leader can commit, and no member can be elected."""
     world = run.world
-    if not (moment.can_commit(world) or moment.can_elect(world)):
+    if not (world_queries.can_commit(world) or world_queries.can_elect(world)):
         return ""
-    groups = [moment.reached(world, member.id) for member in moment.living(world)]
+    groups = [world_queries.reached(world, member.id) for member in world_queries.living(world)]
     largest = max(groups, key=len)
     *others, last = map(member_name, largest)
     size = len(world.member_ids)

@@ -6,8 +6,7 @@ from itertools import pairwise
 
 from learnetcd.core.member.request import KeyRequest, Method
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     BreakIt,
     ClientProgram,
     Code,
@@ -22,8 +21,9 @@ from learnetcd_lessons.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.goals import carried_out
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.goals import carried_out
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- make it happen -------------------------------------------------------------------------------
 

@@ -9,9 +9,8 @@ from learnetcd.core.member.request import KeyRequest, Method, Outcome
 from learnetcd.core.store.event import Event
 from learnetcd.core.tracing.storage import KeysExpired
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.clients import ME, SAVED
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.clients import ME, SAVED
+from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     Hints,
     MakeIt,
@@ -24,7 +23,8 @@ from learnetcd_lessons.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- what the judges read from a run --------------------------------------------------------------
 

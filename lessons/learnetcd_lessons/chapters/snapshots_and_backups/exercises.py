@@ -6,8 +6,7 @@ import shutil
 from pathlib import Path
 
 from learnetcd.core.member import identity
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     Code,
     Commands,
     Hints,
@@ -19,7 +18,8 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.servers import Servers, on_disk
+from learnetcd_lessons.checks.servers import Servers, on_disk
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 

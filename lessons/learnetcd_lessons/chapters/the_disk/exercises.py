@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from learnetcd.core.tracing import member_name
-from learnetcd.simulator import moment
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd.simulator import world_queries
+from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
     Hints,
@@ -18,7 +17,8 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 
@@ -132,14 +132,14 @@ Lose a write that is committed: a member must become leader that lacks it. You h
 def x_is_still_there(run: Run) -> str:
     """A majority works, and every member that runs has x=1."""
     world = run.world
-    alive = [member.id for member in moment.living(world)]
-    if not moment.can_commit(world):
+    alive = [member.id for member in world_queries.living(world)]
+    if not world_queries.can_commit(world):
         names = ", ".join(map(member_name, alive)) or "no member"
-        if moment.can_elect(world):
+        if world_queries.can_elect(world):
             return f"Running: {names}. They have no leader yet: give them time (`run 5 s`)."
         return f"Running: {names}. No leader reaches a majority yet."
     for member in alive:
-        if moment.value_at(world, member, "x") != "1":
+        if world_queries.value_at(world, member, "x") != "1":
             name = member_name(member)
             if run.violated():
                 return f"The cluster works, and {name} has no x=1: a committed write is lost."

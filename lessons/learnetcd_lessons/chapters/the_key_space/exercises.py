@@ -5,8 +5,7 @@ from __future__ import annotations
 from learnetcd.core.member.request import KeyRequest, Method, Outcome
 from learnetcd.core.store.errors import KEY_EXISTS
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     Code,
     Hints,
@@ -20,8 +19,9 @@ from learnetcd_lessons.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.goals import carried_out
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.goals import carried_out
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- make it happen -------------------------------------------------------------------------------
 

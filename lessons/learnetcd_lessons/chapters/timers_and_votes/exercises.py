@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
     Commands,
@@ -17,9 +16,10 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.goals import disturbed, votes
-from learnetcd_lessons.run import Run
-from learnetcd_lessons.servers import Servers
+from learnetcd_lessons.checks.goals import disturbed, votes
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.servers import Servers
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 

@@ -9,8 +9,7 @@ from learnetcd.core.store.event import Event
 from learnetcd.core.store.node import Node
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     Hints,
     MakeIt,
@@ -23,8 +22,9 @@ from learnetcd_lessons.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.goals import carried_out, disturbed
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.goals import carried_out, disturbed
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- what the judges read from a run --------------------------------------------------------------
 

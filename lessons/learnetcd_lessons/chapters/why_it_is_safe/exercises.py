@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from learnetcd.core.tracing.replication import CommitHeldBack, EntriesRemoved
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
     Hints,
@@ -17,7 +16,8 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.run import Run
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 

@@ -6,8 +6,7 @@ from types import ModuleType
 
 from learnetcd.session.figures.request_path import stations
 from learnetcd.session.session import Session
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import (
+from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     Option,
@@ -18,6 +17,7 @@ from learnetcd_lessons.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- order the stations ---------------------------------------------------------------------------
 

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from learnetcd_lessons.chapter import read_chapter
-from learnetcd_lessons.exercise import Hints, OwnMember, Quiz, Right, Statement, Wrong
-from learnetcd_lessons.own_member import (
+from learnetcd_lessons.checks.exercise import Hints, OwnMember, Quiz, Right, Statement, Wrong
+from learnetcd_lessons.checks.own_member import (
     answers_as_ours,
     keeps_rules,
     lives,
     survives_storms,
 )
-from learnetcd_lessons.own_server import serves_beside_etcd
+from learnetcd_lessons.checks.own_server import serves_beside_etcd
+from learnetcd_lessons.content.chapter import read_chapter
 
 # --- the ladder -----------------------------------------------------------------------------------
 

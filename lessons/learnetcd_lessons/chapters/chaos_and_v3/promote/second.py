@@ -4,7 +4,7 @@ This one needs no read of the receipt: its transaction fails if the order is don
 tell that from another client's change, and so it must look at last.
 """
 
-from learnetcd_lessons.clients import Client, NoAnswer
+from learnetcd_lessons.checks.clients import Client, NoAnswer
 
 
 def promote(client: Client, me: str) -> None:

@@ -1,6 +1,6 @@
 """Carry out order 7, with a receipt."""
 
-from learnetcd_lessons.clients import Client, NoAnswer
+from learnetcd_lessons.checks.clients import Client, NoAnswer
 
 
 def promote(client: Client, me: str) -> None:

@@ -1,6 +1,6 @@
 """Carry out order 7: make `me` the primary, once."""
 
-from learnetcd_lessons.clients import Client, NoAnswer  # noqa: F401  # you will need them
+from learnetcd_lessons.checks.clients import Client, NoAnswer  # noqa: F401  # you will need them
 
 
 def promote(client: Client, me: str) -> None:

@@ -2,7 +2,7 @@
 
 from hashlib import sha1
 
-from learnetcd_lessons.configurations import Configuration
+from learnetcd_lessons.checks.configurations import Configuration
 
 
 def cluster_id(host: Configuration) -> str:

@@ -1,6 +1,6 @@
 """Which hosts get into a cluster that works, by me."""
 
-from learnetcd_lessons.configurations import Configuration
+from learnetcd_lessons.checks.configurations import Configuration
 
 
 def works(host: Configuration, hosts: list[Configuration]) -> bool:

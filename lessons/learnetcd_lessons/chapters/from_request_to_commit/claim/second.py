@@ -4,7 +4,7 @@ This needs one request less if the key is free. But the read may get no answer e
 first way survives that.
 """
 
-from learnetcd_lessons.clients import Client, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def claim(client: Client, me: str) -> bool:

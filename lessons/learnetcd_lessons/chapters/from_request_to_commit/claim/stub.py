@@ -1,6 +1,6 @@
 """A client that takes a key, by me."""
 
-from learnetcd_lessons.clients import Client, NoAnswer, Refused  # noqa: F401  # you will need them
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused  # noqa: F401  # you will need them
 
 
 def claim(client: Client, me: str) -> bool:

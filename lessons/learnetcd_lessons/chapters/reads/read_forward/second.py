@@ -4,7 +4,7 @@ If an answer is old, it shows the value that it has already. So it works with si
 way asks until a member is as far as the last one was, which takes long if only old ones are left.
 """
 
-from learnetcd_lessons.clients import Client
+from learnetcd_lessons.checks.clients import Client
 
 
 def read_forward(client: Client, me: str) -> list[str]:

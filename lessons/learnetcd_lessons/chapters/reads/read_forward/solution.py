@@ -1,6 +1,6 @@
 """A screen that never goes back."""
 
-from learnetcd_lessons.clients import Client
+from learnetcd_lessons.checks.clients import Client
 
 
 def read_forward(client: Client, me: str) -> list[str]:

@@ -6,7 +6,7 @@ which jobs are its own.
 
 from contextlib import suppress
 
-from learnetcd_lessons.clients import Client, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def do_jobs(client: Client, me: str) -> list[str]:

@@ -1,6 +1,6 @@
 """A worker at a queue."""
 
-from learnetcd_lessons.clients import Client, Found, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, Found, NoAnswer, Refused
 
 
 def do_jobs(client: Client, me: str) -> list[str]:

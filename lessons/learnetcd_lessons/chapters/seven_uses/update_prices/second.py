@@ -4,7 +4,7 @@ It asks again every second, which is simpler, and takes a little longer. After a
 waits until its own lock has ended. The first way finds its name in the key, and goes on at once.
 """
 
-from learnetcd_lessons.clients import Client, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def update_prices(client: Client, me: str) -> None:

@@ -2,7 +2,7 @@
 
 from contextlib import suppress
 
-from learnetcd_lessons.clients import Client, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def update_prices(client: Client, me: str) -> None:

@@ -4,7 +4,7 @@ An equal value is enough here: if the list is the same as before, the new one is
 client needs one read less, because it believes a write that was answered.
 """
 
-from learnetcd_lessons.clients import Client, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def add_server(client: Client, me: str) -> None:

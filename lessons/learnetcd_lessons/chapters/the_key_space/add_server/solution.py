@@ -1,6 +1,6 @@
 """A client that adds a server to a list."""
 
-from learnetcd_lessons.clients import Client, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def add_server(client: Client, me: str) -> None:

@@ -6,7 +6,7 @@ one loop, and easier to check.
 
 from collections.abc import Iterator
 
-from learnetcd_lessons.clients import Client, Found, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, Found, NoAnswer, Refused
 
 
 def follow(client: Client, me: str) -> list[str]:

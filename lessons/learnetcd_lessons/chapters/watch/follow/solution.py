@@ -1,6 +1,6 @@
 """A client that follows a key."""
 
-from learnetcd_lessons.clients import Client, NoAnswer, Refused
+from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def follow(client: Client, me: str) -> list[str]:

@@ -1,5 +1,5 @@
 # gets: your program ended with NoAnswer
-from learnetcd_lessons.clients import Refused
+from learnetcd_lessons.checks.clients import Refused
 
 
 def claim(client, me):

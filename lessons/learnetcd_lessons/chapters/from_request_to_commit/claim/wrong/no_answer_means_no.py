@@ -1,5 +1,5 @@
 # gets: its answer got lost: your program returned False, but in the end the value of /owner is 'me'
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def claim(client, me):

@@ -1,5 +1,5 @@
 # gets: your program has done cook, mow, wash, and returned ['cook', 'wash'].
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def note(client, job, me):

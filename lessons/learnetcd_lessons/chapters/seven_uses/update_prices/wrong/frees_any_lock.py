@@ -1,5 +1,5 @@
 # gets: its second request: elm had got the lock after you, and your program has freed it.
-from learnetcd_lessons.clients import Refused
+from learnetcd_lessons.checks.clients import Refused
 
 
 def update_prices(client, me):

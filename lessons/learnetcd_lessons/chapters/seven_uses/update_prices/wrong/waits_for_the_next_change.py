@@ -1,5 +1,5 @@
 # gets: your program waits for a change of lock that never comes.
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def lock(client, me):

@@ -1,5 +1,5 @@
 # gets: its answer got lost: in the end the list is a,me,me: me is there twice.
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def add_server(client, me):

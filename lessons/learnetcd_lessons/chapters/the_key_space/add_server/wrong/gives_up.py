@@ -1,5 +1,5 @@
 # gets: adds a name after your read: in the end the list is a,b: me is missing.
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def add_server(client, me):

@@ -1,5 +1,5 @@
 # gets: adds a name after your read: in the end the list is a,me: b is missing.
-from learnetcd_lessons.clients import NoAnswer
+from learnetcd_lessons.checks.clients import NoAnswer
 
 
 def add_server(client, me):

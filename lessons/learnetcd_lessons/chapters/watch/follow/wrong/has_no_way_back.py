@@ -1,5 +1,5 @@
 # gets: Other keys change often, and x does not: your program ended with Refused: 401
-from learnetcd_lessons.clients import NoAnswer
+from learnetcd_lessons.checks.clients import NoAnswer
 
 
 def follow(client, me):

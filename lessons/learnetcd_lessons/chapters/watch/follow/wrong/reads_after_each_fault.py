@@ -1,5 +1,5 @@
 # gets: The member dies that you watch: your program returned 1, end; x=2 is missing.
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def follow(client, me):

@@ -1,5 +1,5 @@
 # gets: x changes once, and then other keys change often: your program returned 1, 3, end; x=2 is
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def follow(client, me):

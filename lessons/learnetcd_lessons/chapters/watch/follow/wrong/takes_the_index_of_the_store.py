@@ -1,5 +1,5 @@
 # gets: while your program is busy: your program returned 1, 2, end; x=3 is missing.
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def follow(client, me):

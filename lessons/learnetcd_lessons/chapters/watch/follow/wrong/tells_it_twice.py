@@ -1,5 +1,5 @@
 # gets: your program returned 1, 1, 2, end; x=1 was set once.
-from learnetcd_lessons.clients import NoAnswer, Refused
+from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 
 def follow(client, me):

@@ -1,5 +1,5 @@
 # gets: The member is cut off that you watch: your program waits for a change of x that never comes.
-from learnetcd_lessons.clients import NoAnswer
+from learnetcd_lessons.checks.clients import NoAnswer
 
 
 def follow(client, me):

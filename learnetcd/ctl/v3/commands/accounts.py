@@ -1,0 +1,263 @@
+"""Accounts: the users of the v3 API, their roles, and the keys that a role opens.
+
+    $ learnetcd ctl user add root:secret           auth can't be enabled without the user root
+    $ learnetcd ctl auth enable                    from now on, each command needs a user
+    $ learnetcd ctl --user root:secret role add clerk
+    $ learnetcd ctl --user root:secret role grant-permission clerk readwrite /jobs/ --prefix
+    $ learnetcd ctl --user root:secret user add alice             asks for her password, twice
+    $ learnetcd ctl --user root:secret user grant-role alice clerk
+
+Source: etcd 3.4 etcdctl/ctlv3/command/user_command.go, role_command.go, auth_command.go,
+printer_simple.go.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator
+
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb import auth
+from learnetcd.core.wire.rpcpb.auth import Permission, PermissionType
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.credentials import asked_for
+from learnetcd.ctl.failures import Trouble
+from learnetcd.ctl.v3.commands.keys import FIRST_KEY, TO_THE_END, end_of_prefix
+from learnetcd.ctl.v3.failures import misused
+from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.output import in_text, print_lines, show, unsupported
+from learnetcd.text import text_to_bytes
+
+ROOT = "root"
+
+
+def ask_and_show(
+    call: Call, path: str, request: Message, response: type[Message], *simple: str
+) -> None:
+    """Send a request, and show the answer; `simple`: its lines in that format."""
+    show(call, ask(call.client, f"auth/{path}", request, response), simple)
+
+
+# --- on and off ---------------------------------------------------------------------------------
+
+
+def enable(call: Call) -> None:
+    """Demand that each client says who it is. If root has not its role, it gets that first."""
+    try:
+        ask(call.client, "auth/enable", auth.AuthEnableRequest(), auth.AuthEnableResponse)
+    except Trouble as trouble:
+        if str(trouble) != "etcdserver: root user does not have root role":
+            raise
+        make_root(call)
+        ask(call.client, "auth/enable", auth.AuthEnableRequest(), auth.AuthEnableResponse)
+    print_lines(["Authentication Enabled"])
+
+
+def make_root(call: Call) -> None:
+    """Give the user root the role root."""
+    ask(call.client, "auth/role/add", auth.AuthRoleAddRequest(ROOT), auth.AuthRoleAddResponse)
+    request = auth.AuthUserGrantRoleRequest(ROOT, ROOT)
+    ask(call.client, "auth/user/grant", request, auth.AuthUserGrantRoleResponse)
+
+
+def disable(call: Call) -> None:
+    """Let every client do everything."""
+    ask(call.client, "auth/disable", auth.AuthDisableRequest(), auth.AuthDisableResponse)
+    print_lines(["Authentication Disabled"])
+
+
+# --- users --------------------------------------------------------------------------------------
+
+
+def user_add(call: Call) -> None:
+    """Add a user: `alice:secret`, or `alice`, then ask for the password."""
+    name, colon, password = call.arguments[0].partition(":")
+    has_password = not call.is_on("no-password")
+    if not has_password:
+        name, password = call.arguments[0], ""
+    elif call.text("new-user-password"):
+        name, password = call.arguments[0], call.text("new-user-password")
+    elif not colon:
+        password = new_password(call, name)
+    if not name:
+        raise misused("empty user name is not allowed")
+    request = auth.AuthUserAddRequest(name, password, auth.UserAddOptions(not has_password))
+    ask_and_show(call, "user/add", request, auth.AuthUserAddResponse, f"User {name} created")
+
+
+def user_passwd(call: Call) -> None:
+    """Change the password of a user."""
+    (name,) = call.arguments
+    request = auth.AuthUserChangePasswordRequest(name, new_password(call, name))
+    response = auth.AuthUserChangePasswordResponse
+    ask_and_show(call, "user/changepw", request, response, "Password updated")
+
+
+def new_password(call: Call, name: str) -> str:
+    """Ask for a new password; with `--interactive=false`, read a word from stdin."""
+    if not call.flags.get("interactive", True):
+        return "".join(sys.stdin.readline().split()[:1])
+    password = asked_for(f"Password of {name}: ")
+    if not password:
+        raise misused("empty password")
+    if asked_for(f"Type password of {name} again for confirmation: ") != password:
+        raise misused("given passwords are different")
+    return password
+
+
+def user_delete(call: Call) -> None:
+    """Delete a user."""
+    (name,) = call.arguments
+    request, response = auth.AuthUserDeleteRequest(name), auth.AuthUserDeleteResponse
+    ask_and_show(call, "user/delete", request, response, f"User {name} deleted")
+
+
+def user_get(call: Call) -> None:
+    """Show the roles of a user; with `--detail`, the permissions of each."""
+    (name,) = call.arguments
+    answer = ask(
+        call.client, "auth/user/get", auth.AuthUserGetRequest(name), auth.AuthUserGetResponse
+    )
+    if call.is_on("detail"):
+        print_lines([f"User: {name}"])
+        for role in answer.roles:
+            print_lines([""])
+            show_role(call, role)
+        return
+    refuse_fields(call)
+    roles = "".join(f" {role}" for role in answer.roles)
+    show(call, answer, [f"User: {name}", f"Roles:{roles}"])
+
+
+def user_list(call: Call) -> None:
+    """Show the names of all users."""
+    refuse_fields(call)
+    request, response = auth.AuthUserListRequest(), auth.AuthUserListResponse
+    answer = ask(call.client, "auth/user/list", request, response)
+    show(call, answer, answer.users)
+
+
+def refuse_fields(call: Call) -> None:
+    """Etcdctl shows users in the other formats only."""
+    if call.form == "fields":
+        raise unsupported(call.form)
+
+
+def user_grant_role(call: Call) -> None:
+    """Give a user a role."""
+    name, role = call.arguments
+    request, response = auth.AuthUserGrantRoleRequest(name, role), auth.AuthUserGrantRoleResponse
+    done = f"Role {role} is granted to user {name}"
+    ask_and_show(call, "user/grant", request, response, done)
+
+
+def user_revoke_role(call: Call) -> None:
+    """Take a role from a user."""
+    name, role = call.arguments
+    request, response = auth.AuthUserRevokeRoleRequest(name, role), auth.AuthUserRevokeRoleResponse
+    done = f"Role {role} is revoked from user {name}"
+    ask_and_show(call, "user/revoke", request, response, done)
+
+
+# --- roles --------------------------------------------------------------------------------------
+
+
+def role_add(call: Call) -> None:
+    """Add a role."""
+    (name,) = call.arguments
+    request, response = auth.AuthRoleAddRequest(name), auth.AuthRoleAddResponse
+    ask_and_show(call, "role/add", request, response, f"Role {name} created")
+
+
+def role_delete(call: Call) -> None:
+    """Delete a role."""
+    (name,) = call.arguments
+    request, response = auth.AuthRoleDeleteRequest(name), auth.AuthRoleDeleteResponse
+    ask_and_show(call, "role/delete", request, response, f"Role {name} deleted")
+
+
+def role_list(call: Call) -> None:
+    """Show the names of all roles."""
+    request, response = auth.AuthRoleListRequest(), auth.AuthRoleListResponse
+    answer = ask(call.client, "auth/role/list", request, response)
+    show(call, answer, answer.roles)
+
+
+def role_get(call: Call) -> None:
+    """Show the permissions of a role."""
+    show_role(call, call.arguments[0])
+
+
+def show_role(call: Call, name: str) -> None:
+    """Show which keys a role opens."""
+    request, response = auth.AuthRoleGetRequest(name), auth.AuthRoleGetResponse
+    answer = ask(call.client, "auth/role/get", request, response)
+    show(call, answer, lines_of_role(call, name, answer.perm))
+
+
+def lines_of_role(call: Call, name: str, permissions: tuple[Permission, ...]) -> Iterator[str]:
+    """Return a role in the simple format."""
+    yield f"Role {name}"
+    for title, kind in (("Read", PermissionType.READ), ("Write", PermissionType.WRITE)):
+        yield f"KV {title}:"
+        for one in permissions:
+            if one.permType in (kind, PermissionType.READWRITE):
+                yield f"\t{range_in_words(call, one.key, one.range_end)}"
+
+
+def range_in_words(call: Call, key: bytes, end: bytes) -> str:
+    """Return a range of keys: `a`, `[a, c)` or `[a, b) (prefix a)`."""
+    shown = in_text(call, key)
+    if not end:
+        return shown
+    prefix = f" (prefix {shown})" if end_of_prefix(key) == end else ""
+    return f"{half_open(shown, in_text(call, end), end)}{prefix}"
+
+
+def half_open(key: str, shown_end: str, end: bytes) -> str:
+    """Return the two ends of a range."""
+    return f"[{key}, <open ended>" if end == TO_THE_END else f"[{key}, {shown_end})"
+
+
+def role_grant_permission(call: Call) -> None:
+    """Let a role read or write keys."""
+    if len(call.arguments) < 3:
+        needs = "role name, permission type, and key [endkey]"
+        raise misused(f"role grant command requires {needs} as its argument")
+    name, kind, *keys = call.arguments
+    if kind.upper() not in PermissionType.__members__:
+        raise misused(f"invalid permission type: {kind}")
+    permission = Permission(PermissionType[kind.upper()], *key_range(call, keys))
+    request = auth.AuthRoleGrantPermissionRequest(name, permission)
+    response = auth.AuthRoleGrantPermissionResponse
+    ask_and_show(call, "role/grant", request, response, f"Role {name} updated")
+
+
+def role_revoke_permission(call: Call) -> None:
+    """Take a permission from a role: the one for exactly this range."""
+    if len(call.arguments) < 2:
+        needs = "role name and key [endkey]"
+        raise misused(f"role revoke-permission command requires {needs} as its argument")
+    name, *keys = call.arguments
+    key, end = key_range(call, keys)
+    what = f"key {keys[0]}" if not end else f"range {half_open(keys[0], in_text(call, end), end)}"
+    request = auth.AuthRoleRevokePermissionRequest(name, key, end)
+    response = auth.AuthRoleRevokePermissionResponse
+    done = f"Permission of {what} is revoked from role {name}"
+    ask_and_show(call, "role/revoke", request, response, done)
+
+
+def key_range(call: Call, words: list[str]) -> tuple[bytes, bytes]:
+    """Return the key and the range end of a permission."""
+    is_prefix, is_open = call.is_on("prefix"), call.is_on("from-key")
+    if is_prefix and is_open:
+        raise misused("--from-key and --prefix flags are mutually exclusive")
+    if len(words) > 1 and (is_prefix or is_open):
+        flag = "--prefix" if is_prefix else "--from-key"
+        raise misused(f"unexpected endkey argument with {flag} flag")
+    key, *ends = map(text_to_bytes, words)
+    if is_prefix:
+        return key or FIRST_KEY, end_of_prefix(key)
+    if is_open:
+        return key or FIRST_KEY, TO_THE_END
+    return key, ends[0] if ends else b""

@@ -1,0 +1,181 @@
+"""Checks: is the cluster fast enough, and how much memory do keys take?
+
+    $ learnetcd ctl check perf                150 writes a second, for a minute
+    PASS: Throughput is 150 writes/s
+    PASS: Slowest request took 0.043210s
+    PASS: Stddev is 0.003210s
+    PASS
+
+    $ learnetcd ctl check datascale           10,000 keys at once
+    PASS: Approximate system memory used : 12.34 MB.
+
+Both delete their keys in the end. Old revisions stay, unless `--auto-compact` is given.
+
+This client makes a connection for each write and computes on one core. So it has only the small
+load for `check perf`: with a larger one it would measure itself.
+
+Source: etcd 3.4 etcdctl/ctlv3/command/check.go.
+
+Differs: `ctl` prints the same words for a good and for a bad figure, behind PASS or FAIL.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from statistics import pstdev
+
+from learnetcd.core.wire.rpcpb.kv import (
+    CompactionRequest,
+    CompactionResponse,
+    DeleteRangeRequest,
+    DeleteRangeResponse,
+    PutRequest,
+    PutResponse,
+    RangeRequest,
+    RangeResponse,
+)
+from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.client import EndpointClient
+from learnetcd.ctl.exchange import Request
+from learnetcd.ctl.failures import CommandEnded, complain
+from learnetcd.ctl.v3.commands import keys
+from learnetcd.ctl.v3.commands.maintenance import defragment
+from learnetcd.ctl.v3.failures import BAD_FEATURE, BAD_INPUT, REFUSED, error
+from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.output import print_lines
+from learnetcd.text import text_to_bytes
+
+CLIENTS = 50
+LOADS = {"small": "s", "medium": "m", "large": "l", "xLarge": "xl"}
+
+WRITES_A_SECOND = 150
+SECONDS = 60
+SLOWEST_S, MOST_DEVIATION_S, LEAST_SHARE = 0.5, 0.1, 0.9
+
+PAIRS = {"s": 10_000, "m": 100_000, "l": 1_000_000, "xl": 3_000_000}
+MEMORY = re.compile(rb"^process_resident_memory_bytes (\S+)$", re.MULTILINE)
+MIB = 1 << 20
+
+
+# --- speed --------------------------------------------------------------------------------------
+
+
+def perf(call: Call) -> None:
+    """Write at a steady pace, and say whether all writes were quick."""
+    if load(call) != "s":
+        what = f"{WRITES_A_SECOND} writes a second are the most that learnetcd ctl can check"
+        raise error(f"{what}: for larger loads use etcdctl", BAD_FEATURE)
+    prefix = unused_prefix(call, "/etcdctl-check-perf/")
+    complain(f"Writing {WRITES_A_SECOND} keys a second for {SECONDS} s.\n")
+    began = time.monotonic()
+    due = (began + number / WRITES_A_SECOND for number in range(WRITES_A_SECOND * SECONDS))
+    with cleaned_up(call, prefix):
+        took = write(call, prefix, 1024, due)
+        judge(took, time.monotonic() - began)
+
+
+def judge(took: list[float], elapsed: float) -> None:
+    """Say whether the writes were quick enough; `took`: how long each of them took."""
+    rate, slowest, deviation = len(took) / elapsed, max(took), pstdev(took)
+    findings = {
+        f"Throughput is {rate:.0f} writes/s": rate > LEAST_SHARE * WRITES_A_SECOND,
+        f"Slowest request took {slowest:f}s": slowest <= SLOWEST_S,
+        f"Stddev is {deviation:f}s": deviation <= MOST_DEVIATION_S,
+    }
+    findings[""] = all(findings.values())
+    for finding, is_good in findings.items():
+        print_lines([f"{'PASS' if is_good else 'FAIL'}: {finding}".removesuffix(": ")])
+    if not findings[""]:
+        raise CommandEnded(REFUSED)
+
+
+# --- memory -------------------------------------------------------------------------------------
+
+
+def datascale(call: Call) -> None:
+    """Write many keys, and say how much more memory the first endpoint needs then."""
+    pairs = PAIRS[load(call)]
+    prefix = unused_prefix(call, "/etcdctl-check-datascale/")
+    before = memory(call.client)
+    what = f"{pairs} key-value pairs, 1024 bytes per key-value, {CLIENTS} concurrent clients"
+    print_lines([f"Start data scale check for work load [{what}]."])
+    with cleaned_up(call, prefix):
+        write(call, prefix, 512, (0 for _ in range(pairs)))
+        used = (memory(call.client) - before) / MIB
+        print_lines([f"PASS: Approximate system memory used : {used:.2f} MB."])
+
+
+def memory(client: EndpointClient) -> float:
+    """Return the memory of the server, in bytes."""
+    found = MEMORY.search(client.ask(Request("GET", "/metrics")).body)
+    if not found:
+        raise error("the server does not say how much memory it uses")
+    return float(found[1])
+
+
+# --- writing ------------------------------------------------------------------------------------
+
+
+def load(call: Call) -> str:
+    """Return how much the user wants to write."""
+    given = call.text("load") or "s"
+    found = LOADS.get(given, given)
+    if found not in PAIRS:
+        raise error(f"unknown load option {given}", BAD_FEATURE)
+    return found
+
+
+def unused_prefix(call: Call, otherwise: str) -> bytes:
+    """Return the prefix for the keys; the command ends if it has keys of the user."""
+    prefix = call.text("prefix") or otherwise
+    start = text_to_bytes(prefix)
+    request = RangeRequest(start, keys.end_of_prefix(start), limit=1)
+    if ask(call.client, "kv/range", request, RangeResponse).kvs:
+        what = f"learnetcd ctl del --prefix {prefix}"
+        raise error(f'prefix "{prefix}" has keys. Delete with {what} first', BAD_INPUT)
+    return start
+
+
+def write(call: Call, prefix: bytes, length: int, due: Iterator[float]) -> list[float]:
+    """Write a key at each of these moments, and return how long each write took."""
+    value = bytes(length)
+
+    def put(client: EndpointClient) -> float:
+        began = time.monotonic()
+        key = prefix + os.urandom(8).hex().encode()
+        ask(client, "kv/put", PutRequest(key, value), PutResponse)
+        return time.monotonic() - began
+
+    with ThreadPoolExecutor(CLIENTS) as clients:
+        try:
+            writes = []
+            for moment in due:
+                time.sleep(max(moment - time.monotonic(), 0))
+                writes.append(clients.submit(put, call.client))
+            return [write.result() for write in writes]
+        except BaseException:
+            clients.shutdown(cancel_futures=True)
+            raise
+
+
+@contextmanager
+def cleaned_up(call: Call, prefix: bytes) -> Iterator[None]:
+    """Delete the keys in the end, after Ctrl+C too; then compact and defragment, if asked."""
+    try:
+        yield
+    finally:
+        request = DeleteRangeRequest(prefix, keys.end_of_prefix(prefix))
+        answer = ask(call.client, "kv/deleterange", request, DeleteRangeResponse)
+        if call.is_on("auto-compact"):
+            revision = (answer.header or ResponseHeader()).revision
+            compaction = CompactionRequest(revision, physical=True)
+            ask(call.client, "kv/compaction", compaction, CompactionResponse)
+            print_lines([f"Compacted with revision {revision}"])
+        if call.is_on("auto-defrag"):
+            defragment(call)

@@ -1,0 +1,103 @@
+"""Maintenance: what keeps the database small, and the alarm when it is too large.
+
+    $ learnetcd ctl compaction 1000          forget what keys were like before revision 1000
+    $ learnetcd ctl defrag                   give the free space back to the disk
+    $ learnetcd ctl alarm disarm             allow writes again
+
+When the database has reached its quota, the cluster refuses writes until all three are done, in
+this order.
+
+Source: etcd 3.4 etcdctl/ctlv3/command/compaction_command.go, defrag_command.go, alarm_command.go.
+"""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+from learnetcd.core.wire.rpcpb.kv import CompactionRequest, CompactionResponse
+from learnetcd.core.wire.rpcpb.maintenance import (
+    AlarmAction,
+    AlarmRequest,
+    AlarmResponse,
+    DefragmentRequest,
+    DefragmentResponse,
+    alarm_in_words,
+)
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.failures import CommandEnded, Trouble, complain
+from learnetcd.ctl.v3.commands.cluster import asked_endpoints
+from learnetcd.ctl.v3.failures import REFUSED, error
+from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.numbers import NotANumber, whole
+from learnetcd.ctl.v3.output import print_lines, show
+
+
+def compaction(call: Call) -> None:
+    """Forget the past before a revision."""
+    try:
+        revision = whole(call.arguments[0])
+    except NotANumber as why:
+        raise error(str(why)) from None
+    request = CompactionRequest(revision, physical=call.is_on("physical"))
+    ask(call.client, "kv/compaction", request, CompactionResponse)
+    print_lines([f"compacted revision {revision}"])
+
+
+def defragment(call: Call) -> None:
+    """Let each endpoint write its database anew. It answers nothing else meanwhile."""
+    if folder := call.text("data-dir"):
+        defragment_folder(folder)
+        return
+    is_done = True
+    for endpoint, client in asked_endpoints(call):
+        try:
+            ask(client, "maintenance/defragment", DefragmentRequest(), DefragmentResponse)
+            print_lines([f"Finished defragmenting etcd member[{endpoint}]"])
+        except Trouble as trouble:
+            complain(f"Failed to defragment etcd member[{endpoint}] ({trouble})\n")
+            is_done = False
+    if not is_done:
+        raise CommandEnded(REFUSED)
+
+
+def defragment_folder(folder: str) -> None:
+    """Do the same for a member that does not run."""
+    from learnetcd.etcd.disk.bolt.database import Database  # all here: few commands read files
+    from learnetcd.etcd.disk.directory import Directory
+    from learnetcd.etcd.disk.real_files import RealFiles
+
+    files, directory = RealFiles(), Directory(folder)
+    if not files.exists(directory.db):
+        raise error(f"open {directory.db}: no such file or directory")
+    with closing(Database(files, directory.db)) as database:
+        database.defragment()
+
+
+# --- alarms -------------------------------------------------------------------------------------
+
+
+def list_alarms(call: Call) -> None:
+    """Show the alarms."""
+    show_alarms(call, alarms(call, AlarmRequest()))
+
+
+def disarm(call: Call) -> None:
+    """End all alarms, and show them."""
+    ended = [
+        alarm
+        for standing in alarms(call, AlarmRequest()).alarms
+        for alarm in alarms(
+            call, AlarmRequest(AlarmAction.DEACTIVATE, standing.memberID, standing.alarm)
+        ).alarms
+    ]
+    show_alarms(call, AlarmResponse(alarms=tuple(ended)))
+
+
+def alarms(call: Call, request: AlarmRequest) -> AlarmResponse:
+    """Send a request about alarms."""
+    return ask(call.client, "maintenance/alarm", request, AlarmResponse)
+
+
+def show_alarms(call: Call, answer: AlarmResponse) -> None:
+    """Show alarms, with the space that etcdctl has behind each."""
+    show(call, answer, map(alarm_in_words, answer.alarms))

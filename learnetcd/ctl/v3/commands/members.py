@@ -1,0 +1,155 @@
+"""Members: list them, add, remove, move and promote them, and choose their leader.
+
+    $ learnetcd ctl member add m4 --peer-urls=http://10.0.0.4:2380
+    Member 9a4f5b3c2d1e0f67 added to cluster cdf818194e3a8c32
+
+    ETCD_NAME="m4"                                      the settings with which m4 must start
+    ETCD_INITIAL_CLUSTER="m1=http://10.0.0.1:2380,m4=http://10.0.0.4:2380"
+    ...
+
+`--learner` adds a member without a vote; `member promote` gives it one when its log is as long as
+the leader's. So a new member that is still empty does not count for the majority.
+
+Source: etcd 3.4 etcdctl/ctlv3/command/member_command.go, move_leader_command.go.
+"""
+
+from __future__ import annotations
+
+from learnetcd.core.wire.rpcpb.cluster import (
+    Member,
+    MemberAddRequest,
+    MemberAddResponse,
+    MemberPromoteRequest,
+    MemberPromoteResponse,
+    MemberRemoveRequest,
+    MemberRemoveResponse,
+    MemberUpdateRequest,
+    MemberUpdateResponse,
+)
+from learnetcd.core.wire.rpcpb.maintenance import (
+    MoveLeaderRequest,
+    MoveLeaderResponse,
+    StatusRequest,
+    StatusResponse,
+)
+from learnetcd.core.wire.rpcpb.values import ResponseHeader
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.v3.commands.cluster import asked_endpoints, list_members
+from learnetcd.ctl.v3.failures import misused
+from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.go_fields import quoted, written
+from learnetcd.ctl.v3.numbers import NotANumber, unsigned
+from learnetcd.ctl.v3.output import print_lines, show, table
+
+HEADER = ("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER")
+
+
+def show_members(call: Call) -> None:
+    """Show the members."""
+    answer = list_members(call.client)
+    rows = [row(member) for member in answer.members]
+    if call.form == "table":
+        print_lines(table(HEADER, rows))
+    else:
+        show(call, answer, map(", ".join, rows))
+
+
+def row(member: Member) -> list[str]:
+    """Return a member as cells."""
+    return [
+        f"{member.ID:x}",
+        "started" if member.name else "unstarted",
+        member.name,
+        ",".join(member.peerURLs),
+        ",".join(member.clientURLs),
+        written(member.isLearner),
+    ]
+
+
+# --- changes ------------------------------------------------------------------------------------
+
+
+def add(call: Call) -> None:
+    """Add a member, and say with which settings it must start."""
+    name, urls = call.arguments[0], peer_urls(call)
+    request = MemberAddRequest(urls, isLearner=call.is_on("learner"))
+    answer = ask(call.client, "cluster/member/add", request, MemberAddResponse)
+    new = answer.member or Member()
+    cluster = ",".join(
+        f"{name if member.ID == new.ID else member.name}={url}"
+        for member in answer.members
+        for url in member.peerURLs
+    )
+    lines = [
+        done(new.ID, "added to", answer.header),
+        "",
+        f"ETCD_NAME={quoted(name)}",
+        f"ETCD_INITIAL_CLUSTER={quoted(cluster)}",
+        f"ETCD_INITIAL_ADVERTISE_PEER_URLS={quoted(','.join(urls))}",
+        'ETCD_INITIAL_CLUSTER_STATE="existing"',
+    ]
+    show(call, answer, lines)
+
+
+def remove(call: Call) -> None:
+    """Remove a member for good."""
+    request = MemberRemoveRequest(member_id(call))
+    answer = ask(call.client, "cluster/member/remove", request, MemberRemoveResponse)
+    show(call, answer, [done(request.ID, "removed from", answer.header)])
+
+
+def update(call: Call) -> None:
+    """Tell the cluster the new address of a member."""
+    request = MemberUpdateRequest(member_id(call), peer_urls(call))
+    answer = ask(call.client, "cluster/member/update", request, MemberUpdateResponse)
+    show(call, answer, [done(request.ID, "updated in", answer.header)])
+
+
+def promote(call: Call) -> None:
+    """Let a learner vote."""
+    request = MemberPromoteRequest(member_id(call))
+    answer = ask(call.client, "cluster/member/promote", request, MemberPromoteResponse)
+    show(call, answer, [done(request.ID, "promoted in", answer.header)])
+
+
+def member_id(call: Call) -> int:
+    """Return the member that the user means."""
+    try:
+        return unsigned(call.arguments[0])
+    except NotANumber as why:
+        raise misused(f"bad member ID arg ({why}), expecting ID in Hex") from None
+
+
+def peer_urls(call: Call) -> tuple[str, ...]:
+    """Return the URLs at which the other members will reach it."""
+    urls = call.text("peer-urls")
+    if not urls:
+        raise misused("member peer urls not provided")
+    return tuple(urls.split(","))
+
+
+def done(member: int, what: str, header: ResponseHeader | None) -> str:
+    """Return the line for a change."""
+    return f"Member {member:16x} {what} cluster {(header or ResponseHeader()).cluster_id:16x}"
+
+
+# --- the leader ---------------------------------------------------------------------------------
+
+
+def move_leader(call: Call) -> None:
+    """Let the leader hand over to another member. Only the leader itself can be asked for it."""
+    try:
+        target = unsigned(call.arguments[0])
+    except NotANumber as why:
+        raise misused(str(why)) from None
+    for _, client in asked_endpoints(call):
+        status = ask(client, "maintenance/status", StatusRequest(), StatusResponse)
+        if status.header and status.header.member_id == status.leader:
+            request = MoveLeaderRequest(target)
+            path = "maintenance/transfer-leadership"
+            answer = ask(client, path, request, MoveLeaderResponse)
+            line = f"Leadership transferred from {status.leader:x} to {target:x}"
+            show(call, answer, [line])
+            return
+    given = " ".join(map(str, call.settings.endpoints))
+    raise misused(f"no leader endpoint given at [{given}]")

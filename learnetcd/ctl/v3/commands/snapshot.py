@@ -1,0 +1,111 @@
+"""Snapshots: the whole v3 store in one file.
+
+    $ learnetcd ctl snapshot save saved.db             from a running member
+    $ learnetcd ctl snapshot status saved.db
+    8dfaf660, 2, 6, 20 kB                              checksum, revision, records, size
+
+The file is the member's database, and behind it the SHA-256 of all its bytes:
+
+    |  pages of 4 KiB ...................................  |  32 bytes  |
+
+Source: etcd 3.4 etcdctl/ctlv3/command/snapshot_command.go; clientv3/snapshot/v3_snapshot.go.
+
+Differs: `ctl` compares the checksum when it saves a snapshot; etcdctl does it only at the restore.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import closing, suppress
+from hashlib import sha256
+from typing import BinaryIO
+
+from learnetcd.core.mvcc import buckets
+from learnetcd.core.mvcc.revision import read_revision
+from learnetcd.core.wire.rpcpb.maintenance import SnapshotRequest, SnapshotResponse
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.client import EndpointClient
+from learnetcd.ctl.failures import Trouble
+from learnetcd.ctl.v3.commands.cluster import size
+from learnetcd.ctl.v3.failures import INTERRUPTED, error
+from learnetcd.ctl.v3.gateway import listen
+from learnetcd.ctl.v3.output import print_lines, show_rows
+from learnetcd.etcd.disk.bolt.meta import newest_meta
+from learnetcd.etcd.disk.bolt.reading import Reading
+from learnetcd.etcd.disk.real_files import RealFiles, open_privately
+
+
+def save(call: Call) -> None:
+    """Copy the database of a running member into a file. It gets its name when all has come."""
+    path = call.arguments[0]
+    if len(call.settings.endpoints) > 1:
+        given = " ".join(map(str, call.settings.endpoints))
+        what = "snapshot must be requested to one selected node, not multiple"
+        raise error(f"{what} [{given}]", INTERRUPTED)
+    part = f"{path}.part"
+    try:
+        with open(part, "wb", opener=open_privately) as file:
+            receive(call.client, file)
+            file.flush()
+            os.fsync(file.fileno())
+        os.rename(part, path)
+    except OSError as trouble:
+        why = f"open {part}: {str(trouble.strerror).lower()}"
+        raise error(f"could not open {part} ({why})", INTERRUPTED) from None
+    except Trouble as trouble:
+        raise error(trouble, INTERRUPTED) from None
+    finally:
+        with suppress(OSError):
+            os.remove(part)
+    print_lines([f"Snapshot saved at {path}"])
+
+
+def receive(client: EndpointClient, file: BinaryIO) -> None:
+    """Write each piece; `Trouble` if something is missing. The last piece is the checksum."""
+    checksum, last = sha256(), b""
+    for answer in listen(client, "maintenance/snapshot", SnapshotRequest(), SnapshotResponse):
+        checksum.update(last)
+        last = answer.blob
+        file.write(last)
+    if last != checksum.digest():
+        raise Trouble("the snapshot is incomplete, because its checksum is wrong: try again")
+
+
+# --- status -------------------------------------------------------------------------------------
+
+HEADER = ("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE")
+
+
+def status(call: Call) -> None:
+    """Show what is in a snapshot."""
+    path = call.arguments[0]
+    files = RealFiles()
+    if not files.exists(path):
+        raise error(f"stat {path}: no such file or directory")
+    with closing(files.open(path)) as file:
+        reading = Reading(file, path, newest_meta(file))
+        found = {
+            "hash": reading.hash(),
+            "revision": revision(reading),
+            "totalKey": sum(1 for _ in records(reading)),
+            "totalSize": reading.size,
+        }
+    row = [f"{found['hash']:x}", *map(str, (found["revision"], found["totalKey"]))]
+    row.append(size(found["totalSize"]))
+    fields = zip(("Hash", "Revision", "Keys", "Size"), found.values(), strict=True)
+    show_rows(call, HEADER, [row], found, fields)
+
+
+def revision(reading: Reading) -> int:
+    """Return the last revision."""
+    last = 0
+    for key, _ in reading.bucket(buckets.KEY).items():
+        last = read_revision(key)[0].main
+    return last
+
+
+def records(reading: Reading) -> Iterator[bytes]:
+    """Return the keys of all buckets."""
+    for _, bucket in reading.root.buckets():
+        yield from (key for key, _ in bucket.items())

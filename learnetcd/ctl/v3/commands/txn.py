@@ -1,0 +1,163 @@
+r"""Transactions: conditions and requests from stdin, done at once or not at all.
+
+    mod("a") > "0"              conditions, up to an empty line
+    value("a") = "hello"
+
+    put a "two words"           what to do if all of them hold
+    get a
+
+    del a                       what to do otherwise
+
+Source: etcd 3.4 etcdctl/ctlv3/command/txn_command.go, util.go.
+
+Differs: a text in single quotes is one word; etcdctl takes only its first word.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+
+from learnetcd.core.wire.rpcpb.kv import (
+    Compare,
+    CompareResult,
+    CompareTarget,
+    RequestOp,
+    TxnRequest,
+    TxnResponse,
+)
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.flags import Misused
+from learnetcd.ctl.v3.commands import keys
+from learnetcd.ctl.v3.failures import BAD_INPUT, error, misused
+from learnetcd.ctl.v3.flags import parse
+from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.numbers import NotANumber, whole
+from learnetcd.ctl.v3.output import show
+from learnetcd.ctl.v3.verbs import find
+from learnetcd.text import bytes_to_text, text_to_bytes
+
+TEXT = r'"((?:[^"\\]|\\.)*)"'
+CONDITION = re.compile(rf"(\w+)\({TEXT}\)\s*(=|!=|<|>)\s*{TEXT}")
+RESULTS = {
+    "=": CompareResult.EQUAL,
+    "!=": CompareResult.NOT_EQUAL,
+    "<": CompareResult.LESS,
+    ">": CompareResult.GREATER,
+}
+REQUESTS: dict[str, Callable[[Call], RequestOp]] = {
+    "put": lambda call: RequestOp(request_put=keys.put_request(call)),
+    "get": lambda call: RequestOp(request_range=keys.get_request(call)),
+    "del": lambda call: RequestOp(request_delete_range=keys.delete_request(call)),
+}
+
+
+def txn(call: Call) -> None:
+    """Read a transaction, and do it."""
+    if call.arguments:
+        raise misused("txn command does not accept argument")
+    conditions = tuple(condition(line) for line in typed(call, "compares:"))
+    success, failure = (
+        tuple(operation(call, line) for line in typed(call, f"{which} requests (get, put, del):"))
+        for which in ("success", "failure")
+    )
+    answer = ask(call.client, "kv/txn", TxnRequest(conditions, success, failure), TxnResponse)
+    show(call, answer, lines(call, answer))
+
+
+def typed(call: Call, prompt: str) -> Iterator[str]:
+    """Read lines up to an empty one."""
+    if call.is_on("interactive"):
+        print(prompt, flush=True)
+    while True:
+        line = bytes_to_text(sys.stdin.buffer.readline())
+        if not line.endswith("\n"):
+            raise error("EOF", BAD_INPUT)
+        if not line.strip():
+            return
+        yield line.strip()
+
+
+def lines(call: Call, answer: TxnResponse) -> Iterator[str]:
+    """Return the answer in the simple format."""
+    yield "SUCCESS" if answer.succeeded else "FAILURE"
+    for each in answer.responses:
+        yield ""
+        done = each.response_put or each.response_range or each.response_delete_range
+        if done:
+            yield from keys.lines(call, done)
+
+
+# --- conditions ---------------------------------------------------------------------------------
+
+
+def condition(line: str) -> Compare:
+    """Parse `mod("a") > "0"`."""
+    found = CONDITION.fullmatch(line)
+    if not found:
+        raise error(f"malformed comparison: {line}", BAD_INPUT)
+    what, key, sign, text = found.groups()
+    result, of_key = RESULTS[sign], unescaped(key)
+    try:
+        match what:
+            case "ver" | "version":
+                return Compare(result, CompareTarget.VERSION, of_key, version=whole(text))
+            case "c" | "create":
+                return Compare(result, CompareTarget.CREATE, of_key, create_revision=whole(text))
+            case "m" | "mod":
+                return Compare(result, CompareTarget.MOD, of_key, mod_revision=whole(text))
+            case "val" | "value":
+                return Compare(result, CompareTarget.VALUE, of_key, value=unescaped(text))
+            case "lease":
+                return Compare(result, CompareTarget.LEASE, of_key, lease=whole(text, 16))
+    except NotANumber:
+        raise error(f"invalid txn compare request: {line}", BAD_INPUT) from None
+    raise error(f"malformed comparison: {line} (unknown target {what})", BAD_INPUT)
+
+
+# --- requests -----------------------------------------------------------------------------------
+
+WORD = re.compile(rf"{TEXT}|'([^']*)'|(\S+)")
+
+
+def operation(call: Call, line: str) -> RequestOp:
+    """Parse `put a "two words" --lease=7`: the flags are those of the verb."""
+    name, *rest = map(word, WORD.finditer(line))
+    if not rest:
+        raise error(f"invalid txn compare request: {line}", BAD_INPUT)
+    verb = find(name)
+    if verb is None or name not in REQUESTS:
+        raise error(f"invalid txn request: {line}", BAD_INPUT)
+    try:
+        flags, arguments = parse(verb.flags, rest)
+    except Misused as misuse:
+        raise error(f"invalid txn request: {line} ({misuse})", BAD_INPUT) from None
+    return REQUESTS[name](replace(call, flags=flags, arguments=arguments))
+
+
+def word(found: re.Match[str]) -> str:
+    """Return a word without its quotes."""
+    in_double, in_single, plain = found.groups()
+    if in_double is not None:
+        return bytes_to_text(unescaped(in_double))
+    return plain if in_single is None else in_single
+
+
+ESCAPE = re.compile(rb"\\(?:x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|(.))", re.DOTALL)
+SHORT = dict(zip(b"abfnrtv", b"\a\b\f\n\r\t\v", strict=True))
+
+
+def unescaped(text: str) -> bytes:
+    r"""Return the bytes that a text in double quotes stands for; it may have `\n` or `\x00`."""
+
+    def meant(found: re.Match[bytes]) -> bytes:
+        byte, character, sign = found.groups()
+        if byte:
+            return bytes([int(byte, 16)])
+        if character:
+            return chr(int(character, 16)).encode("utf-8", "replace")
+        return bytes([SHORT.get(sign[0], sign[0])])
+
+    return ESCAPE.sub(meant, text_to_bytes(text))

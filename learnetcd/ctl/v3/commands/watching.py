@@ -1,0 +1,193 @@
+"""Watching: each change of a key, until Ctrl+C.
+
+    $ learnetcd ctl watch --prefix /jobs/
+    $ learnetcd ctl watch /k --rev 7                     from revision 7 on, also the past
+    $ learnetcd ctl watch /k -- sh -c 'echo $ETCD_WATCH_KEY $ETCD_WATCH_VALUE'
+
+A watch survives the loss of its member: it goes on at the next endpoint, from the revision after
+the last one that it has seen. So it misses nothing, unless that revision is compacted.
+
+With `--interactive`, each line of stdin, such as `watch --prefix /jobs/`, begins another watch.
+
+Source: etcd 3.4 etcdctl/ctlv3/command/watch_command.go; clientv3/watch.go.
+Left out: the line `progress`, which asks how far the store is.
+"""
+
+from __future__ import annotations
+
+import os
+import shlex
+import subprocess
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from threading import Thread
+from typing import NoReturn
+
+from learnetcd.core.wire.rpcpb.values import Event, KeyValue, ResponseHeader
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.failures import CommandEnded, Trouble, complain
+from learnetcd.ctl.shell import carry_out
+from learnetcd.ctl.v3.commands import keys
+from learnetcd.ctl.v3.failures import BAD_INPUT, INTERRUPTED, REFUSED, error, misused
+from learnetcd.ctl.v3.gateway import listen
+from learnetcd.ctl.v3.go_fields import quoted, written
+from learnetcd.ctl.v3.output import as_json, show
+from learnetcd.ctl.v3.settings import GLOBAL_FLAGS
+from learnetcd.text import text_to_bytes
+
+PAUSE_S = 0.2
+
+
+def watch(call: Call) -> None:
+    """Show each change, and run the command for it if there is one."""
+    if call.is_on("interactive"):
+        watch_by_lines(call)
+    words, command = words_and_command(call.arguments)
+    for answer in answers(call, create_request(call, words)):
+        if answer.canceled:
+            complain(f"watch was canceled ({why(answer)})\n")
+        show(call, answer, lines(call, answer), in_json(answer))
+        for event in answer.events if command else ():
+            run(command, event, answer)
+        if answer.canceled:
+            raise error("watch is canceled by the server", INTERRUPTED)
+
+
+def watch_by_lines(call: Call) -> NoReturn:
+    """Begin a watch for each line of stdin. They end with it."""
+    from learnetcd.ctl.v3 import line  # here: it imports this page through the table of verbs
+
+    names = {flag.name for flag in GLOBAL_FLAGS}
+    before = {name: value for name, value in call.said_before.items() if name in names}
+    work = partial(line.carry_out, before=before)
+    for typed in sys.stdin:
+        try:
+            words = shlex.split(typed)
+            if words[:1] != ["watch"]:
+                raise ValueError("only support watch")
+        except ValueError as mistake:
+            complain(f"Invalid command {typed.strip()} ({mistake})\n")
+        else:
+            Thread(target=carry_out, args=(words, work), daemon=True).start()
+    raise error("Error reading watch request line: EOF", BAD_INPUT)
+
+
+def words_and_command(arguments: Sequence[str]) -> tuple[Sequence[str], Sequence[str]]:
+    """Split the arguments at `--` into the keys and the command. Variables may name the keys."""
+    words, command = arguments, arguments[:0]
+    if "--" in arguments:
+        at = list(arguments).index("--")
+        words, command = arguments[:at], arguments[at + 1 :]
+        if not command:
+            raise misused("bad number of arguments (found separator --, but no commands)")
+    named = [os.environ.get(f"ETCDCTL_WATCH_{name}", "") for name in ("KEY", "RANGE_END")]
+    if words and named[0]:
+        raise misused("bad number of arguments (found conflicting environment key)")
+    return words or [name for name in named if name], command
+
+
+def create_request(call: Call, words: Sequence[str]) -> WatchCreateRequest:
+    """Return the request for a watcher."""
+    if not 1 <= len(words) <= 2:
+        raise misused("bad number of arguments")
+    key, *ends = map(text_to_bytes, words)
+    if ends and call.is_on("prefix"):
+        raise misused("`range_end` and `--prefix` are mutually exclusive")
+    range_end = ends[0] if ends else b""
+    if call.is_on("prefix"):
+        range_end = keys.end_of_prefix(key)
+    return WatchCreateRequest(
+        key or keys.FIRST_KEY,
+        range_end,
+        start_revision=call.number("rev"),
+        prev_kv=call.is_on("prev-kv"),
+    )
+
+
+def answers(call: Call, request: WatchCreateRequest) -> Iterator[WatchResponse]:
+    """Return all answers with events. If the connection breaks, go on at the next endpoint."""
+    give_up_at = time.monotonic() + call.settings.total_timeout
+    while True:
+        was_heard = False
+        wanted = WatchRequest(create_request=request)
+        try:
+            for answer in listen(call.client, "watch", wanted, WatchResponse):
+                was_heard = True
+                if answer.events or answer.canceled:
+                    yield answer
+                request = replace(request, start_revision=next_revision(request, answer))
+        except Trouble as trouble:
+            is_broken = trouble.was_asked or trouble.is_connection_error
+            if not is_broken or (not was_heard and time.monotonic() > give_up_at):
+                raise
+        if was_heard:
+            give_up_at = time.monotonic() + call.settings.total_timeout
+        time.sleep(PAUSE_S)
+
+
+def next_revision(request: WatchCreateRequest, answer: WatchResponse) -> int:
+    """Return the first revision that the watch has not seen."""
+    if answer.events:
+        return max(event.kv.mod_revision for event in answer.events if event.kv) + 1
+    if answer.header and not request.start_revision:  # it begins now
+        return answer.header.revision + 1
+    return request.start_revision
+
+
+# --- what the user reads ------------------------------------------------------------------------
+
+
+def lines(call: Call, answer: WatchResponse) -> Iterator[str]:
+    """Return the events in the simple format."""
+    for event in answer.events:
+        yield event.type.name
+        if event.prev_kv:
+            yield from keys.pair(call, event.prev_kv)
+        yield from keys.pair(call, event.kv or KeyValue())
+
+
+def in_json(answer: WatchResponse) -> dict[str, object]:
+    """Return the JSON, whose names are those of etcd's client in Go."""
+    return {
+        "Header": as_json(answer.header or ResponseHeader()),
+        "Events": [as_json(event) for event in answer.events],
+        "CompactRevision": answer.compact_revision,
+        "Canceled": answer.canceled,
+        "Created": answer.created,
+    }
+
+
+def why(answer: WatchResponse) -> str:
+    """Return why the member ended the watch."""
+    if answer.compact_revision:
+        return "etcdserver: mvcc: required revision has been compacted"
+    return answer.cancel_reason or "etcdserver: mvcc: required revision is a future revision"
+
+
+def run(command: Sequence[str], event: Event, answer: WatchResponse) -> None:
+    """Run the command, with the event in its environment, and wait for its end."""
+    changed = event.kv or KeyValue()
+    variables = {
+        "ETCD_WATCH_REVISION": str((answer.header or ResponseHeader()).revision),
+        "ETCD_WATCH_EVENT_TYPE": f'"{event.type.name}"',
+        "ETCD_WATCH_KEY": written(changed.key),
+        "ETCD_WATCH_VALUE": written(changed.value),
+    }
+    try:
+        subprocess.run(
+            [text_to_bytes(word) for word in command], env={**os.environ, **variables}, check=True
+        )
+    except subprocess.CalledProcessError as failed:
+        reason = f"exit status {failed.returncode}"
+    except FileNotFoundError:
+        reason = f"exec: {quoted(command[0])}: executable file not found in $PATH"
+    except (OSError, ValueError) as trouble:
+        reason = getattr(trouble, "strerror", None) or str(trouble)
+    else:
+        return
+    words = " ".join(map(quoted, command))
+    raise CommandEnded(REFUSED, f"command [{words}] error ({reason})\n")

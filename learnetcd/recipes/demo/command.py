@@ -1,0 +1,203 @@
+"""`learnetcd demo NAME`: run a recipe or its naive form on a cluster, with a fault of your choice.
+
+    learnetcd demo queue --naive --fault killed
+    learnetcd demo queue --fault killed
+    learnetcd demo lock --fault paused --against http://127.0.0.1:2379     any etcd
+    learnetcd demo lock --v3                                               by the v3 API
+    learnetcd demo lock --against https://10.0.0.1:2379 --ca-file ca.pem --username alice
+
+Without `--against` the command starts three members for the demo and ends them afterwards. With it,
+the demo uses keys below `/services`, `/topics`, `/config`, `/locks`, `/queues` and `/elections` of
+your cluster, and removes them at the end; it does not begin if there are such keys already.
+
+The exit code is 0 if the guarantee was kept and 1 if not. It is 2 if the cluster fails during the
+demo, because then there is no verdict. Ctrl+C or a closed terminal also ends the members and
+removes the keys.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import tempfile
+from argparse import Namespace
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from contextlib import ExitStack, asynccontextmanager, suppress
+from pathlib import Path
+
+import trio
+
+from learnetcd.client.client import ANSWER_S
+from learnetcd.ctl import credentials
+from learnetcd.errors import UserError, unknown_name
+from learnetcd.recipes.demo.access import Access
+from learnetcd.recipes.demo.demo_runner import DemoRunner
+from learnetcd.recipes.demo.guest import as_guest
+from learnetcd.recipes.demo.plays import PLAYS, Play, PlayResult
+from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.local.local_cluster import ENDINGS, Terminal, until_it_answers
+from learnetcd.server.local.local_member import (
+    LocalMember,
+    environment,
+    free_addresses,
+    local_members,
+)
+from learnetcd.server.options.flag_values import BadValue, read_url
+from learnetcd.server.secure.credentials import credentials_in
+from learnetcd.server.server import end_by
+
+SIZE = 3
+NAMES = ("", "caller", "paper", "reader", "starter", "worker", "boss", "w1", "w2", *"abc")
+"""The programs that print lines, in the order of their colours."""
+
+
+def run(args: Namespace) -> int:
+    """Run a demo, and print its verdict."""
+    if args.name not in PLAYS:
+        raise unknown_name("demo", args.name, PLAYS)
+    play = PLAYS[args.name]
+    if args.fault is not None and args.fault not in play.faults:
+        raise unknown_name(f"fault of {args.name}", args.fault, play.faults)
+    if args.against and args.fault == "leader":
+        raise UserError(
+            "--fault leader kills a member of the cluster, so it does not work with --against: "
+            "leave out --against, and the demo starts a cluster of its own."
+        )
+    if args.against is not None:
+        args.against = address(args.against)
+    elif wrong := [name for name in credentials.FLAGS if getattr(args, name)]:
+        name = wrong[0].replace("_", "-")
+        raise UserError(f"--{name} needs --against URL, the cluster that it is for.")
+    verdict = trio.run(perform, args)
+    if isinstance(verdict, signal.Signals):
+        end_by(verdict)
+        return 128 + verdict
+    print(verdict)
+    if args.naive and args.fault not in play.breaks_naive:
+        print(what_breaks_it(play, args.fault))
+    return 0 if verdict.kept else 1
+
+
+def what_breaks_it(play: Play, fault: str | None) -> str:
+    """Name a fault that breaks the naive form, after a run in which it worked."""
+    other = next(other for other in play.breaks_naive if other)
+    reason = "This fault does not break" if fault else "Without a fault nothing breaks"
+    return f"{reason} the naive form; try --fault {other}."
+
+
+def address(text: str) -> str:
+    """Check the URL of a cluster."""
+    try:
+        return read_url(text.rstrip("/"))
+    except BadValue as error:
+        raise UserError(f"--against: {error}.") from None
+
+
+async def perform(args: Namespace) -> PlayResult | signal.Signals:
+    """Run a demo to its end, or until a signal; return the verdict or the signal."""
+    ended: list[PlayResult | signal.Signals] = []
+    with trio.open_signal_receiver(*ENDINGS) as signals:
+        async with trio.open_nursery() as nursery:
+
+            async def listen() -> None:
+                ended.append(signal.Signals(await anext(signals)))
+                nursery.cancel_scope.cancel()
+
+            nursery.start_soon(listen)
+            ended.append(await play(args))
+            nursery.cancel_scope.cancel()
+    return ended[0]
+
+
+async def play(args: Namespace) -> PlayResult:
+    """Run a demo on the cluster of `--against`, or on a new one."""
+    if args.against:
+        print(f"Looking for a cluster at {args.against} ...", flush=True)
+        known = credentials.variables(credentials.typed_in(args), os.environ)
+        access = Access(credentials_in(known), args.v3)
+        return await as_guest(
+            args.against, access, lambda: play_at(args, [args.against], access, no_leader_to_kill)
+        )
+    async with own_cluster() as (urls, kill_leader):
+        return await play_at(args, urls, Access(by_v3=args.v3), kill_leader)
+
+
+async def play_at(
+    args: Namespace,
+    urls: Sequence[str],
+    access: Access,
+    kill_leader: Callable[[], Awaitable[None]],
+) -> PlayResult:
+    """Run a demo on this cluster."""
+    terminal = Terminal(NAMES)
+    with ExitStack() as at_the_end:
+        async with trio.open_nursery() as nursery:
+            runner = DemoRunner(
+                urls,
+                access.transport,
+                nursery,
+                say=terminal.say,
+                kill_leader=kill_leader,
+                fault=args.fault,
+                connect=access.client,
+            )
+            at_the_end.callback(runner.close)
+            verdict = await PLAYS[args.name].perform(runner, args.naive)
+            nursery.cancel_scope.cancel()
+    return verdict
+
+
+async def no_leader_to_kill() -> None:
+    """Do nothing: `run` has refused `--fault leader` with `--against`."""
+
+
+@asynccontextmanager
+async def own_cluster(
+    size: int = SIZE,
+) -> AsyncIterator[tuple[list[str], Callable[[], Awaitable[None]]]]:
+    """Run a cluster of so many members; give their URLs and a function that kills the leader."""
+    with tempfile.TemporaryDirectory(prefix="learnetcd-demo-") as folder:
+        members = local_members(Path(folder), free_addresses(size))
+        processes: dict[str, trio.Process] = {}
+        try:
+            for member in members:
+                processes[member.client_url] = await started(member)
+            async with HttpClient(ANSWER_S) as client:
+                for member in members:
+                    await until_it_answers(client, member)
+
+                async def kill_leader() -> None:
+                    processes[await leader_of(client, list(processes))].kill()
+
+                yield list(processes), kill_leader
+        finally:
+            for process in processes.values():
+                process.kill()
+            with trio.CancelScope(shield=True):
+                for process in processes.values():
+                    await process.wait()  # else it could write into the removed folder
+
+
+async def started(member: LocalMember) -> trio.Process:
+    """Start a member without output."""
+    return await trio.lowlevel.open_process(
+        member.command,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL,
+        env=environment(),
+        process_group=0,
+    )
+
+
+async def leader_of(client: HttpClient, urls: Sequence[str]) -> str:
+    """Ask the members until one of them says that it leads."""
+    while True:
+        for url in urls:
+            with suppress(NoAnswer):
+                answer = await client.request(url, "GET", "/v2/stats/self")
+                if json.loads(answer.body)["state"] == "StateLeader":
+                    return url
+        await trio.sleep(ANSWER_S / 100)

@@ -1,0 +1,223 @@
+"""Discovery: members of a new cluster find each other through a registry.
+
+    /v2/keys/_etcd/registry/TOKEN                 any etcd, or a learnetcd, that runs already
+      _config/size     3                          the operator writes this first
+      8e9e05c52164694d infra0=http://10.0.0.1:2380
+      2d2e457c6a1a76cb infra1=http://10.0.0.2:2380   each member writes its own line ...
+                                                     ... and watches until there are three
+
+If machines get their addresses only when they start, the addresses can't be on a command line. So
+each member writes its own into the registry. The first three are the cluster; a fourth member finds
+it full. The etcd index of the registry decides which came first, so all members agree. Each key is
+created only once, so a member that comes back is noticed: if it has lost its data, it must not take
+its old place.
+
+Ids are hashes of the discovery URL instead of the token, so every URL stands for one cluster.
+
+Source: etcd 3.4 etcdserver/api/v2discovery/discovery.go.
+
+A member that finds the cluster full becomes a proxy, or ends, as `--discovery-fallback` says. Where
+the registry can't be reached directly, `--discovery-proxy` names an HTTP proxy.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+from collections.abc import Awaitable, Callable
+from functools import partial
+from typing import Any, TypeVar
+from urllib.parse import urlencode, urlsplit
+
+import trio
+
+from learnetcd.core.member import identity
+from learnetcd.core.store.errors import KEY_EXISTS, KEY_NOT_FOUND
+from learnetcd.errors import UserError
+from learnetcd.etcd.api.http import HttpResponse
+from learnetcd.server import journal
+from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.forward_proxy import read_proxy
+from learnetcd.server.options.configuration import read_cluster
+from learnetcd.server.options.settings import InitialMember, Settings
+
+TIMEOUT_S = 5
+"""For the first answer. After each failure the client waits longer, for a slow network."""
+LONGEST_PAUSE_S = 256
+
+Node = dict[str, Any]
+"""A node of the registry, as JSON has it."""
+
+
+class ClusterIsFull(UserError):
+    """The cluster has all its members, without this one."""
+
+
+class Registry:
+    """The directory of keys in which the members of one cluster leave their addresses."""
+
+    def __init__(self, url: str, client: HttpClient) -> None:
+        """The URL names the directory."""
+        parts = urlsplit(url)
+        self.url = url
+        self._server = f"{parts.scheme}://{parts.netloc}"
+        self._path = parts.path.rstrip("/")
+        self._client = client
+        self._may_have_created = False
+        """Whether a member was registered without an answer."""
+
+    def wait_longer(self, seconds: float) -> None:
+        """After a failure: wait so many seconds more for the next answer."""
+        self._client.timeout_s = TIMEOUT_S + seconds
+
+    async def size(self) -> int:
+        """How many members the cluster shall have."""
+        answer, _ = await self._ask("GET", "/_config/size")
+        if answer.get("errorCode") == KEY_NOT_FOUND:
+            raise UserError(
+                f"--discovery: {self.url}/_config/size does not exist. Write the number of members "
+                "there first."
+            )
+        text = str(answer["node"].get("value"))
+        if not text.isdecimal() or int(text) < 1:
+            raise UserError(f"--discovery: {self.url}/_config/size must be a number, not {text!r}.")
+        return int(text)
+
+    async def members(self) -> tuple[list[Node], int]:
+        """The registered members in the order of their arrival, and the etcd index of that list."""
+        answer, index = await self._ask("GET", "")
+        nodes = [node for node in answer["node"].get("nodes", []) if not node.get("dir")]
+        return sorted(nodes, key=lambda node: int(node["createdIndex"])), index
+
+    async def create(self, name: str, value: str) -> bool:
+        """Register a member; False if its id was registered before."""
+        form = urlencode({"value": value}).encode()
+        try:
+            answer, _ = await self._ask("PUT", f"/{name}?prevExist=false", form)
+        except NoAnswer:
+            self._may_have_created = True
+            raise
+        return self._may_have_created or answer.get("errorCode") != KEY_EXISTS
+
+    async def wait_for_change(self, index: int) -> None:
+        """Wait for the next member. A proxy on the way may hold back even the head until then."""
+        target = f"{self._path}?wait=true&recursive=true&waitIndex={index + 1}"
+        with trio.move_on_after(LONGEST_PAUSE_S):  # the connection may be lost
+            watching = self._client.opened(self._server, target, {}, still_s=math.inf)
+            async with watching as (_, connection):
+                await connection.whole_body()
+
+    async def _ask(self, method: str, target: str, form: bytes = b"") -> tuple[dict[str, Any], int]:
+        headers = {"Content-Type": "application/x-www-form-urlencoded"}
+        path = self._path + target
+        response = await self._client.request(self._server, method, path, headers, form)
+        return read_answer(response), int(dict(response.headers).get("x-etcd-index", 0))
+
+
+def read_answer(response: HttpResponse) -> dict[str, Any]:
+    """Read etcd's answer; `NoAnswer` if it reports a failure, or is not from etcd."""
+    try:
+        answer = json.loads(response.body)
+    except ValueError:
+        answer = None
+    if response.status >= 500 or not isinstance(answer, dict):
+        raise NoAnswer(f"it answered {response.status}: {response.body[:200]!r}")
+    if "node" not in answer and answer.get("errorCode") not in {KEY_NOT_FOUND, KEY_EXISTS}:
+        raise NoAnswer(f"this is not etcd's answer: {response.body[:200]!r}")
+    return answer
+
+
+async def register_and_wait(settings: Settings) -> tuple[InitialMember, ...]:
+    """Register this member, and wait until all others are registered."""
+    url, own_urls = settings.discovery, settings.initial_advertise_peer_urls
+    own_id = f"{identity.member_id(own_urls, url):x}"
+    own_line = ",".join(sorted(f"{settings.name}={one}" for one in own_urls))
+    async with registry_client(settings) as client:
+        registry = Registry(url, client)
+        size = await with_retries(registry, registry.size)
+        nodes, _ = await with_retries(registry, registry.members)
+        check_that_there_is_room(nodes, size, own_id, url)
+        was_here = own_id in map(name_of, nodes)
+        if was_here or not await with_retries(registry, partial(registry.create, own_id, own_line)):
+            raise UserError(
+                f"--discovery: member {own_id} is registered at {url} already, but "
+                f"{settings.data_dir} has no data of it. Set --data-dir to its data; or, if it "
+                "never started, use a new URL."
+            )
+        return await wait_for_members(registry, size, own_id)
+
+
+def registry_client(settings: Settings) -> HttpClient:
+    """The client for the registry, directly or through a proxy."""
+    proxy = read_proxy("--discovery-proxy", settings.discovery_proxy)
+    return HttpClient(TIMEOUT_S, proxy=proxy)
+
+
+Found = TypeVar("Found")
+
+
+async def with_retries(registry: Registry, ask: Callable[[], Awaitable[Found]]) -> Found:
+    """Ask until there is an answer, with longer and longer pauses."""
+    pause_s = 1
+    while True:
+        try:
+            return await ask()
+        except NoAnswer as error:
+            pause_s = min(2 * pause_s, LONGEST_PAUSE_S)
+            why, next_time = str(error), f"in {pause_s} s"
+            journal.warn("discovery has no answer", url=registry.url, why=why, again=next_time)
+            registry.wait_longer(pause_s)
+            await trio.sleep(pause_s)
+
+
+async def wait_for_cluster(settings: Settings) -> tuple[InitialMember, ...]:
+    """Wait until a cluster is complete, and give its members: for a proxy."""
+    async with registry_client(settings) as client:
+        registry = Registry(settings.discovery, client)
+        size = await with_retries(registry, registry.size)
+        return await wait_for_members(registry, size)
+
+
+async def wait_for_members(
+    registry: Registry, size: int, own_id: str = ""
+) -> tuple[InitialMember, ...]:
+    """Wait until all members are registered; `own_id` must be one of them, if given."""
+    while True:
+        nodes, index = await with_retries(registry, registry.members)
+        if own_id:
+            check_that_there_is_room(nodes, size, own_id, registry.url)
+        journal.info("found members by discovery", found=len(nodes[:size]), needed=size)
+        if len(nodes) >= size:
+            return members_of(nodes[:size], registry.url)
+        await with_retries(registry, partial(registry.wait_for_change, index))
+
+
+def check_that_there_is_room(nodes: list[Node], size: int, own_id: str, url: str) -> None:
+    """Refuse if the cluster is full without this member."""
+    first = [name_of(node) for node in nodes[:size]]
+    if len(first) == size and own_id not in first:
+        raise ClusterIsFull(
+            f"--discovery: the cluster at {url} is full: it has its {size} members. To add one "
+            "more, run `etcdctl member add`, and start it with --initial-cluster-state existing."
+        )
+
+
+def name_of(node: Node) -> str:
+    """The last part of a node's key: the id of a member."""
+    return str(node["key"]).rpartition("/")[2]
+
+
+def members_of(nodes: list[Node], url: str) -> tuple[InitialMember, ...]:
+    """The members in the form of `--initial-cluster`."""
+    try:
+        members = read_cluster(",".join(str(node.get("value", "")) for node in nodes))
+    except UserError as error:
+        raise UserError(
+            f"--discovery: the entries at {url} do not name members: {error}"
+        ) from error
+    if len(members) != len(nodes):
+        raise UserError(
+            f"--discovery: two members at {url} have the same name. Give each its own --name, and "
+            "use a new URL."
+        )
+    return members

@@ -1,0 +1,239 @@
+"""Joining: the questions that a member asks the others before its first start.
+
+    --initial-cluster-state existing    Which cluster is this? Which of its members am I?
+    --initial-cluster-state new         Does another member know me already?
+
+A member that was added to a running cluster got its id there. So it fetches the list of members,
+and finds itself by its peer URLs. The list on its own command line must be the same; if it differs,
+the operator has made a mistake that is better found now.
+
+A member of a new cluster computes all ids by itself. But if the others know its id already, it was
+there before and has lost its data. It has forgotten its votes and its acknowledgements. If it
+started again under the same id, a leader might count on entries that it no longer has.
+
+Some of the others may have been started with a wrong list, and form a cluster of their own. As long
+as the rest can be a majority, the journal names them and the start goes on.
+
+Source: etcd 3.4 etcdserver/cluster_util.go, GetClusterFromRemotePeers, isMemberBootstrapped;
+etcdserver/api/membership/cluster.go, ValidateClusterAndAssignIDs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+import trio
+
+from learnetcd.core.member import identity
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.core.member.version import OLDEST, SERVER_VERSION, is_spoken_here, written
+from learnetcd.errors import UserError
+from learnetcd.etcd.api.version import version_in
+from learnetcd.etcd.peer.endpoints import read_members
+from learnetcd.etcd.peer.handshake import CLUSTER, id_of
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.server import journal
+from learnetcd.server.bootstrap.discovery import register_and_wait
+from learnetcd.server.bootstrap.resolving import lead_to_the_same, places, wait_for_addresses
+from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.options.settings import InitialMember, Settings
+from learnetcd.server.secure.tls import Tls
+from learnetcd.server.secure.tls_settings import peers_files
+
+TIMEOUT_S = 10
+"""For each member that is asked."""
+SHORT_TIMEOUT_S = 1
+"""For questions that usually get no answer, because the others start just now."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Cluster:
+    """A cluster, and the id of this member in it."""
+
+    cluster_id: int
+    members: tuple[ClusterMember, ...]
+    own_id: int
+
+
+async def find_cluster(settings: Settings) -> Cluster:
+    """Find the cluster of a member that starts for the first time."""
+    await check_own_urls(settings)
+    if settings.initial_cluster_state == "existing":
+        return await existing_cluster(settings)
+    if settings.discovery:
+        members = await register_and_wait(settings)
+        return new_cluster(
+            replace(settings, initial_cluster=members, initial_cluster_token=settings.discovery)
+        )
+    if settings.discovery_srv:
+        from learnetcd.server.bootstrap.srv import members_from_srv  # only such members load it
+
+        settings = replace(settings, initial_cluster=await members_from_srv(settings))
+    cluster = new_cluster(settings)
+    await check_that_id_is_new(cluster, settings)
+    return cluster
+
+
+async def check_own_urls(settings: Settings) -> None:
+    """Refuse two settings that give this member different peer URLs."""
+    advertised = settings.initial_advertise_peer_urls
+    for one in settings.initial_cluster:
+        if one.name == settings.name and not await lead_to_the_same(one.peer_urls, advertised):
+            raise two_addresses(one, advertised)
+
+
+def two_addresses(listed: InitialMember, advertised: Iterable[str]) -> UserError:
+    """The sentence about a member whose settings contradict each other."""
+    return UserError(
+        f"--initial-cluster says that {listed.name!r} is reached at "
+        f"{','.join(listed.peer_urls)}, but --initial-advertise-peer-urls says "
+        f"{','.join(advertised)}."
+    )
+
+
+def new_cluster(settings: Settings) -> Cluster:
+    """The new cluster of the members on the command line."""
+    token = settings.initial_cluster_token
+    members = tuple(
+        ClusterMember(identity.member_id(one.peer_urls, token), one.name, one.peer_urls)
+        for one in settings.initial_cluster
+    )
+    own = [one.id for one in members if one.name == settings.name]
+    if not own:
+        raise UserError(
+            f"--initial-cluster names no member {settings.name!r}, which is the --name of this one."
+        )
+    return Cluster(identity.cluster_id(one.id for one in members), members, own[0])
+
+
+async def check_that_id_is_new(cluster: Cluster, settings: Settings) -> None:
+    """Refuse an id that the others know already, and a minority of a split list."""
+    tls = Tls(peers_files(settings))
+    names = {url: one.name for one in settings.initial_cluster for url in one.peer_urls}
+    elsewhere: set[str] = set()
+    """Members that are in another cluster."""
+    for url in urls_of_others(settings):
+        try:
+            cluster_id, members = await ask(url, SHORT_TIMEOUT_S, settings.peer_routes, tls)
+        except NoAnswer:
+            continue
+        if cluster_id != cluster.cluster_id:
+            elsewhere.add(names[url])
+            mistake = f"{url} is in another cluster than this: {difference(cluster, members)}"
+            if 2 * len(elsewhere) >= len(cluster.members):
+                raise UserError(mistake)
+            journal.warn(mistake)
+            continue
+        # Only a member that has started before has published where its clients find it.
+        known = {one.id: one for one in members}.get(cluster.own_id)
+        if known is not None and known.client_urls:
+            raise UserError(
+                f"Member {cluster.own_id:x} has already been bootstrapped: {url} knows it. Its "
+                "data are lost, so it can't take its old place: remove it from the cluster, add it "
+                "as a new member, and start it with --initial-cluster-state existing."
+            )
+        return
+
+
+def difference(ours: Cluster, theirs: tuple[ClusterMember, ...]) -> str:
+    """Why another member of our list has another cluster id."""
+    here, there = urls_of(ours.members), urls_of(theirs)
+    if here == there:
+        return "its members are those of --initial-cluster, so its --initial-cluster-token differs."
+    only_here, only_there = sorted(here - there), sorted(there - here)
+    lacks = f"--initial-cluster lacks {', '.join(only_there)}" if only_there else ""
+    knows = f"it does not know {', '.join(only_here)}" if only_here else ""
+    return (
+        f"{' and '.join(filter(None, (lacks, knows)))}. Members of one cluster start with one list."
+    )
+
+
+def urls_of(members: Iterable[ClusterMember | InitialMember]) -> frozenset[str]:
+    """The peer URLs of all members."""
+    return frozenset(url for member in members for url in member.peer_urls)
+
+
+async def existing_cluster(settings: Settings) -> Cluster:
+    """The cluster that this member was added to, as another member describes it."""
+    reasons, mistakes, tls = [], [], Tls(peers_files(settings))
+    for url in urls_of_others(settings):
+        try:
+            cluster_id, members = await ask(url, TIMEOUT_S, settings.peer_routes, tls)
+            await wait_for_addresses(urls_of(members) ^ urls_of(settings.initial_cluster))
+            own_id = await trio.to_thread.run_sync(own_id_in, members, settings, url)
+        except NoAnswer as error:
+            reasons.append(f"{url}: {error}")
+        except UserError as mistake:  # the mistake may be its own: ask the next one
+            mistakes.append(mistake)
+        else:
+            await check_that_we_speak_its_version(url, settings.peer_routes, tls)
+            return Cluster(cluster_id, members, own_id)
+    if mistakes:
+        raise mistakes[0]
+    tried = "; ".join(reasons) or "--initial-cluster names no other member"
+    raise UserError(f"No member of --initial-cluster could send the list of members ({tried}).")
+
+
+async def ask(
+    url: str, timeout_s: float, routes: Sequence[tuple[str, str]], tls: Tls
+) -> tuple[int, tuple[ClusterMember, ...]]:
+    """Fetch the cluster id and the members from one member."""
+    async with HttpClient(timeout_s, routes, tls) as client:
+        response = await client.request(url, "GET", "/members")
+    cluster_id = id_of(dict(response.headers).get(CLUSTER.lower(), ""))
+    if response.status != 200 or cluster_id is None:
+        raise NoAnswer(f"it answered {response.status} and is no member of an etcd cluster")
+    try:
+        return cluster_id, read_members(response.body)
+    except ValueError as error:
+        raise NoAnswer(str(error)) from error
+
+
+async def check_that_we_speak_its_version(
+    url: str, routes: Sequence[tuple[str, str]], tls: Tls
+) -> None:
+    """Refuse to join a cluster whose log may hold entries of a newer version."""
+    async with HttpClient(SHORT_TIMEOUT_S, routes, tls) as client:
+        try:
+            spoken = version_in(await client.request(url, "GET", "/version"), "etcdcluster")
+        except NoAnswer:
+            return
+    if not is_spoken_here(spoken):
+        raise UserError(
+            f"The cluster of {url} has version {spoken}, and this member supports "
+            f"{written(OLDEST)} to {SERVER_VERSION}."
+        )
+
+
+def own_id_in(members: tuple[ClusterMember, ...], settings: Settings, url: str) -> int:
+    """Find this member in the cluster's list, and check that both lists are the same."""
+    theirs = {places(one.peer_urls): one for one in members}
+    ours = {places(one.peer_urls): one for one in settings.initial_cluster}
+    if missing := [one for urls, one in ours.items() if urls not in theirs]:
+        raise UserError(
+            f"--initial-cluster says {as_flag(missing[0])}, but {url} knows no member with these "
+            "URLs. Add it first (`etcdctl member add`), or correct the list."
+        )
+    if unknown := [one for urls, one in theirs.items() if urls not in ours]:
+        raise UserError(
+            f"--initial-cluster lacks the member {unknown[0].name or format(unknown[0].id, 'x')} "
+            f"at {','.join(unknown[0].peer_urls)}, which {url} knows."
+        )
+    for urls, one in ours.items():
+        if one.name == settings.name:
+            return theirs[urls].id
+    raise UserError(
+        f"--initial-cluster names no member {settings.name!r}, which is the --name of this one."
+    )
+
+
+def urls_of_others(settings: Settings) -> list[str]:
+    """The peer URLs of the other members, in etcd's order."""
+    others = [one for one in settings.initial_cluster if one.name != settings.name]
+    return sorted(url for one in others for url in one.peer_urls)
+
+
+def as_flag(member: InitialMember) -> str:
+    """A member in the form of the command line."""
+    return ",".join(f"{member.name}={url}" for url in member.peer_urls)

@@ -1,0 +1,145 @@
+"""The data of a server: created at its first start, opened at each later one.
+
+    first start     settings --ids--> metadata, first entries --> data directory
+    any later one   data directory --> the member's id, and all that it must not forget
+
+At the first start the settings name the members. Later starts ignore them: the member's id and its
+cluster are in its log, and a changed name or address in the settings must not turn it into another
+member.
+
+Source: etcd 3.4 etcdserver/server.go, NewServer.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+from learnetcd.core.member import bootstrap, standalone
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.raft.configuration import ConfigChange
+from learnetcd.core.raft.entry import Entry, Stored
+from learnetcd.core.wire.etcdserverpb import Metadata
+from learnetcd.errors import UserError
+from learnetcd.etcd.disk.directory import Directory
+from learnetcd.etcd.disk.files import Files
+from learnetcd.etcd.disk.recovery import is_new
+from learnetcd.etcd.disk.storage import Storage, create, open_storage
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.server import journal
+from learnetcd.server.bootstrap.preflight import Cluster
+from learnetcd.server.options.settings import Settings
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Data:
+    """The data with which a member starts."""
+
+    storage: Storage
+    stored: Stored
+    members: tuple[ClusterMember, ...] = ()
+    """The members, for as long as the store does not name them."""
+    is_new: bool = False
+    """Whether this is its first start."""
+
+    @property
+    def member_id(self) -> int:
+        """The id of this member."""
+        return self.storage.metadata.node_id
+
+    @property
+    def cluster_id(self) -> int:
+        """The id of its cluster."""
+        return self.storage.metadata.cluster_id
+
+
+def is_proxy_wanted(settings: Settings) -> bool:
+    """Whether to start a proxy, not a member; existing data count more than the flag."""
+    is_member = (Path(settings.data_dir) / "member").exists()
+    is_proxy = proxy_folder(settings).exists()
+    if is_member and is_proxy:
+        raise UserError(
+            f"{settings.data_dir} holds the data of a member and of a proxy. Move one of its "
+            "folders away, `member` or `proxy`."
+        )
+    if is_member and settings.proxy != "off":
+        journal.warn("ignoring --proxy: the data directory is a member's, so the member starts")
+    if is_proxy and settings.proxy == "off":
+        journal.warn("starting a proxy, not a member: the data directory is a proxy's")
+    return is_proxy or (settings.proxy != "off" and not is_member)
+
+
+def proxy_folder(settings: Settings) -> Path:
+    """The folder of a proxy."""
+    return Path(settings.data_dir) / "proxy"
+
+
+def is_first_start(files: Files, settings: Settings) -> bool:
+    """Whether this member has no data yet."""
+    return is_new(files, Directory(settings.data_dir, settings.wal_dir))
+
+
+def open_data(files: Files, settings: Settings) -> Data:
+    """Open the data of a member that was started before."""
+    storage, stored = open_storage(files, settings.data_dir, wal_dir=settings.wal_dir)
+    for repair in storage.repairs:
+        journal.warn(repair)
+    if settings.force_new_cluster:
+        return Data(storage, go_on_alone(storage, stored, settings))
+    if is_backup(stored):
+        storage.close()
+        raise UserError(
+            f"{settings.data_dir} names no members, so it is a backup: "
+            f"`learnetcd ctl restore --backup-dir={settings.data_dir} --data-dir=...` "
+            f"makes a member of it, or --force-new-cluster."
+        )
+    return Data(storage, stored)
+
+
+def with_all_v3(stored: Stored) -> Stored:
+    """Count as committed what the v3 store has, and let the log go on behind it.
+
+    The commit index on the disk may be a little behind the database. New entries in the place of
+    those that the database has would be taken for done, and never be applied.
+    """
+    v3, state = stored.snapshot.v3, stored.hard_state
+    if not isinstance(v3, Mvcc) or v3.consistent_index <= state.commit_index:
+        return stored
+    end = stored.snapshot.index + len(stored.entries)
+    empty = tuple(Entry(index, state.term) for index in range(end + 1, v3.consistent_index + 1))
+    committed = replace(state, commit_index=v3.consistent_index)
+    return Stored(stored.snapshot, committed, stored.entries + empty)
+
+
+def go_on_alone(storage: Storage, stored: Stored, settings: Settings) -> Stored:
+    """Write into the log that all other members were removed."""
+    member_id = storage.metadata.node_id
+    urls = settings.initial_advertise_peer_urls
+    stored = standalone.with_own_commits(stored, member_id)
+    alone = standalone.forced(with_all_v3(stored), member_id, urls)
+    decided = max(stored.hard_state.commit_index, stored.snapshot.index)
+    storage.write([one for one in alone.entries if one.index > decided], alone.hard_state)
+    storage.sync()
+    journal.warn("forced a new cluster, of this member alone", member_id=f"{member_id:x}")
+    return alone
+
+
+def is_backup(stored: Stored) -> bool:
+    """Whether entries are committed but no members are named: `etcdctl backup` leaves them out."""
+    changes = (entry for entry in stored.entries if isinstance(entry.payload, ConfigChange))
+    return (
+        stored.hard_state.commit_index > 0
+        and not stored.snapshot.configuration.voters
+        and next(changes, None) is None
+    )
+
+
+def make_data(files: Files, settings: Settings, cluster: Cluster) -> Data:
+    """Make the data directory of a member that starts for the first time."""
+    joins = settings.initial_cluster_state == "existing"
+    # A joining member starts empty: the leader sends it even the first entries.
+    stored = Stored(bootstrap.NOTHING) if joins else bootstrap.first_stored(cluster.members)
+    metadata = Metadata(cluster.own_id, cluster.cluster_id)
+    storage = create(files, settings.data_dir, metadata, stored=stored, wal_dir=settings.wal_dir)
+    return Data(storage, stored, cluster.members, is_new=True)

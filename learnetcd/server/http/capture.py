@@ -1,0 +1,124 @@
+"""HTTP capture: copies of what clients send and receive, for a session that shows them.
+
+    Connection              socket ---> request ---> ... ---> response ---> socket
+    CapturingConnection     the same, and keeps the bytes of each request to the member
+
+`learnetcd serve` captures nothing. A session that shows HTTP makes its server use this class.
+
+Of a call of gRPC only the headers are kept: a message has one form, so it can be written again.
+
+Passwords are left out of the copies: a whole room may see the screen.
+
+Left out: the borders between pipelined requests; all their bytes go to the first one. And requests
+that are answered without the member, such as the list of members.
+"""
+
+from __future__ import annotations
+
+import re
+import socket
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import partial
+from typing import TYPE_CHECKING, TypeVar
+
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.server.http.connection import Connection
+from learnetcd.server.http.reader import Received
+from learnetcd.server.v3.call import Call, Handler
+from learnetcd.server.waiting_client import ON_QUESTION
+
+if TYPE_CHECKING:
+    from learnetcd.server.http.server import HttpServer
+
+MOST_BYTES = 1 << 16
+"""Of each direction of one exchange."""
+MOST_EXCHANGES = 200
+
+
+@dataclass(slots=True)
+class Exchange:
+    """The bytes of one request and its answer."""
+
+    request: bytes = b""
+    response: bytes = b""
+
+
+SECRETS = ("authorization", "token")
+"""Headers of gRPC that let their reader in."""
+HEADER = re.compile(rb"(?im)^(authorization:)[^\r\n]*")
+ACCOUNTS = re.compile(rb"(?s)^([A-Z]+ /v(?:2|3|3beta)/auth/.*?\r?\n\r?\n).+")
+
+
+def without_secrets(request: bytes) -> bytes:
+    """The request without passwords: neither in its header nor in a body about accounts."""
+    request = HEADER.sub(rb"\1 (not shown)", request)
+    return ACCOUNTS.sub(rb"\1(not shown)", request)
+
+
+class Capture:
+    """The latest exchanges, by request id."""
+
+    def __init__(self) -> None:
+        """Start empty."""
+        self.exchanges: dict[int, Exchange] = {}
+        self.calls: dict[int, Mapping[str, str]] = {}
+        """The headers of calls of gRPC."""
+
+    def note(self, request_id: int, exchange: Exchange) -> None:
+        """Keep an exchange, and drop the oldest."""
+        keep(self.exchanges, request_id, exchange)
+
+    def listening(self, handlers: Mapping[str, Handler]) -> dict[str, Handler]:
+        """The same handlers of gRPC; the headers of their calls are kept."""
+        return {path: partial(self._answer, handler) for path, handler in handlers.items()}
+
+    async def _answer(self, handler: Handler, call: Call) -> Message | None:
+        if ":path" in call.metadata:  # not a call of the gateway: that is an exchange
+            headers = {
+                name: "(not shown)" if name in SECRETS else value
+                for name, value in call.metadata.items()
+            }
+            ON_QUESTION.set(lambda request_id, _: keep(self.calls, request_id, headers))
+        return await handler(call)
+
+
+Kept = TypeVar("Kept")
+
+
+def keep(kept: dict[int, Kept], request_id: int, new: Kept) -> None:
+    """Keep what belongs to a request, and drop the oldest."""
+    kept[request_id] = new
+    if len(kept) > MOST_EXCHANGES:
+        del kept[next(iter(kept))]
+
+
+class CapturingConnection(Connection):
+    """A connection that keeps its bytes."""
+
+    __slots__ = ("_capture", "_exchange", "_request")
+
+    def __init__(self, capture: Capture, server: HttpServer, connected: socket.socket) -> None:
+        """Serve the client as usual."""
+        self._capture = capture
+        self._request = b""
+        self._exchange = Exchange()
+        super().__init__(server, connected)
+
+    def _take(self, data: bytes) -> None:
+        self._request = (self._request + data)[:MOST_BYTES]
+        super()._take(data)
+
+    def _begin(self, received: Received) -> None:
+        self._exchange, self._request = Exchange(without_secrets(self._request)), b""
+        exchange, before = self._exchange, self._request_id
+        # The gateway asks the member in a task that begins now, with this context.
+        asking = ON_QUESTION.set(lambda request_id, _: self._capture.note(request_id, exchange))
+        super()._begin(received)
+        ON_QUESTION.reset(asking)
+        if self._request_id != before:
+            self._capture.note(self._request_id, exchange)
+
+    def _send(self, data: bytes) -> None:
+        self._exchange.response = (self._exchange.response + data)[:MOST_BYTES]
+        super()._send(data)

@@ -1,0 +1,259 @@
+"""The HTTP server: accepts connections, and closes those that time out.
+
+    listening socket  --->  a Connection for each client
+    poller            --->  reads from connections that have sent something
+    once a second     --->  closes connections that have kept us waiting for too long
+
+One client that sends a byte a minute costs little, a thousand of them cost much (an attack called
+*slow loris*). So each wait for a client has a limit. One task checks all connections, once a
+second: a timer for each request would cost more than a fast request itself.
+
+**Stopping** is gentle. The server accepts no new clients, answers the requests that have arrived,
+ends watches, and closes a connection only if its client takes too long.
+"""
+
+from __future__ import annotations
+
+import errno
+import socket
+import sys
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, TypeAlias
+
+import trio
+
+from learnetcd.etcd.api.http import LARGEST_FORM, HttpRequest, Result
+from learnetcd.etcd.v3.frames import LARGEST_MESSAGE
+from learnetcd.server import journal
+from learnetcd.server.http.connection import Connection, Stream
+from learnetcd.server.http.poller import Poller
+from learnetcd.server.http.task_pool import TaskPool
+from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.secure.tls import NotTrusted, SecuredSocket, Tls, common_name
+from learnetcd.server.secure.tls_errors import why
+from learnetcd.server.v3.keepalive import Keepalive
+
+if TYPE_CHECKING:
+    from learnetcd.server.v3.call import Handler
+    from learnetcd.server.v3.grpc_connection import GrpcConnection
+
+LOOK_AROUND_S = 1
+ANSWERS_S = 1
+"""When the server stops: the time for open requests. The cluster may first need a new leader; and
+an answer may never come, which the client is told then."""
+STOPPING_S = 5
+"""The time for clients to read their last answers."""
+
+SLOW_WORKERS = 2
+"""The number of threads that check passwords and read large requests: others must not wait."""
+
+NO_MORE_FILES = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
+
+
+Handle: TypeAlias = "Callable[[HttpRequest], Result | Stream]"
+"""Answers a request."""
+
+
+class HttpServer:
+    """All clients of one member."""
+
+    def __init__(
+        self,
+        handle: Handle,
+        driver: MemberDriver | None,
+        largest_body: int | None = LARGEST_FORM,
+        tls: Tls | None = None,
+    ) -> None:
+        """Answer requests by `handle`; the driver's member does the rest, if there is one.
+
+        `largest_body`: None for connections of members, whose snapshots may have any size and take
+        any time. Clients of a `SecuredListener` start with a TLS handshake, by the rules of `tls`.
+        """
+        self.handle = handle
+        self.driver = driver
+        self.largest_body = largest_body
+        self.tls = tls
+        self.handlers: dict[str, Handler] = {}
+        """The calls of gRPC that are answered, by path."""
+        self.load_handlers: Callable[[], None] = lambda: None
+        """Called before they are needed."""
+        self.largest_message = LARGEST_MESSAGE
+        """Bytes of a message of gRPC that a client may send."""
+        self.keepalive = Keepalive()
+        self.descriptors = sys.maxsize
+        """Clients get the file descriptors below this number; the others are the member's."""
+        self.connections: dict[Connection | GrpcConnection, None] = {}
+        """In order of arrival."""
+        self.now = 0
+        """Seconds on a clock that moves once a second, when connections are checked."""
+        self.is_stopping = False
+        self.connect: Callable[[HttpServer, socket.socket], Connection] = Connection
+        """Makes the connection object of a client."""
+        self.poller = Poller()
+        self.slow_workers = trio.CapacityLimiter(SLOW_WORKERS)
+        self.nursery: trio.Nursery
+        self.tasks: TaskPool
+        """For the handlers of gRPC."""
+        self._all_gone = trio.Event()
+
+    async def run(self, listeners: Sequence[socket.socket]) -> None:
+        """Serve, until cancelled."""
+        try:
+            async with trio.open_nursery() as self.nursery:
+                self.tasks = TaskPool(self.nursery)
+                for listener in listeners:
+                    self.nursery.start_soon(self._accept, listener)
+                self.nursery.start_soon(self.poller.run)
+                self.nursery.start_soon(self._close_idle_connections)
+        finally:
+            for connection in list(self.connections):
+                connection.close()
+            self.poller.close()
+
+    async def _accept(self, listener: socket.socket) -> None:
+        while listener.fileno() >= 0:  # until `stop` closes it
+            try:
+                await trio.lowlevel.wait_readable(listener)
+                if self.is_stopping:
+                    return  # the connection came while the server was stopping
+                connected = await self._outside_reserve(listener.accept()[0])
+            except (BlockingIOError, ConnectionAbortedError):
+                continue  # the client is gone already
+            except trio.ClosedResourceError:
+                return
+            except OSError as error:
+                if error.errno not in NO_MORE_FILES:
+                    raise
+                journal.warn_rarely("can't accept connections", reason=error.strerror)
+                await trio.sleep(0.1)  # until another connection ends
+                continue
+            connected.setblocking(False)
+            connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if isinstance(listener, SecuredListener):
+                self.nursery.start_soon(self._shake_hands, connected)
+            else:
+                self._welcome(connected)
+
+    async def _outside_reserve(self, connected: socket.socket) -> socket.socket:
+        """Let a client wait until one of the clients' file descriptors is free.
+
+        Without a reserve, many clients would end the member: it could not open the next file of
+        its log (etcd 3.4 embed/etcd.go, reservedInternalFDNum).
+        """
+        while connected.fileno() >= self.descriptors:
+            journal.warn_rarely("can't accept connections", reason="Too many open files")
+            with connected:
+                await trio.sleep(0.1)
+                connected = connected.dup()  # the system gives out the lowest free number
+        return connected
+
+    async def _shake_hands(self, connected: socket.socket) -> None:
+        """Accept a client after its TLS handshake."""
+        assert self.tls is not None, "a TLS port has a certificate"
+        address = "unknown"
+        try:
+            address = connected.getpeername()[0]  # fails if the client is gone
+            secured = await self.tls.handshake(connected)
+        except (OSError, NotTrusted) as error:
+            journal.warn_rarely("no handshake", address=address, reason=why(error))
+            connected.close()
+        else:
+            self._welcome(secured, common_name(secured.certificate()))
+
+    def _welcome(self, connected: socket.socket, certificate_name: str = "") -> None:
+        connection = self.connect(self, connected)
+        connection.certificate_name = certificate_name
+        self.connections[connection] = None
+        if self.is_stopping:
+            connection.stop()
+        elif isinstance(connected, SecuredSocket):
+            connection.readable()  # the first request may have come with the last of the handshake
+
+    def has_handlers(self) -> bool:
+        """Whether it answers calls of gRPC; if not, HTTP/2 is not spoken."""
+        self.load_handlers()
+        return bool(self.handlers)
+
+    async def speak_http2(
+        self, connected: socket.socket, certificate_name: str, data: bytes
+    ) -> None:
+        """Serve a client whose first bytes were those of HTTP/2."""
+        try:
+            grpc_connection = await trio.to_thread.run_sync(import_grpc)
+        except trio.Cancelled:
+            connected.close()  # or the client would wait for this server for ever
+            raise
+        connection = grpc_connection(self, connected, certificate_name)
+        self.connections[connection] = None
+        connection.take(data)
+        if self.is_stopping:
+            connection.stop()
+
+    def forget(self, connection: Connection | GrpcConnection) -> None:
+        """A connection has ended."""
+        del self.connections[connection]
+        if self.is_stopping and not self.connections:
+            self._all_gone.set()
+
+    async def _close_idle_connections(self) -> None:
+        """Close connections whose client has kept us waiting for too long."""
+        while True:
+            await trio.sleep(LOOK_AROUND_S)
+            self.now += 1
+            for connection in list(self.connections):
+                timeout_s = connection.timeout_s
+                if timeout_s is not None and self.now - connection.since > timeout_s:
+                    connection.time_is_up()
+
+    async def stop(self, listeners: Sequence[socket.socket]) -> None:
+        """Accept no more clients, and wait a limited time until the others are gone.
+
+        Differs: a server that stops waits a limited time for requests in progress. etcd ends them
+        at once with the error "server stopped".
+        """
+        self.is_stopping = True
+        for listener in listeners:
+            trio.lowlevel.notify_closing(listener)
+            listener.close()
+        for connection in list(self.connections):
+            connection.stop()
+        with trio.move_on_after(ANSWERS_S):
+            await self._wait_until_all_gone()
+        for connection in list(self.connections):
+            connection.give_up()
+        with trio.move_on_after(STOPPING_S):
+            await self._wait_until_all_gone()
+
+    async def _wait_until_all_gone(self) -> None:
+        if self.connections:
+            await self._all_gone.wait()
+
+
+def import_grpc() -> type[GrpcConnection]:
+    """Import what speaks HTTP/2: many servers never need it.
+
+    It takes a moment, so it is work for a thread, and the other clients go on.
+    """
+    from learnetcd.server.v3.grpc_connection import GrpcConnection
+
+    return GrpcConnection
+
+
+class SecuredListener(socket.socket):
+    """A listening socket for TLS only."""
+
+
+def listen_securely(host: str, port: int) -> SecuredListener:
+    """Listen for TLS at a port."""
+    plain = listen(host, port)
+    secured = SecuredListener(plain.family, plain.type, plain.proto, plain.detach())
+    secured.setblocking(False)
+    return secured
+
+
+def listen(host: str, port: int) -> socket.socket:
+    """Listen at a port."""
+    family = socket.AF_INET6 if ":" in host else socket.AF_INET
+    listener = socket.create_server((host, port), family=family, backlog=4096)
+    listener.setblocking(False)
+    return listener

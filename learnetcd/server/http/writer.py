@@ -1,0 +1,73 @@
+r"""The HTTP writer: responses as bytes.
+
+    HTTP/1.1 200 OK\r\n                        HTTP/1.1 200 OK\r\n
+    Content-Type: application/json\r\n         Content-Type: application/json\r\n
+    Content-Length: 87\r\n                     Transfer-Encoding: chunked\r\n
+    \r\n                                       \r\n
+    {"action":"get", ...}                      57\r\n{"action":"set", ...}\r\n
+                                               0\r\n\r\n
+
+On the left is a response whose length is known. On the right is one for a client that watches: its
+head leaves before any event, so its length is unknown. It comes in chunks, each with its own
+length, and an empty chunk ends it.
+
+Source: RFC 9112 §6, §7.1; RFC 9110 §6.6.1 for the date.
+"""
+
+from __future__ import annotations
+
+import time
+from functools import lru_cache
+
+from learnetcd.etcd.api.http import HttpResponse
+from learnetcd.server.http.reader import Received
+
+CONTINUE = b"HTTP/1.1 100 Continue\r\n\r\n"
+LAST_CHUNK = b"0\r\n\r\n"
+
+WITHOUT_BODY = (204, 304)
+
+
+def whole(response: HttpResponse, received: Received | None, keep_alive: bool) -> bytes:
+    """A response of known length; `received` is the request, if it could be read."""
+    lines = _first_lines(response, received)
+    if response.status not in WITHOUT_BODY:
+        lines += f"Content-Length: {len(response.body)}\r\n"
+    lines += _about_connection(received, keep_alive)
+    # RFC 9110 §9.3.2: the answer to HEAD has the length of the body, but no body.
+    is_head = received is not None and received.request.method == "HEAD"
+    return lines.encode("latin-1") + b"\r\n" + (b"" if is_head else response.body)
+
+
+def head_of_chunks(response: HttpResponse, received: Received, keep_alive: bool) -> bytes:
+    """The head of a response in chunks; in HTTP/1.0 the end of the connection ends the body.
+
+    `keep_alive` must be False there.
+    """
+    lines = _first_lines(response, received)
+    if received.may_have_chunks:
+        lines += "Transfer-Encoding: chunked\r\n"
+    return (lines + _about_connection(received, keep_alive)).encode("latin-1") + b"\r\n"
+
+
+def chunk(piece: bytes) -> bytes:
+    """One chunk of a body."""
+    return b"%x\r\n%b\r\n" % (len(piece), piece)
+
+
+def _first_lines(response: HttpResponse, received: Received | None) -> str:
+    # In the client's version, as in Go; RFC 9110 §6.2 recommends our own.
+    version = 0 if received is not None and received.minor_version == 0 else 1
+    return f"{response.head(version)}Date: {date(int(time.time()))}\r\n"
+
+
+def _about_connection(received: Received | None, keep_alive: bool) -> str:
+    if received is not None and received.minor_version == 0:
+        return "Connection: keep-alive\r\n" if keep_alive else ""  # closing is the default there
+    return "" if keep_alive else "Connection: close\r\n"
+
+
+@lru_cache(maxsize=2)  # the same for a whole second
+def date(second: int) -> str:
+    """A time in HTTP's format."""
+    return time.strftime("%a, %d %b %Y %H:%M:%S GMT", time.gmtime(second))

@@ -1,0 +1,103 @@
+r"""The tutorial cluster: the three hosts of the article about etcd, on this machine.
+
+    etcd-0-8     172.16.0.8      here 127.16.0.8
+    etcd-0-17    172.16.0.17     here 127.16.0.17
+    etcd-0-14    172.16.0.14     here 127.16.0.14
+
+A member's id is a hash of its advertised peer URLs and the token. So the ids in the article
+(2d2e457c6a1a76cb, d2d2e9fc758e6790, 56e0b6dad4c53d42) need the URLs with 172.16.0.x. The members
+here advertise these URLs, but listen on loopback addresses. A route tells each member the real
+address of another one's URL:
+
+    ETCD_PEER_ROUTES="http://172.16.0.17:2380=http://127.16.0.17:2380,..."
+
+`Differs:` from the files of the article: the data directories, the loopback addresses, and that
+line. Clients get the loopback addresses, too, because 172.16.0.x does not exist here. Only the
+first host, on which the article types its commands, also listens on 127.0.0.1. But all of them
+advertise that address, as in the article. So `cluster-health` asks the first host about all three.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from learnetcd.server.local.local_member import OURS, LocalMember
+
+HOSTS = {"etcd-0-8": "16.0.8", "etcd-0-17": "16.0.17", "etcd-0-14": "16.0.14"}
+"""Each host, and its address without the first number."""
+PROMPT = "etcd-0-8"
+"""The host on which the article types."""
+TYPED_AT = "http://127.0.0.1:2379"
+"""The default address of etcdctl."""
+
+CONFIGURATION = """\
+[Member]
+ETCD_CORS=""
+ETCD_DATA_DIR="{data}"
+ETCD_WAL_DIR=""
+ETCD_LISTEN_PEER_URLS="{peer}"
+ETCD_LISTEN_CLIENT_URLS="{listens}"
+ETCD_MAX_SNAPSHOTS="5"
+#ETCD_MAX_WALS="5"
+ETCD_NAME="{name}"
+#ETCD_SNAPSHOT_COUNT="100000"
+#ETCD_HEARTBEAT_INTERVAL="100"
+#ETCD_ELECTION_TIMEOUT="1000"
+
+[Clustering]
+ETCD_INITIAL_ADVERTISE_PEER_URLS="{advertised}"
+ETCD_ADVERTISE_CLIENT_URLS="{typed_at},{client}"
+ETCD_INITIAL_CLUSTER="{cluster}"
+ETCD_INITIAL_CLUSTER_TOKEN="etcd-token"
+ETCD_INITIAL_CLUSTER_STATE="new"
+ETCD_STRICT_RECONFIG_CHECK="true"
+#ETCD_ENABLE_V2="true"
+
+# Not in the article: the addresses of the other hosts on this machine.
+ETCD_PEER_ROUTES="{routes}"
+"""
+
+
+def advertised(name: str) -> str:
+    """The peer URL of a host, as all members know it: its id is a hash of it."""
+    return f"http://172.{HOSTS[name]}:2380"
+
+
+def here(name: str, port: int) -> str:
+    """The URL of a host on this machine."""
+    return f"http://127.{HOSTS[name]}:{port}"
+
+
+def urls() -> Iterator[str]:
+    """All addresses at which the cluster listens."""
+    yield TYPED_AT
+    for name in HOSTS:
+        yield from (here(name, 2379), here(name, 2380))
+
+
+def configuration(name: str, folder: Path) -> str:
+    """The file /etc/etcd/etcd.conf of a host."""
+    client = here(name, 2379)
+    return CONFIGURATION.format(
+        name=name,
+        data=folder / name,
+        peer=here(name, 2380),
+        listens=f"{TYPED_AT},{client}" if name == PROMPT else client,
+        typed_at=TYPED_AT,
+        client=client,
+        advertised=advertised(name),
+        cluster=",".join(f"{one}={advertised(one)}" for one in HOSTS),
+        routes=",".join(f"{advertised(one)}={here(one, 2380)}" for one in HOSTS),
+    )
+
+
+def article_members(folder: Path) -> list[LocalMember]:
+    """Write the files, and return the members that read them."""
+    members = []
+    for name in HOSTS:
+        path = folder / f"{name}.conf"
+        path.write_text(configuration(name, folder), encoding="utf-8")
+        command = (*OURS, f"--environment-file={path}")
+        members.append(LocalMember(name, here(name, 2379), command))
+    return members

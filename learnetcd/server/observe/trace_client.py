@@ -1,0 +1,222 @@
+"""Attachment: watching servers that run in other processes.
+
+                        /debug/trace    each event, as it happens  --->  events
+    learnetcd serve
+                        /debug/member   five times a second        --->  Place.pages
+    --trace-stream      /debug/gates    <---  hold, step, open
+
+    a real etcd         a watch of all keys, as it happens         --->  events
+                        a few of its pages, twice a second         --->  Place.pages
+
+A server may demand a certificate, or a name and a password. The user gives them as for etcdctl: by
+flags (`--ca-file`, `--username` ...) or by variables (ETCDCTL_CA_FILE ...).
+
+An attachment only reads, unless the user holds a gate. To a real etcd it is one more client. It
+retries a server that can't be reached, for as long as it runs.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import deque
+from collections.abc import AsyncGenerator, Mapping
+from contextlib import aclosing
+from dataclasses import dataclass, field
+from typing import Any
+
+import trio
+
+from learnetcd.errors import UserError
+from learnetcd.server.http.client import ClientConnection, HttpClient, NoAnswer
+from learnetcd.server.secure.credentials import Credentials
+
+ANSWER_S = 3
+RETRY_S = 0.5
+"""The pause before a server is tried again that could not be reached."""
+MEMBER_S, ETCD_S = 0.2, 0.5
+"""How often the status is fetched, of a member of ours and of a real etcd."""
+
+MOST_EVENTS = 10_000
+LONGEST_LINE = 1 << 20
+
+TRACE, MEMBER = "/debug/trace", "/debug/member"
+WATCH = "/v2/keys/?wait=true&recursive=true&stream=true"
+ETCD_PAGES = ("/v2/stats/self", "/v2/stats/store", "/v2/members", "/debug/vars")
+"""The pages about itself that a real etcd serves to every client."""
+KEYS = "/v2/keys/?recursive=true&sorted=true"
+MOST_KEYS_BYTES = 1 << 20
+"""The keys of an etcd are not fetched again if they take more than this."""
+
+NOT_LET_IN = (401, 403)
+NOT_ASKED = "it has not answered yet"
+
+Json = dict[str, Any]
+
+
+@dataclass(slots=True)
+class Place:
+    """One watched server."""
+
+    url: str
+    is_etcd: bool = False
+    """Whether it is no learnetcd, or one that was started without `--trace-stream`."""
+    trouble: str = NOT_ASKED
+    """Why its status is unknown now; empty while all is well."""
+    pages: Mapping[str, Json] = field(default_factory=dict)
+    """The last answer of each path. The mapping is never changed, only replaced."""
+    watcher: int = 0
+    """Our number among the server's watchers."""
+    wants_keys: bool = True
+    """For an etcd: whether its keys may have changed since they were fetched."""
+    has_many_keys: bool = False
+
+    @property
+    def has_answered(self) -> bool:
+        """Whether the server is watched, or it is known why it can't be."""
+        if self.trouble:
+            return self.trouble != NOT_ASKED
+        return self.is_etcd or self.watcher > 0
+
+
+class Attachment:
+    """All watched servers."""
+
+    def __init__(self, urls: tuple[str, ...], shown: Credentials) -> None:
+        """Prepare to watch these servers; `run` connects to them."""
+        self.places = [Place(url) for url in urls]
+        self.events: deque[tuple[int, Place, Json]] = deque(maxlen=MOST_EVENTS)
+        """The events of all servers in the order of their arrival, numbered from 1."""
+        self._events_in_all = 0
+        self.news = 0
+        """Goes up whenever something is new."""
+        self._client = HttpClient(ANSWER_S, shown=shown)
+        self._all_asked = trio.Event()
+
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
+        """Watch, until cancelled."""
+        async with self._client, trio.open_nursery() as nursery:
+            for place in self.places:
+                nursery.start_soon(self._keep_watching, place)
+            task_status.started()
+
+    async def _keep_watching(self, place: Place) -> None:
+        while True:
+            try:
+                place.is_etcd = await self._page(place, MEMBER) is None
+                async with trio.open_nursery() as nursery:
+                    nursery.start_soon(self._keep_asking, place)
+                    await self._listen(place)
+                    nursery.cancel_scope.cancel()
+                self._note_change(place, "it ended the connection")
+            except* (NoAnswer, ValueError, TypeError, RecursionError) as problems:
+                self._note_change(place, str(first_of(problems)))
+            place.watcher, place.wants_keys = 0, True
+            await trio.sleep(RETRY_S)
+
+    async def until_asked(self) -> None:
+        """Wait until each server has sent its status, or is known to be out of reach."""
+        with trio.move_on_after(ANSWER_S):
+            await self._all_asked.wait()
+
+    def _note_change(self, place: Place, trouble: str = "") -> None:
+        """Note that the state of a server has changed."""
+        place.trouble = trouble
+        self.news += 1
+        if all(place.has_answered for place in self.places):
+            self._all_asked.set()
+
+    # -- the status of a server ---------------------------------------------------------------
+
+    async def _keep_asking(self, place: Place) -> None:
+        while True:
+            paths = ETCD_PAGES if place.is_etcd else (MEMBER,)
+            pages = {path: await self._page(place, path) for path in paths}
+            if place.is_etcd:
+                pages[KEYS] = await self._keys(place)
+            place.pages = {path: page for path, page in pages.items() if page is not None}
+            self._note_change(place)
+            await trio.sleep(ETCD_S if place.is_etcd else MEMBER_S)
+
+    async def _page(self, place: Place, path: str) -> Json | None:
+        """Fetch a page; None if the server has no such page, `ValueError` if it is no JSON."""
+        answer = await self._client.request(place.url, "GET", path)
+        if answer.status in NOT_LET_IN:
+            raise NoAnswer(
+                f"it answers {answer.status} at {path}: this needs an account that may read it"
+            )
+        return read_object(answer.body) if answer.status == 200 else None
+
+    async def _keys(self, place: Place) -> Json | None:
+        """The keys of an etcd, fetched only after a change."""
+        if place.wants_keys and not place.has_many_keys:
+            place.wants_keys = False
+            answer = await self._client.request(place.url, "GET", KEYS)
+            place.has_many_keys = len(answer.body) > MOST_KEYS_BYTES
+            if answer.status == 200 and not place.has_many_keys:
+                return read_object(answer.body)
+        return None if place.has_many_keys else dict(place.pages.get(KEYS, {}))
+
+    # -- the events of a server ---------------------------------------------------------------
+
+    async def _listen(self, place: Place) -> None:
+        path = WATCH if place.is_etcd else TRACE
+        async with self._client.opened(place.url, path, {}) as (head, connection):
+            if head.status != 200:
+                raise NoAnswer(f"it answers {head.status} at {path}")
+            async with aclosing(lines(connection)) as stream:
+                async for line in stream:
+                    self._hear(place, read_object(line))
+
+    def _hear(self, place: Place, line: Json) -> None:
+        if "watcher" in line:
+            place.watcher = int(line["watcher"])
+            self._note_change(place, place.trouble)
+            return
+        place.wants_keys = True
+        self._events_in_all += 1
+        self.events.append((self._events_in_all, place, line))
+        self.news += 1
+
+    # -- holding ------------------------------------------------------------------------------
+
+    async def gate(self, place: Place, name: str, do: str) -> None:
+        """Hold, step or open a gate; a `UserError` if the server refuses."""
+        form = {"Content-Type": "application/x-www-form-urlencoded"}
+        body = f"watcher={place.watcher}&do={do}".encode()
+        try:
+            answer = await self._client.request(
+                place.url, "PUT", f"/debug/gates/{name}", form, body
+            )
+        except NoAnswer as problem:
+            raise UserError(f"{place.url} does not answer: {problem}.") from None
+        if answer.status != 200:
+            why = answer.body.decode(errors="replace").strip() or f"it answers {answer.status}"
+            raise UserError(f"{place.url} refuses: {why}")
+
+
+def read_object(text: bytes) -> Json:
+    """Read a JSON object; a `ValueError` if the text is none."""
+    found = json.loads(text)
+    if not isinstance(found, dict):
+        raise ValueError(f"a JSON object is expected, not {text[:40]!r}")
+    return found
+
+
+async def lines(connection: ClientConnection) -> AsyncGenerator[bytes, None]:
+    """The body of an endless answer, line by line."""
+    begun = b""
+    while piece := await connection.piece():
+        *whole, begun = (begun + piece).split(b"\n")
+        for line in whole:
+            if line:
+                yield line
+        if len(begun) > LONGEST_LINE:
+            raise NoAnswer(f"it sent a line of more than {LONGEST_LINE} bytes")
+
+
+def first_of(problems: BaseExceptionGroup[Any]) -> BaseException:
+    """The first of several errors: each of them is reason enough."""
+    problem: BaseException = problems
+    while isinstance(problem, BaseExceptionGroup):
+        problem = problem.exceptions[0]
+    return problem

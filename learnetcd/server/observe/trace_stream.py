@@ -1,0 +1,209 @@
+"""The trace stream: a running member sends its trace events to watchers, if its operator allows it.
+
+    learnetcd serve --trace-stream                 these pages exist only with this flag
+    GET /debug/trace                               {"watcher": 1}, then a JSON line for each event
+    GET /debug/member                              its status now: Raft, log, keys, gates
+
+    learnetcd serve --trace-stream --allow-hold    a watcher may even stop it
+    PUT /debug/gates/synced  watcher=1&do=hold     actions at that gate wait
+    PUT /debug/gates/synced  watcher=1&do=step     one of them goes on
+    PUT /debug/gates/synced  watcher=1&do=open     all of them go on
+
+`learnetcd tui --attach URL...` is the usual watcher; curl is another.
+
+**Access.** Every client that can connect to such a server sees every key and value. So the flag
+needs ports that only this machine can reach, or TLS with client certificates. Once accounts are on,
+a watcher needs the role root. A web page in a browser is refused, under any host name.
+
+**Slow watchers.** The member never waits for a watcher. Events that a watcher has not taken pile up
+to a limit; beyond it they are left out. `{"missed": 12}` gives their number, at the place where
+they are missing.
+
+**Lost watchers.** A gate is held for as long as the stream of its watcher lasts: when the watcher
+is killed, its gates open.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from functools import partial
+from typing import Any, cast
+
+from learnetcd.core.member.member import Member
+from learnetcd.core.store.errors import EtcdError
+from learnetcd.etcd.api import responses
+from learnetcd.etcd.api.cors import host_in
+from learnetcd.etcd.api.credentials import NOT_ALLOWED, if_root
+from learnetcd.etcd.api.form import form_of
+from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Result
+from learnetcd.etcd.api.server_info import Facts
+from learnetcd.etcd.api.trace_json import Heard, Sentence, as_json, line
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.server.gates import Gate, Gates
+from learnetcd.server.http.connection import Stream
+from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.observe.trace_fanout import TraceFanout
+from learnetcd.server.options.configuration import is_ip_address
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.transport.link import Sink
+
+MOST_WATCHERS = 16
+MOST_UNSENT_PIECES = 1000
+"""The number of events that may wait for one watcher."""
+
+LINES = ("Content-Type", "application/x-ndjson")
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Words:
+    """The texts of the trace stream; the caller that starts the server passes them in."""
+
+    sentence: Sentence
+    """An event as a sentence."""
+    status_of: Callable[[Member, int], dict[str, Any]]
+    """The member's status at this time of its clock, as JSON."""
+
+
+class Watcher:
+    """One reader of the stream."""
+
+    def __init__(self, number: int, sink: Sink, sentence: Sentence) -> None:
+        """Write to this stream."""
+        self.number = number
+        self.sink = sink
+        self._sentence = sentence
+        self._missed = 0
+
+    def hear(self, heard: Heard) -> None:
+        """Send an event, if there is room for it."""
+        if self.sink.unsent >= MOST_UNSENT_PIECES:
+            self._missed += 1
+            return
+        if self._missed:
+            self.sink.write(line({"missed": self._missed}))
+            self._missed = 0
+        self.sink.write(line(as_json(heard, self._sentence)))
+
+
+class TraceStream:
+    """The pages for watchers, in front of all other pages."""
+
+    def __init__(
+        self,
+        handle: Callable[[HttpRequest], Result],
+        driver: MemberDriver,
+        listening: TraceFanout,
+        words: Words,
+        settings: Settings,
+        facts: Facts,
+    ) -> None:
+        """Answer the requests of watchers, and all others by `handle`."""
+        self._facts = facts
+        self._handle = handle
+        self._driver = driver
+        self._listening = listening
+        self._words = words
+        self._settings = settings
+        self._watchers: dict[Sink, Watcher] = {}
+        self._numbers = 0
+        self._holders: dict[str, Watcher] = {}
+        """For each held gate, the watcher that holds it."""
+
+    def handle(self, request: HttpRequest) -> Result | Stream:
+        """Answer a request."""
+        match request.method, request.path.split("/")[1:]:
+            case "GET", ["debug", "trace"]:
+                answer: Callable[[], HttpResponse | Stream] = self._stream
+            case "GET", ["debug", "member"]:
+                answer = self._member
+            case "PUT", ["debug", "gates", name] if name in Gates.__slots__:
+                answer = partial(self._gate, name, request)
+            case _:
+                return self._handle(request)
+        refusal = refusal_of_pages(request, self._settings)
+        if refusal is not None:
+            return refusal
+        # The answer may be a stream, a type that `if_root` does not know.
+        then = cast("Callable[[], Result]", answer)
+        return if_root(self._driver.member, self._facts, request, then, NOT_ALLOWED)
+
+    # -- watching -----------------------------------------------------------------------------
+
+    def _stream(self) -> HttpResponse | Stream:
+        if len(self._watchers) >= MOST_WATCHERS:
+            return responses.refusal(503, f"There are {MOST_WATCHERS} watchers already, the limit.")
+        return Stream(HttpResponse(200, (LINES,)), self._begin, self._end)
+
+    def _begin(self, sink: Sink) -> None:
+        self._numbers += 1
+        watcher = self._watchers[sink] = Watcher(self._numbers, sink, self._words.sentence)
+        sink.write(line({"watcher": watcher.number}))
+        self._listening.add(watcher.hear)
+
+    def _end(self, sink: Sink) -> None:
+        watcher = self._watchers.pop(sink)
+        self._listening.remove(watcher.hear)
+        for name in [name for name, holder in self._holders.items() if holder is watcher]:
+            self._open(name)
+
+    def _member(self) -> HttpResponse:
+        driver, gates = self._driver, self._driver.gates
+        status = self._words.status_of(driver.member, driver.at)
+        status["name"] = self._settings.name
+        status["may_hold"] = self._settings.allow_hold
+        status["gates"] = {name: state_of(getattr(gates, name)) for name in Gates.__slots__}
+        return responses.json_page(json.dumps(status))
+
+    # -- holding ------------------------------------------------------------------------------
+
+    def _gate(self, name: str, request: HttpRequest) -> HttpResponse:
+        if not self._settings.allow_hold:
+            return responses.refusal(403, "This server was started without --allow-hold.")
+        try:
+            form = form_of(request)
+        except EtcdError as error:
+            return responses.refusal(400, error.cause)
+        number = form.get("watcher", "")
+        watcher = next((one for one in self._watchers.values() if str(one.number) == number), None)
+        if watcher is None:
+            return responses.refusal(
+                400, f"There is no watcher {number!a}: read /debug/trace first."
+            )
+        if self._holders.get(name, watcher) is not watcher:
+            return responses.refusal(409, f"Watcher {self._holders[name].number} holds that gate.")
+        gate: Gate = getattr(self._driver.gates, name)
+        match form.get("do"):
+            case "hold":
+                self._holders[name] = watcher
+                gate.hold()
+            case "step":
+                gate.let_one_through()
+            case "open":
+                self._open(name)
+            case _:
+                return responses.refusal(400, "do=hold, do=step or do=open is expected.")
+        return responses.json_page(json.dumps(state_of(gate)))
+
+    def _open(self, name: str) -> None:
+        self._holders.pop(name, None)
+        gate: Gate = getattr(self._driver.gates, name)
+        gate.release()
+
+
+def state_of(gate: Gate) -> dict[str, Any]:
+    """A gate, and how many actions wait there."""
+    about = gate.waiting[0].about if gate.waiting else None
+    first = "" if about is None else type(about).__name__
+    return {"held": gate.held, "waiting": len(gate.waiting), "first": first}
+
+
+def refusal_of_pages(request: HttpRequest, settings: Settings) -> HttpResponse | None:
+    """The refusal for a web page, whose script runs in the browser of a user here."""
+    host = host_in(request)
+    # A stranger can let a name point to us, but not an address.
+    if "origin" in request.headers or not (
+        host == "localhost" or host in settings.host_whitelist or is_ip_address(host)
+    ):
+        return responses.refusal(403, "Web pages may not read this.")
+    return None

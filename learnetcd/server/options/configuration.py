@@ -1,0 +1,318 @@
+"""The configuration: all settings together, checked against each other.
+
+    read_settings(["--name", "infra0"], os.environ, read_file)
+    (Settings(name="infra0", data_dir="infra0.etcd", ...), [])
+
+The flags have checked each value alone. Here the values meet. If two of them contradict each other,
+the server prints one sentence and does not start: if it guessed, it might come up with an empty
+data directory, or as another member.
+
+Differs: contradicting settings are always refused. etcd accepts some of them if the data directory
+is not new. Left out: an advertised `localhost` is not replaced by this machine's own address when
+we listen on 0.0.0.0.
+
+Source: etcd 3.4 embed/config.go (Validate), etcdserver/config.go.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
+from ipaddress import ip_address
+from typing import Any
+from urllib.parse import urlsplit
+
+from learnetcd.errors import UserError
+from learnetcd.server.http.forward_proxy import read_proxy
+from learnetcd.server.options.flag_values import BadValue, places, read_urls
+from learnetcd.server.options.flags import Fate
+from learnetcd.server.options.retention import retention_of
+from learnetcd.server.options.setting_sources import Given, gather
+from learnetcd.server.options.settings import InitialMember, Settings
+
+MAX_ELECTION_TIMEOUT_MS = 50_000
+
+
+def read_settings(
+    words: Sequence[str], environ: Mapping[str, str], read_file: Callable[[str], str]
+) -> tuple[Settings, list[str]]:
+    """The settings of a server, and warnings for its operator."""
+    given, warnings = gather(words, environ, read_file)
+    refuse_two_ways_to_find_a_cluster(given)
+    refuse_unsupported(given)
+    settings = complete(given)
+    check_addresses(settings)
+    check_timers(settings)
+    retention_of(settings)
+    if settings.proxy == "off":
+        check_cluster(settings)
+    else:
+        check_proxy(settings)
+    check_discovery(settings)
+    check_journal(settings)
+    check_watching(settings)
+    check_own(settings)
+    check_certificates(settings)
+    warnings += warning_of_plain_http(settings)
+    return settings, [*warnings, *warning_of_unused(given)]
+
+
+# --- settings that are refused ------------------------------------------------------------------
+
+
+def refuse_two_ways_to_find_a_cluster(given: Iterable[Given]) -> None:
+    """Three flags can name the members: refuse more than one of them."""
+    ways = [
+        found.origin
+        for found in given
+        if found.flag.name in {"discovery", "discovery-srv", "initial-cluster"} and found.value
+    ]
+    if len(ways) > 1:
+        raise UserError(f"{' and '.join(sorted(ways))} each name the members: keep only one.")
+
+
+def refuse_unsupported(given: Iterable[Given]) -> None:
+    """Refuse flags that ask for a protection which does not exist here."""
+    for found in given:
+        flag = found.flag
+        if flag.fate is Fate.REFUSED and found.value != flag.kind.read(flag.default):
+            raise UserError(f"{found.origin} is not supported: {flag.help}.")
+
+
+def warning_of_unused(given: Iterable[Given]) -> list[str]:
+    """One warning that names all settings without effect, grouped by reason."""
+    origins: dict[str, list[str]] = {}
+    for found in given:
+        if found.flag.fate is Fate.UNUSED:
+            origins.setdefault(found.flag.help, []).append(found.origin)
+    parts = [f"{', '.join(sorted(names))} ({why})" for why, names in sorted(origins.items())]
+    return [f"Without effect here: {'; '.join(parts)}."] if parts else []
+
+
+# --- one set of values --------------------------------------------------------------------------
+
+
+def complete(given: Iterable[Given]) -> Settings:
+    """The given settings, with etcd's defaults for the rest; some depend on the name."""
+    # Any: each value has the type of its field, for the kind of the flag has made it.
+    fields: dict[str, Any] = {
+        found.flag.setting: found.value
+        for found in given
+        if found.flag.fate is Fate.HONOURED and found.value != ""
+    }
+    for no_field in ("config_file", "environment_file", "version"):
+        fields.pop(no_field, None)
+    if fields.pop("debug", False):
+        fields["log_level"] = "debug"
+    if fields.get("snapshot_count") == 0:
+        del fields["snapshot_count"]  # as in etcd
+    initial_cluster = read_cluster(fields.pop("initial_cluster", ""))
+    settings = replace(Settings(), **fields)
+    own = InitialMember(settings.name, settings.initial_advertise_peer_urls)
+    return replace(
+        settings,
+        data_dir=fields.get("data_dir", f"{settings.name}.etcd"),
+        initial_cluster=initial_cluster or (own,),
+    )
+
+
+def read_cluster(text: str) -> tuple[InitialMember, ...]:
+    """`a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`; a member with two URLs is named twice."""
+    urls: dict[str, list[str]] = {}
+    for part in places(text):
+        name, equals, url = part.partition("=")
+        if not (name and equals and url):
+            raise UserError(f"--initial-cluster: NAME=URL is expected, not {part!r}.")
+        urls.setdefault(name, []).append(url)
+    try:
+        members = [InitialMember(name, read_urls(",".join(urls[name]))) for name in sorted(urls)]
+    except BadValue as error:
+        raise UserError(f"--initial-cluster: {error}.") from error
+    refuse_one_url_for_two(members)
+    return tuple(members)
+
+
+def refuse_one_url_for_two(members: Iterable[InitialMember]) -> None:
+    """Refuse two members with one peer URL: ids are made of URLs, so they would be the same."""
+    name_at: dict[str, str] = {}
+    for member in members:
+        for url in member.peer_urls:
+            if url in name_at:
+                raise UserError(
+                    f"--initial-cluster: {name_at[url]!r} and {member.name!r} have one peer URL, "
+                    f"{url}, and each member needs its own."
+                )
+            name_at[url] = member.name
+
+
+# --- values that must agree ---------------------------------------------------------------------
+
+
+def check_addresses(settings: Settings) -> None:
+    """Listen only on addresses of this machine; advertise URLs that others can look up."""
+    for flag, urls in (
+        ("--listen-peer-urls", settings.listen_peer_urls),
+        ("--listen-client-urls", settings.listen_client_urls),
+    ):
+        for url in urls:
+            refuse_files(flag, url)
+            host = urlsplit(url).hostname or ""
+            if host != "localhost" and not is_ip_address(host):
+                raise UserError(
+                    f"{flag}: {url} must name an IP address to listen on, or localhost."
+                )
+    for flag, urls in (
+        ("--listen-client-urls", settings.listen_client_urls),
+        ("--initial-advertise-peer-urls", settings.initial_advertise_peer_urls),
+        ("--advertise-client-urls", settings.advertise_client_urls),
+    ):
+        if not urls or not all(urlsplit(url).hostname for url in urls):
+            raise UserError(f"{flag} needs at least one URL, each with a host and a port.")
+
+
+def refuse_files(flag: str, url: str) -> None:
+    """Refuse Unix sockets."""
+    if url.startswith("unix"):
+        raise UserError(
+            f"{flag}: {url} is not supported: use http://HOST:PORT or https://HOST:PORT."
+        )
+
+
+def warning_of_plain_http(settings: Settings) -> list[str]:
+    """Warn of a certificate that is not used because the URL is plain HTTP."""
+    return [
+        f"{flag}: nothing is encrypted at {url}, though --{prefix}cert-file is given."
+        for flag, urls, prefix, has_files in (
+            ("--listen-client-urls", settings.listen_client_urls, "", settings.cert_file),
+            ("--listen-peer-urls", settings.listen_peer_urls, "peer-", settings.peer_cert_file),
+        )
+        for url in urls
+        if has_files and url.startswith("http:")
+    ]
+
+
+def check_certificates(settings: Settings) -> None:
+    """Differs: `--client-cert-auth` needs `--trusted-ca-file`. Without it, etcd accepts client
+    certificates of every authority that the machine trusts.
+    """
+    for prefix, wants, has_authority in (
+        ("", settings.client_cert_auth, settings.trusted_ca_file),
+        ("peer-", settings.peer_client_cert_auth, settings.peer_trusted_ca_file),
+    ):
+        if wants and not has_authority:
+            raise UserError(
+                f"--{prefix}client-cert-auth needs --{prefix}trusted-ca-file, the authority that "
+                "has signed the certificates."
+            )
+
+
+def check_watching(settings: Settings) -> None:
+    """Refuse a trace stream that other machines can read without a certificate."""
+    if settings.allow_hold and not settings.trace_stream:
+        raise UserError("--allow-hold needs --trace-stream: only watchers can hold a gate.")
+    for url in settings.listen_client_urls:
+        # TLS alone is not enough: every client could still connect and read.
+        is_for_few = url.startswith("https:") and settings.client_cert_auth
+        if settings.trace_stream and not is_for_few and not is_loopback(url):
+            raise UserError(
+                f"--trace-stream shows every key and value to every client, and other machines "
+                f"can reach {url}. Listen on 127.0.0.1, or use https with --client-cert-auth."
+            )
+
+
+def check_own(settings: Settings) -> None:
+    """Refuse a recording of a learner's code: our own code would play it, and go another way."""
+    if settings.own and settings.record:
+        raise UserError("--own and --record don't go together: our code plays recordings.")
+
+
+def is_loopback(url: str) -> bool:
+    """Whether only this machine can reach the URL."""
+    host = urlsplit(url).hostname or ""
+    return host == "localhost" or (is_ip_address(host) and ip_address(host).is_loopback)
+
+
+def is_ip_address(host: str) -> bool:
+    """Whether this is an address, not a name."""
+    try:
+        ip_address(host)
+    except ValueError:
+        return False
+    return True
+
+
+def check_timers(settings: Settings) -> None:
+    """Raft §5.6: a follower must miss several heartbeats before it starts an election."""
+    heartbeat, election = settings.heartbeat_interval_ms, settings.election_timeout_ms
+    if heartbeat <= 0:
+        raise UserError("--heartbeat-interval must be more than 0 ms.")
+    if election <= 0:
+        raise UserError("--election-timeout must be more than 0 ms.")
+    if election < 5 * heartbeat:
+        raise UserError(
+            f"--election-timeout ({election} ms) must be at least five times "
+            f"--heartbeat-interval ({heartbeat} ms)."
+        )
+    if election > MAX_ELECTION_TIMEOUT_MS:
+        raise UserError(
+            f"--election-timeout ({election} ms) must be at most {MAX_ELECTION_TIMEOUT_MS} ms."
+        )
+
+
+def check_cluster(settings: Settings) -> None:
+    """A member must find itself in `--initial-cluster`."""
+    if {",", "="} & {*settings.name}:
+        raise UserError(
+            f"--name: {settings.name!r} has a comma or an equals sign, which separate names in "
+            "--initial-cluster. Choose a name without them."
+        )
+    names = [member.name for member in settings.initial_cluster]
+    if settings.name not in names:
+        raise UserError(
+            f"--initial-cluster names {', '.join(names)}, but not this member, "
+            f"which --name calls {settings.name!r}."
+        )
+
+
+def check_proxy(settings: Settings) -> None:
+    """A proxy is no member: it need not be in the list, and it has no trace."""
+    if settings.proxy_refresh_interval_ms == 0:
+        raise UserError("--proxy-refresh-interval must be more than 0 ms.")
+    if settings.record or settings.trace_stream or settings.own:
+        raise UserError("--record, --trace-stream and --own need a member, and --proxy runs none.")
+
+
+def check_discovery(settings: Settings) -> None:
+    """Discovery is for members of a new cluster."""
+    url = settings.discovery
+    if url:
+        refuse_files("--discovery", url)
+        if not is_registry(url):
+            raise UserError(
+                f"--discovery: a URL like http://HOST:PORT/v2/keys/NAME is expected, not {url!r}."
+            )
+    read_proxy("--discovery-proxy", settings.discovery_proxy)
+    flag = "--discovery" if url else "--discovery-srv" if settings.discovery_srv else ""
+    if flag and settings.initial_cluster_state == "existing":
+        raise UserError(
+            f"{flag} is for new clusters: to join an existing one, use --initial-cluster."
+        )
+
+
+def is_registry(url: str) -> bool:
+    """Whether it names a host and a key there, and the port, if there is one, is a number."""
+    try:
+        parts = urlsplit(url)
+        return (
+            parts.scheme in {"http", "https"}
+            and bool(parts.hostname and parts.path.strip("/"))
+            and parts.port != 0
+        )
+    except ValueError:
+        return False
+
+
+def check_journal(settings: Settings) -> None:
+    """Refuse an empty list of outputs."""
+    if not settings.log_outputs:
+        raise UserError("--log-outputs: expected stdout, stderr or the name of a file.")

@@ -1,0 +1,68 @@
+r"""Environment files: variables as systemd reads them for a service.
+
+    [Member]
+    ETCD_NAME="etcd-0-8"        # systemd would take this comment for a part of the name
+    #ETCD_MAX_WALS="5"
+    ETCD_INITIAL_CLUSTER="etcd-0-8=http://172.16.0.8:2380,
+        etcd-0-14=http://172.16.0.14:2380"
+
+The packages of CentOS and Debian keep etcd's settings in such a file. `--environment-file` reads it
+without systemd.
+
+    NAME=a b\      a backslash joins the next line; before another character it is dropped
+    NAME='a\b'     as it stands, also over several lines
+    NAME="a\"b"    the same, but a backslash before one of " \ ` $ is dropped, and joins lines
+
+Differs: the file of `--environment-file` may have comments after a value, and `export` before a
+name, because a shell may read the same file. systemd ignores lines that are not assignments; here
+they are an error.
+
+Source: systemd.exec(5), EnvironmentFile=.
+"""
+
+from __future__ import annotations
+
+import re
+
+from learnetcd.errors import UserError
+from learnetcd.server.options.flags import FLAG_OF_NAME
+
+ASSIGNMENT = re.compile(
+    r"""[ \t]* (?:export[ \t]+)? (\w+) [ \t]*=[ \t]*
+    (?: "((?:[^"\\]|\\.)*)" | '([^']*)' | ((?!["'])(?:[^\n\\]|\\.|\\\Z)*?) )
+    (?:[ \t]+\#[^\n]*)? [ \t]* (?:\n|\Z)""",
+    re.VERBOSE | re.DOTALL,
+)
+NO_SETTING = re.compile(r"[ \t]*(\[[^]\n]*\][ \t]*)?([#;][^\n]*)?(?:\n|\Z)")
+"""Empty lines, comments, and the headings that make such a file easier to read."""
+
+
+def from_environment_file(path: str, text: str) -> dict[str, str]:
+    """The variables that systemd would set; `$NAME` is not replaced."""
+    variables: dict[str, str] = {}
+    text = text.replace("\r\n", "\n")
+    at = 0
+    while at < len(text):
+        if found := ASSIGNMENT.match(text, at):
+            name, quoted, verbatim, plain = found.groups()
+            variables[name] = (
+                re.sub(r'\\(?:\n|(["\\`$]))', r"\1", quoted)
+                if quoted is not None
+                else verbatim or re.sub(r"\\(?:\n|\Z|(.))", r"\1", plain or "")
+            )
+        elif not (found := NO_SETTING.match(text, at)):
+            raise no_assignment(path, text, at)
+        at = found.end()
+    return variables
+
+
+def no_assignment(path: str, text: str, at: int) -> UserError:
+    """The sentence about a line that is neither an assignment nor a comment."""
+    line = text[at:].partition("\n")[0].strip()
+    hint = ""
+    if line.partition(":")[0].strip() in FLAG_OF_NAME:
+        hint = " Is it etcd's YAML file? Use --config-file for it."
+    elif re.search("=[ \t]*[\"']", line):
+        hint = " Is its quote closed, and nothing behind it?"
+    number = text.count("\n", 0, at) + 1
+    return UserError(f"{path}, line {number}: NAME=VALUE is expected, not {line[:80]!r}.{hint}")

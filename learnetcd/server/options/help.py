@@ -1,0 +1,79 @@
+"""The help of `learnetcd serve`: its purpose, examples, and every flag in its group.
+
+It is generated from the table of flags, so it lists all of them, with their true defaults.
+"""
+
+from __future__ import annotations
+
+import textwrap
+
+from learnetcd.server.options.flags import FLAGS, Fate, Flag
+
+WIDTH = 90
+INDENT = " " * 6
+
+INTRODUCTION = """\
+usage: learnetcd serve [--FLAG=VALUE ...]
+
+Runs one member of etcd. It serves the v2 API of etcd 3.4 to curl, etcdctl and other clients, and
+keeps etcd's own files on the disk. `learnetcd tui` steps the same code.
+
+examples:
+  learnetcd serve                                  at http://localhost:2379, data in default.etcd
+  learnetcd serve --name infra0 --data-dir /var/lib/infra0
+  learnetcd serve --config-file etcd.yml           etcd's own configuration file
+  learnetcd serve --proxy on --initial-cluster infra0=http://10.0.0.1:2380     a proxy
+  learnetcd serve --environment-file etcd.conf     variables, as in etcd's packages
+
+Then, in another terminal:
+  curl http://localhost:2379/v2/keys/greeting -XPUT -d value=hello
+  ETCDCTL_API=2 etcdctl get greeting
+
+The flags are etcd's, with one dash or two. Each has a variable: --max-wals is ETCD_MAX_WALS.
+"""
+
+EXIT_CODES = """\
+Exit codes: 0 if the member was removed from its cluster, 1 if a setting, the data directory or a
+port can't be used, 2 for an unknown flag or a bad value. SIGTERM and SIGINT end the server
+gently; its parent process sees the signal, as with etcd.
+"""
+
+
+def help_text() -> str:
+    """The whole text."""
+    groups = {flag.group: "" for flag in FLAGS if flag.fate is Fate.HONOURED}
+    for flag in FLAGS:
+        if flag.fate is Fate.HONOURED:
+            groups[flag.group] += about(flag)
+    parts = [INTRODUCTION, *(f"{group}:\n{lines}" for group, lines in groups.items())]
+    parts.append(
+        "Only the default is supported; with another value the server does not start:\n"
+        + by_reason(Fate.REFUSED)
+    )
+    parts.append("Accepted without effect; one warning names them:\n" + by_reason(Fate.UNUSED))
+    return "\n".join([*parts, EXIT_CODES])
+
+
+def about(flag: Flag) -> str:
+    """An honoured flag, in the form of etcd's own help."""
+    return f"  --{flag.name} '{flag.default}'\n{INDENT}{flag.help}\n"
+
+
+def by_reason(fate: Fate) -> str:
+    """Flags grouped by their reason, with the reason as a heading."""
+    names: dict[str, list[str]] = {}
+    for flag in FLAGS:
+        if flag.fate is fate:
+            names.setdefault(flag.help, []).append(f"--{flag.name}")
+    return "".join(f"  {reason}:\n{wrapped(flags)}\n" for reason, flags in names.items())
+
+
+def wrapped(flags: list[str]) -> str:
+    """Names of flags, wrapped to the width of the help."""
+    return textwrap.fill(
+        ", ".join(flags),
+        WIDTH,
+        initial_indent=INDENT,
+        subsequent_indent=INDENT,
+        break_on_hyphens=False,
+    )

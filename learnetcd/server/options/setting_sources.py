@@ -1,0 +1,275 @@
+"""The sources of settings: the command line, the environment, files; and which of them wins.
+
+    etcd --name infra0              the flag
+    ETCD_NAME=infra0 etcd           the variable, if the flag is not given
+    etcd --config-file etcd.yml     the file alone: all other flags and variables are ignored
+
+A flag together with its variable is refused, because one of the two would be ignored. Each source
+becomes one `Given` for each flag in it: the value and its origin, so that an error can name the
+place. A bad flag is wrong usage (exit code 2), a bad variable or file is not (1).
+
+`--environment-file` names a file of variables (`environment_file`). A variable of the environment
+itself wins over it.
+
+Differs: unknown lines in the configuration file cause a warning; etcd ignores them silently. An
+empty variable counts as unset, without a warning.
+
+Source: etcd 3.4 etcdmain/config.go, pkg/flags/flag.go; Go's package flag.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+
+from learnetcd.errors import UserError
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.server.options.environment_file import from_environment_file
+from learnetcd.server.options.flag_values import BadValue, ValueKind
+from learnetcd.server.options.flags import FLAG_OF_NAME, FLAGS, Fate, Flag
+from learnetcd.server.options.replaced_flags import meant, warnings_of_unknown
+
+
+class WrongUsage(UserError):
+    """The command line has an unknown flag or a bad value."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Given:
+    """The value that one source gives to a flag."""
+
+    flag: Flag
+    """The flag."""
+    origin: str
+    """The place: `--max-wals`, `ETCD_MAX_WALS`, or a line of a file."""
+    value: object
+    """The value."""
+
+
+def gather(
+    words: Sequence[str], environ: Mapping[str, str], read_file: Callable[[str], str]
+) -> tuple[list[Given], list[str]]:
+    """All values from the sources that count, and warnings."""
+    typed = from_command_line(words)
+    environment_file = source_text(typed, "environment-file") or environ.get(
+        "ETCD_ENVIRONMENT_FILE", ""
+    )
+    if environment_file:
+        text = read_text_file(environment_file, read_file)
+        # The environment itself wins: the user may have set it for this one start.
+        environ = {**from_environment_file(environment_file, text), **environ}
+    config_file = source_text(typed, "config-file") or environ.get("ETCD_CONFIG_FILE", "")
+    if config_file:
+        given, warnings = from_config_file(config_file, read_text_file(config_file, read_file))
+        return given, [*warnings, *warning_of_ignored(config_file, typed, environ)]
+    from_variables, warnings = from_environment(environ, typed)
+    given = [*typed.values(), *from_variables]
+    refuse_unadvertised(given)
+    return given, warnings
+
+
+def refuse_unadvertised(given: Sequence[Given]) -> None:
+    """Refuse --listen-client-urls without --advertise-client-urls: the default would be wrong.
+
+    As in etcd, a configuration file may leave it out.
+    """
+    names = {found.flag.name for found in given}
+    is_proxy = any(found.flag.name == "proxy" and found.value != "off" for found in given)
+    if is_proxy:
+        return  # a proxy advertises no address
+    if "listen-client-urls" in names and "advertise-client-urls" not in names:
+        raise UserError(
+            "--advertise-client-urls is required when --listen-client-urls is set: it gives "
+            "clients an address that they can reach."
+        )
+
+
+def warning_of_ignored(
+    config_file: str, typed: Mapping[str, Given], environ: Mapping[str, str]
+) -> list[str]:
+    """Name the settings that a configuration file overrides."""
+    ignored = {f"--{name}" for name in typed} | {name for name in environ if name[:5] == "ETCD_"}
+    ignored -= {"--config-file", "ETCD_CONFIG_FILE"}
+    ignored -= {"--environment-file", "ETCD_ENVIRONMENT_FILE"}  # its variables are named
+    return (
+        [f"With {config_file}, these are ignored: {', '.join(sorted(ignored))}."] if ignored else []
+    )
+
+
+def source_text(typed: Mapping[str, Given], name: str) -> str:
+    """The value of a flag that was typed, or ""."""
+    return str(typed[name].value) if name in typed else ""
+
+
+def read_text_file(path: str, read_file: Callable[[str], str]) -> str:
+    """The text of a file, or an error that says why it can't be read."""
+    try:
+        return read_file(path)
+    except OSError as error:
+        raise UserError(f"{path} can't be read: {error.strerror}.") from error
+    except UnicodeDecodeError as error:
+        raise UserError(f"{path} is not a text file: byte {error.start} is not UTF-8.") from error
+
+
+# --- the command line ---------------------------------------------------------------------------
+
+
+def from_command_line(words: Sequence[str]) -> dict[str, Given]:
+    """Flags in Go's forms: one dash or two, the value after `=` or in the next word."""
+    given: dict[str, Given] = {}
+    rest = list(words)
+    while rest:
+        word = rest.pop(0)
+        if word == "--" and not rest:
+            break
+        flag, value = split_word(word)
+        if value is None and flag.kind.is_switch:
+            value = "true"
+        elif value is None and rest:
+            value = rest.pop(0)
+        elif value is None:
+            raise WrongUsage(f"--{flag.name} needs a value: --{flag.name}={flag.kind.placeholder}")
+        given[flag.name] = Given(flag, f"--{flag.name}", read_word(flag, value))
+    return given
+
+
+def split_word(word: str) -> tuple[Flag, str | None]:
+    """Split `--max-wals=5`; None if the word has no value."""
+    found = re.fullmatch("--?([^-=][^=]*)(?:=(.*))?", word, re.DOTALL)
+    if found is None and word.startswith("-") and word not in {"-", "--"}:
+        raise WrongUsage(f"{word!r} is not a flag: a flag has the form --name=VALUE.")
+    if found is None:
+        raise UserError(f"{word!r} is not a valid flag: all settings of a server are flags.")
+    if found[1] not in FLAG_OF_NAME:
+        raise WrongUsage(f"There is no flag --{found[1]}.{meant(found[1], '--{}'.format)}")
+    return FLAG_OF_NAME[found[1]], found[2]
+
+
+def read_word(flag: Flag, text: str) -> object:
+    """The value of a flag; a bad one is wrong usage."""
+    try:
+        return flag.kind.read(text)
+    except BadValue as error:
+        raise WrongUsage(f"--{flag.name}={text}: {error}.") from error
+
+
+# --- the environment ----------------------------------------------------------------------------
+
+
+def from_environment(
+    environ: Mapping[str, str], typed: Mapping[str, Given]
+) -> tuple[list[Given], list[str]]:
+    """The variables of flags that were not typed, and a warning for each unknown one."""
+    flag_of_variable = {flag.variable: flag for flag in FLAGS}
+    given, unknown = [], []
+    for variable, text in sorted(environ.items()):
+        flag = flag_of_variable.get(variable)
+        if flag is None:
+            if text and variable.startswith("ETCD_"):
+                unknown.append(variable)
+        elif flag.name in typed:
+            raise UserError(
+                f"{variable} is set, and --{flag.name} is given, too. "
+                f"Unset the variable, or leave the flag out."
+            )
+        elif text:
+            given.append(Given(flag, variable, read_value(flag.kind, variable, text)))
+    return given, warnings_of_unknown(unknown)
+
+
+def read_value(kind: ValueKind, origin: str, text: str) -> object:
+    """A value from a variable or a file."""
+    try:
+        return kind.read(text)
+    except BadValue as error:
+        raise UserError(f"{origin}={text}: {error}.") from error
+
+
+# --- etcd's configuration file ------------------------------------------------------------------
+
+SECTIONS = {
+    "client-transport-security": {
+        "cert-file": "cert-file",
+        "key-file": "key-file",
+        "client-cert-auth": "client-cert-auth",
+        "trusted-ca-file": "trusted-ca-file",
+        "auto-tls": "auto-tls",
+    },
+    "peer-transport-security": {
+        "cert-file": "peer-cert-file",
+        "key-file": "peer-key-file",
+        "client-cert-auth": "peer-client-cert-auth",
+        "trusted-ca-file": "peer-trusted-ca-file",
+        "auto-tls": "peer-auto-tls",
+        "allowed-cn": "peer-cert-allowed-cn",
+        "allowed-hostname": "peer-cert-allowed-hostname",
+    },
+}
+"""The two sections of the file whose lines have other names than the flags."""
+
+
+def from_config_file(path: str, text: str) -> tuple[list[Given], list[str]]:
+    """The settings in etcd's YAML file, and a warning for each unknown line."""
+    given, warnings = [], []
+    for name, flag_name, value in lines_of(path, text):
+        flag = FLAG_OF_NAME.get(flag_name)
+        if value is None or value == "":
+            continue  # as in etcd's sample file: the default counts
+        if flag is None:
+            hint = meant(name.rpartition(": ")[2], str)
+            warnings.append(f"{path}: {name!r} is not a setting, and is ignored.{hint}")
+        else:
+            given.append(Given(flag, f"{name} in {path}", read_yaml(path, name, flag, value)))
+    return given, warnings
+
+
+def lines_of(path: str, text: str) -> list[tuple[str, str, object]]:
+    """For each line: its name in the file, the name of the flag, and the value."""
+    lines: list[tuple[str, str, object]] = []
+    for name, value in load_yaml(path, text).items():
+        if name in SECTIONS and isinstance(value, dict):
+            for inner, inner_value in value.items():
+                flag_name = SECTIONS[name].get(inner, "")
+                lines.append((f"{name}: {inner}", flag_name, inner_value))
+        elif name not in SECTIONS:
+            lines.append((str(name), str(name), value))
+    return lines
+
+
+HAS_VARIABLES = re.compile(r"(?m)^[\s#]*(export\s+)?ETCD_\w+\s*=")
+
+
+def load_yaml(path: str, text: str) -> dict[object, object]:
+    """The file as a dictionary, or an error that says why it is none."""
+    hint = (
+        " Is it a file of variables? Use --environment-file for it."
+        if HAS_VARIABLES.search(text)
+        else ""
+    )
+    import yaml  # slow to load, and rarely needed
+
+    try:
+        loaded = yaml.safe_load(text)
+    except yaml.YAMLError as error:
+        mark = getattr(error, "problem_mark", None)
+        place = f"{path}, line {mark.line + 1}" if mark else path
+        reason = getattr(error, "problem", None) or "unreadable"
+        raise UserError(f"{place}: this is not valid YAML: {reason}.{hint}") from error
+    if isinstance(loaded, dict):
+        return loaded
+    if loaded is None:
+        return {}
+    raise UserError(f"{path}: 'NAME: VALUE' lines are expected.{hint}")
+
+
+def read_yaml(path: str, name: str, flag: Flag, value: object) -> object:
+    """A value of the file. As in etcd, a number is not accepted as text, nor text as a number."""
+    # Unsupported settings get their own refusal later, in any type: etcd has changed some types.
+    if type(value) is not flag.kind.in_yaml and flag.fate is not Fate.REFUSED:
+        wanted = {bool: "true or false", int: "a number", list: "a list", str: "a text"}
+        raise UserError(
+            f"{name} in {path}: {wanted[flag.kind.in_yaml]} is expected, not {value!r}."
+        )
+    text = ",".join(map(str, value)) if isinstance(value, list) else str(value)
+    text = text.lower() if isinstance(value, bool) else text
+    return read_value(flag.kind, f"{name} in {path}", text)

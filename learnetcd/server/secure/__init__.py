@@ -1,0 +1,5 @@
+"""Security: TLS, certificates and password hashes.
+
+Modules, in reading order: `credentials`, `tls_errors`, `tls`, `tls_trial`, `tls_settings`,
+`certificates`, `passwords`.
+"""

@@ -1,0 +1,336 @@
+"""`learnetcd certs`: a certificate authority for a class, and the certificates that it signs.
+
+    $ learnetcd certs pki --hosts infra0.example.com,10.0.0.1
+    pki/ca.pem          the authority: every member and client trusts its signature
+    pki/ca-key.pem      signs new certificates: keep it on a machine without members
+    pki/server.pem      members show it to clients
+    pki/peer.pem        members show it to each other, on both sides of a connection
+    pki/client.pem      for a client: with accounts on, it is the user `client`, or a guest
+    ...-key.pem         the private key of each: only its owner may read it
+
+    $ learnetcd certs pki --client alice --client root      now or later
+    pki/alice.pem       for the user alice, who needs no password with it
+
+    learnetcd serve --cert-file pki/server.pem --key-file pki/server-key.pem \
+        --client-cert-auth --trusted-ca-file pki/ca.pem ...
+    learnetcd ctl --ca-file pki/ca.pem --cert-file pki/client.pem --key-file pki/client-key.pem ...
+
+A certificate is a public key and a name, signed by an authority. The authority signs its own
+certificate, so a program must be told to trust it: by `--ca-file` or `--trusted-ca-file`.
+
+The certificates are valid for a year. They are for lessons: the authority of a company needs more,
+such as a key that is locked away.
+
+Source: RFC 5280; etcd 3.4 pkg/transport/listener.go, SelfCert, for `--auto-tls`.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from argparse import Namespace
+from collections.abc import Sequence
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
+from ipaddress import ip_address
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from learnetcd.errors import UserError
+from learnetcd.extras import how_to_add
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.server.secure.tls import TlsFiles
+
+if TYPE_CHECKING:
+    from cryptography import x509
+    from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
+
+DAYS = 365
+HERE = ("localhost", "127.0.0.1", "::1")
+"""The names of this machine for itself."""
+LONGEST_NAME = 253
+LABEL = "[a-zA-Z0-9_]([a-zA-Z0-9_-]{0,61}[a-zA-Z0-9_])?"
+HOST = re.compile(rf"(\*\.)?({LABEL}\.)*(?![0-9]+$){LABEL}")
+"""A host name (RFC 1123 §2.1). Its last part is no number, or it would be an address. A star stands
+for any first part (RFC 6125 §6.4.3)."""
+
+USER = re.compile(r"[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,63}")
+"""A user name that can be a file name, too (RFC 5280: at most 64 characters)."""
+TAKEN = ("ca", "server", "peer", "client")
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Signed:
+    """A certificate and its key."""
+
+    certificate: x509.Certificate
+    key: EllipticCurvePrivateKey
+
+    def write(self, folder: Path, name: str) -> list[Path]:
+        """Write both files; an existing file is not overwritten."""
+        from cryptography.hazmat.primitives import serialization
+
+        pem = serialization.Encoding.PEM
+        key = self.key.private_bytes(
+            pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
+        )
+        return [
+            write_new(folder / f"{name}.pem", self.certificate.public_bytes(pem), 0o644),
+            write_new(folder / f"{name}-key.pem", key, 0o600),
+        ]
+
+
+def write_new(path: Path, text: bytes, mode: int) -> Path:
+    """Write a new file with these permissions."""
+    try:
+        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
+    except FileExistsError:
+        raise UserError(exists_already(path)) from None
+    except OSError as error:
+        raise UserError(f"{path} can't be written: {error.strerror}.") from None
+    with open(descriptor, "wb") as file:
+        file.write(text)
+    return path
+
+
+def exists_already(path: Path) -> str:
+    """The sentence about a file that exists."""
+    return (
+        f"{path} exists already, and is not overwritten: name another folder for new certificates."
+    )
+
+
+def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> list[Path]:
+    """Make an authority and a certificate for each use, or add users to an existing authority."""
+    require_library()
+    for host in hosts:
+        refuse_unless_host(host)
+    for user in users:
+        refuse_unless_user(user)
+    made = {}
+    if users and not hosts and (folder / "ca.pem").exists():
+        authority = authority_in(folder)
+    else:
+        everywhere = (*HERE, *hosts)
+        authority = make_authority("learnetcd authority for a class")
+        made = {
+            "ca": authority,
+            "server": make_certificate("server", authority, everywhere, ("server",)),
+            "peer": make_certificate("peer", authority, everywhere, ("server", "client")),
+            "client": make_certificate("client", authority, (), ("client",)),
+        }
+    made |= {user: make_certificate(user, authority, (), ("client",)) for user in users}
+    # Never mix two authorities in one folder: their certificates would not fit together.
+    files = [folder / f"{name}{end}.pem" for name in made for end in ("", "-key")]
+    if there := [path for path in files if path.exists()]:
+        raise UserError(exists_already(there[0]))
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise UserError(f"{folder} can't be made: {error.strerror}.") from None
+    return [path for name, signed in made.items() for path in signed.write(folder, name)]
+
+
+def refuse_unless_host(text: str) -> None:
+    """Refuse a text that is neither an address nor a host name."""
+    with suppress(ValueError):
+        ip_address(text)
+        return
+    if len(text) > LONGEST_NAME or not HOST.fullmatch(text):
+        raise UserError(f"--hosts: a host name or an IP address is expected, not {text!r}.")
+
+
+def refuse_unless_user(name: str) -> None:
+    """Refuse a user name that can't be a file name."""
+    if not USER.fullmatch(name) or name in TAKEN or name.endswith("-key"):
+        raise UserError(
+            f"--client: files are named after the user, and {name!r} can't be a file name here. "
+            f"Use letters, digits, '.', '_' and '-', and none of {', '.join(TAKEN)}."
+        )
+
+
+def authority_in(folder: Path) -> Signed:
+    """Load the authority of a folder, to sign more certificates."""
+    from cryptography import x509
+    from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
+    from cryptography.hazmat.primitives.serialization import load_pem_private_key
+
+    certificate, key = folder / "ca.pem", folder / "ca-key.pem"
+    try:
+        found = load_pem_private_key(key.read_bytes(), None)
+        if isinstance(found, EllipticCurvePrivateKey):
+            return Signed(x509.load_pem_x509_certificate(certificate.read_bytes()), found)
+    except OSError as error:
+        raise UserError(f"{error.filename} can't be read: {error.strerror}.") from None
+    except (ValueError, TypeError):
+        pass
+    raise UserError(f"{certificate} and {key} are no authority made by `learnetcd certs`.")
+
+
+def make_authority(name: str, days: int = DAYS) -> Signed:
+    """Make an authority; it signs its own certificate."""
+    return make_certificate(name, None, (), (), days)
+
+
+def make_certificate(
+    name: str,
+    authority: Signed | None,
+    hosts: Sequence[str] = (),
+    uses: Sequence[str] = (),
+    days: int = DAYS,
+) -> Signed:
+    """Make a certificate signed by `authority`, or an authority's own; `days` may be negative."""
+    from cryptography import x509
+    from cryptography.hazmat.primitives import hashes
+    from cryptography.hazmat.primitives.asymmetric import ec
+    from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
+
+    key = ec.generate_private_key(ec.SECP256R1())
+    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
+    issuer = authority.certificate.subject if authority else subject
+    signer = authority.key if authority else key
+    now = datetime.now(UTC)
+    builder = (
+        x509.CertificateBuilder()
+        .subject_name(subject)
+        .issuer_name(issuer)
+        .public_key(key.public_key())
+        .serial_number(x509.random_serial_number())
+        .not_valid_before(now - timedelta(days=abs(days) + 1))  # for clocks that are behind
+        .not_valid_after(now + timedelta(days=days))
+        .add_extension(x509.BasicConstraints(ca=authority is None, path_length=None), critical=True)
+        .add_extension(key_usage(is_authority=authority is None), critical=True)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
+        .add_extension(
+            x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key()), critical=False
+        )
+    )
+    known = {"server": ExtendedKeyUsageOID.SERVER_AUTH, "client": ExtendedKeyUsageOID.CLIENT_AUTH}
+    if uses:
+        extended = x509.ExtendedKeyUsage([known[use] for use in uses])
+        builder = builder.add_extension(extended, critical=False)
+    if hosts:
+        names = x509.SubjectAlternativeName([general_name(host) for host in dict.fromkeys(hosts)])
+        builder = builder.add_extension(names, critical=False)
+    return Signed(builder.sign(signer, hashes.SHA256()), key)
+
+
+def general_name(host: str) -> x509.GeneralName:
+    """A host as a certificate names it: by address or by name."""
+    from cryptography import x509
+
+    try:
+        return x509.IPAddress(ip_address(host))
+    except ValueError:
+        pass
+    return x509.DNSName(host)
+
+
+def key_usage(*, is_authority: bool) -> x509.KeyUsage:
+    """What a key may be used for."""
+    from cryptography import x509
+
+    return x509.KeyUsage(
+        digital_signature=True,
+        key_cert_sign=is_authority,
+        crl_sign=is_authority,
+        content_commitment=False,
+        key_encipherment=False,
+        data_encipherment=False,
+        key_agreement=False,
+        encipher_only=False,
+        decipher_only=False,
+    )
+
+
+def require_library() -> None:
+    """Refuse if the library is missing, and say how to install it."""
+    try:
+        import cryptography  # noqa: F401  # only to see whether it is there
+    except ImportError:
+        raise UserError(
+            f"Certificates need a library that is not installed: {how_to_add('tls')}"
+        ) from None
+
+
+# -- --auto-tls -------------------------------------------------------------------------------
+
+
+def make_self_signed(folder: Path, hosts: Sequence[str]) -> tuple[str, str]:
+    """Make a self-signed certificate, once; give the paths of certificate and key."""
+    files = str(folder / "cert.pem"), str(folder / "cert-key.pem")
+    if all(map(os.path.exists, files)):
+        return files
+    require_library()
+    folder.mkdir(parents=True, exist_ok=True)
+    own = make_certificate("learnetcd", None, hosts, ("server", "client"))
+    own.write(folder, "cert")
+    return files
+
+
+# -- the command ------------------------------------------------------------------------------
+
+
+def run(args: Namespace) -> int:
+    """Make the certificates, and print the flags that use them."""
+    folder = Path(args.folder)
+    hosts = [host.strip() for host in args.hosts.split(",") if host.strip()]
+    users = list(dict.fromkeys(args.client))
+    made = make(folder, hosts, users)
+    for path in made:
+        print(path)
+    if folder / "server.pem" in made:
+        print(f"\nfor a member, whose URLs begin with https:\n{lines(server_flags(folder))}")
+    for user in users or ["client"]:
+        print(f"\nfor {user if users else 'clients'}:\n{lines(client_flags(folder, user))}")
+        print(f"\nthe same with ETCDCTL_API=3:\n{lines(v3_client_flags(folder, user))}")
+    return 0
+
+
+def server_flags(folder: Path) -> tuple[str, ...]:
+    """The flags by which `learnetcd serve`, or etcd, demands certificates."""
+    return (
+        f"--cert-file={folder / 'server.pem'}",
+        f"--key-file={folder / 'server-key.pem'}",
+        "--client-cert-auth",
+        f"--trusted-ca-file={folder / 'ca.pem'}",
+        f"--peer-cert-file={folder / 'peer.pem'}",
+        f"--peer-key-file={folder / 'peer-key.pem'}",
+        "--peer-client-cert-auth",
+        f"--peer-trusted-ca-file={folder / 'ca.pem'}",
+    )
+
+
+def client_flags(folder: Path, user: str = "client") -> tuple[str, ...]:
+    """The flags by which `learnetcd ctl`, or etcdctl, shows a certificate."""
+    return (
+        f"--ca-file={folder / 'ca.pem'}",
+        f"--cert-file={folder / f'{user}.pem'}",
+        f"--key-file={folder / f'{user}-key.pem'}",
+    )
+
+
+def v3_client_flags(folder: Path, user: str = "client") -> tuple[str, ...]:
+    """The same for the v3 API, where etcdctl has other names for them."""
+    return (
+        f"--cacert={folder / 'ca.pem'}",
+        f"--cert={folder / f'{user}.pem'}",
+        f"--key={folder / f'{user}-key.pem'}",
+    )
+
+
+def curl_flags(folder: Path) -> tuple[str, ...]:
+    """The same for curl, which wants a space after the name."""
+    return tuple(word for flag in v3_client_flags(folder) for word in flag.split("=", 1))
+
+
+def client_files(folder: Path) -> TlsFiles:
+    """The same for our own HTTP client."""
+    return TlsFiles(
+        str(folder / "client.pem"), str(folder / "client-key.pem"), str(folder / "ca.pem")
+    )
+
+
+def lines(flags: Sequence[str]) -> str:
+    """Flags, one a line, as a shell reads them."""
+    return " \\\n".join(f"  {flag}" for flag in flags)

@@ -1,0 +1,125 @@
+"""TLS settings: the certificates for clients and for other members, checked before the start.
+
+    --listen-client-urls https://10.0.0.1:2379      so these are needed:
+    --cert-file server.pem --key-file server-key.pem            or --auto-tls
+    --client-cert-auth --trusted-ca-file ca.pem                 if clients must show one, too
+
+A server that only seems to be secure is worse than none. So the files are read before the first
+client is accepted, and a bad file or a contradiction stops the start with one sentence.
+
+Source: etcd 3.4 embed/config.go, embed/etcd.go (configurePeerListeners, configureClientListeners).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from learnetcd.errors import UserError
+from learnetcd.server import journal
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.secure.tls import TlsFiles, client_context, server_context
+from learnetcd.server.secure.tls_errors import UnusableCertificate
+from learnetcd.server.secure.tls_trial import clients_refusal
+
+
+def secured(settings: Settings) -> Settings:
+    """The settings, with self-signed certificates if asked for; a `UserError` if a file is bad."""
+    settings = with_own_certificates(settings)
+    check(clients_files(settings), settings.listen_client_urls, "")
+    check(peers_files(settings), settings.listen_peer_urls, "peer-")
+    return settings
+
+
+def clients_files(settings: Settings) -> TlsFiles:
+    """The TLS files for clients."""
+    return TlsFiles(
+        settings.cert_file,
+        settings.key_file,
+        settings.trusted_ca_file,
+        settings.client_crl_file,
+        settings.client_cert_auth,
+        allowed_host=settings.client_cert_allowed_hostname,
+        is_self_signed=settings.auto_tls,
+    )
+
+
+def peers_files(settings: Settings) -> TlsFiles:
+    """The TLS files for other members."""
+    return TlsFiles(
+        settings.peer_cert_file,
+        settings.peer_key_file,
+        settings.peer_trusted_ca_file,
+        settings.peer_crl_file,
+        settings.peer_client_cert_auth,
+        settings.peer_cert_allowed_cn,
+        settings.peer_cert_allowed_hostname,
+        looks_at_addresses=not settings.experimental_peer_skip_client_san_verification,
+        is_self_signed=settings.peer_auto_tls,
+    )
+
+
+# -- bad files --------------------------------------------------------------------------------
+
+
+def check(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
+    """Refuse bad files before the start."""
+    if any(url.startswith("https:") for url in urls) and not files.cert_file:
+        where = "--listen-peer-urls" if prefix else "--listen-client-urls"
+        raise UserError(
+            f"{where} has an https URL, which needs --{prefix}cert-file and --{prefix}key-file, or "
+            f"--{prefix}auto-tls."
+        )
+    if bool(files.cert_file) != bool(files.key_file):
+        raise UserError(
+            f"--{prefix}cert-file and --{prefix}key-file go together: one of them is missing."
+        )
+    if not files.names:
+        return  # reading all authorities of this machine takes as long as all the rest
+    try:
+        if files.cert_file:
+            server_context(files)
+            warn_of_refusal(files)
+        client_context(files)
+    except UnusableCertificate as error:
+        raise UserError(f"TLS can't start: {error}.") from error
+
+
+def warn_of_refusal(files: TlsFiles) -> None:
+    """Warn of a certificate that can be loaded, and that each client will refuse."""
+    if reason := clients_refusal(files.cert_file, files.key_file):
+        journal.warn("each client will refuse this", certificate=files.cert_file, reason=reason)
+
+
+# -- certificates of our own ------------------------------------------------------------------
+
+
+def with_own_certificates(settings: Settings) -> Settings:
+    """Make the certificates of `--auto-tls` and `--peer-auto-tls`, unless they exist."""
+    if not (settings.auto_tls or settings.peer_auto_tls):
+        return settings
+    from learnetcd.server.secure.certificates import make_self_signed  # only such servers load it
+
+    fixtures = Path(settings.data_dir) / "fixtures"
+    if settings.auto_tls and not settings.cert_file:
+        hosts = sorted(hosts_of(settings.listen_client_urls + settings.advertise_client_urls))
+        cert, key = make_self_signed(fixtures / "client", hosts)
+        settings = replace(settings, cert_file=cert, key_file=key)
+    elif settings.auto_tls:
+        settings = replace(settings, auto_tls=False)
+    if settings.peer_auto_tls and not settings.peer_cert_file:
+        urls = settings.listen_peer_urls + settings.initial_advertise_peer_urls
+        cert, key = make_self_signed(fixtures / "peer", sorted(hosts_of(urls)))
+        settings = replace(settings, peer_cert_file=cert, peer_key_file=key)
+    elif settings.peer_auto_tls:
+        settings = replace(settings, peer_auto_tls=False)
+    return settings
+
+
+def hosts_of(urls: tuple[str, ...]) -> Iterator[str]:
+    """The hosts in some URLs."""
+    for host in {urlsplit(url).hostname or "" for url in urls}:
+        if host:
+            yield host

@@ -1,0 +1,492 @@
+"""A held cluster: real servers in one process, which move only when they are stepped.
+
+    cluster = HeldCluster(settings_of_all, seed=7)
+    await cluster.run()                                  # in a nursery, until cancelled
+    await cluster.start(1)                               # its ports are open, its files are there
+    cluster.place(1).clock.set(1100)                     # time passes only so
+    await cluster.let_timer_through(1)                   # S1 stands; its vote requests leave
+    await cluster.let_message_through(2, vote_request)   # ... and wait at S2 until they may come in
+
+The sockets, the files, the HTTP and the members are those of `learnetcd serve`. Five gates of each
+member are held: no message, request, finished sync, timer or turn to apply reaches the member
+before it is let through. The member then acts at once: its messages travel, its bytes are written,
+its answers leave. So between two calls nothing changes in any member, however long that takes.
+
+A proxy before the members is not held: it belongs to the clients, not to the cluster. The requests
+that it forwards wait at the gates of the members like all others.
+
+Left out: the decision when to let something through. The session that holds the gates makes it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from contextlib import ExitStack
+from functools import partial
+from itertools import count
+
+import trio
+import trio.testing
+
+from learnetcd.core.member import bootstrap, identity
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.core.member.command import Command, decode_command
+from learnetcd.core.member.inputs import (
+    Input,
+    PeerUnreachable,
+    RequestCancelled,
+    RequestSubmitted,
+    SnapshotReported,
+)
+from learnetcd.core.member.request import Answer, Request
+from learnetcd.core.raft.entry import Stored
+from learnetcd.core.raft.messages import InstallSnapshot, Message
+from learnetcd.core.store.event import Event
+from learnetcd.errors import UserError
+from learnetcd.etcd.api.http import HttpRequest
+from learnetcd.etcd.disk.directory import (
+    Directory,
+    SegmentName,
+    SnapshotName,
+    segments,
+    snapshots,
+)
+from learnetcd.etcd.disk.real_files import RealFiles
+from learnetcd.etcd.disk.recovery import is_new, recover
+from learnetcd.etcd.disk.scan import SEGMENT_BYTES
+from learnetcd.etcd.peer import messages
+from learnetcd.server import server as servers
+from learnetcd.server.bootstrap.preflight import Cluster
+from learnetcd.server.clock import Clock
+from learnetcd.server.data_directory import is_first_start
+from learnetcd.server.gates import Gate, Gates, Waiting
+from learnetcd.server.http.capture import Capture, CapturingConnection
+from learnetcd.server.observe.log_tail import LogTail
+from learnetcd.server.observe.recording import Start
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.server import Birth, Server
+from learnetcd.server.stepped.held_tasks import TaskAtWork, tasks_below
+from learnetcd.server.v2proxy import proxy as proxies
+from learnetcd.server.v2proxy.proxy import Proxy
+
+TIMEOUT_S = 10
+"""The longest time that a disk or a socket of this machine may take."""
+LOST_S = 2
+"""A message that has not arrived after this time is lost."""
+UNREACHABLE_S = 0.1
+"""The same, if its sender could not deliver something there, or has died."""
+
+Observer = Callable[[int, Input], None]
+"""Called before each input, with the number of the member and the input."""
+
+
+class HeldClock(Clock):
+    """A clock that moves only when it is set."""
+
+    def __init__(self, wall_ms: int) -> None:
+        """Start at 0, which is this time of day."""
+        super().__init__()
+        self._now_ms = 0
+        self._wall_at_0 = wall_ms
+        self._moved = trio.Event()
+
+    @property
+    def now_ms(self) -> int:
+        """The time that was set."""
+        return self._now_ms
+
+    @property
+    def wall_ms(self) -> int:
+        """The time of day, which stands still as well."""
+        return self._wall_at_0 + self._now_ms
+
+    def set(self, now_ms: int) -> None:
+        """Move the clock forward to this time."""
+        if now_ms > self._now_ms:
+            self._now_ms = now_ms
+            self._moved.set()
+            self._moved = trio.Event()
+
+    async def sleep(self, ms: int) -> None:
+        """Wait until the clock moves; callers then look again at the time."""
+        await self._moved.wait()
+
+
+class Place:
+    """The files, the ports and the clock of one member, and its server while it runs."""
+
+    def __init__(self, member_id: int, settings: Settings, wall_ms: int) -> None:
+        """No member runs here yet."""
+        self.member_id = member_id
+        self.settings = settings
+        self.clock = HeldClock(wall_ms)
+        self.lives = 0
+        """How often the member was started."""
+        self.gates = Gates()
+        self.server: Server | None = None
+        """None while the member is down."""
+        self.failure: BaseException | None = None
+        """The error that ended the member, if there was one."""
+        self.is_ready = False
+        """Whether it serves clients: it has published its client URLs."""
+        self.log = LogTail()
+        """The newest records of its log that were read."""
+        self.task: trio.lowlevel.Task | None = None
+        """The root of its tasks, while it runs."""
+        self.scope = trio.CancelScope()
+        self.ended = trio.Event()
+
+    @property
+    def held_gates(self) -> tuple[Gate, ...]:
+        """The gates at which the inputs of the member wait."""
+        gates = self.gates
+        return gates.due, gates.received, gates.synced, gates.delivered, gates.committed
+
+
+class HeldCluster:
+    """All members, and the actions that wait at their gates."""
+
+    def __init__(self, settings: Iterable[Settings], *, seed: int, wall_ms: int) -> None:
+        """The members are called S1, S2 ..., and these numbers are also their ids."""
+        self.places = {
+            number: Place(number, one, wall_ms) for number, one in enumerate(settings, start=1)
+        }
+        self.request_ids = count(1)
+        self.observer: Observer = lambda member, input: None
+        self.capture = Capture()
+        """The requests and answers of clients."""
+        self.proxy: Proxy | None = None
+        """The proxy before the members, if there is one."""
+        self._seed = seed
+        self._files = RealFiles()
+        self._nursery: trio.Nursery
+
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
+        """Let members run here, until cancelled."""
+        async with trio.open_nursery() as self._nursery:
+            task_status.started()
+            await trio.sleep_forever()
+
+    def count_requests_after(self, found: Iterable[Stored]) -> None:
+        """Start request ids above those in the logs, so that no id means two requests."""
+        used = [
+            command.request_id
+            for stored in found
+            for entry in stored.entries
+            if isinstance(entry.payload, bytes) and entry.payload
+            for command in [decode_command(entry.payload)]
+            if isinstance(command, Command)
+        ]
+        self.request_ids = count(max(used, default=0) + 1)
+
+    # -- start and crash ----------------------------------------------------------------------
+
+    def stored(self, member: int) -> Stored:
+        """What the files of a member hold, or would hold at its first start."""
+        settings = self.places[member].settings
+        directory = Directory(settings.data_dir, settings.wal_dir)
+        if is_new(self._files, directory):
+            return bootstrap.first_stored(self._cluster_of(member).members)
+        return recover(self._files, directory, SEGMENT_BYTES).stored
+
+    def _cluster_of(self, member: int) -> Cluster:
+        """The members, numbered. Differs: the members of `learnetcd tui --live` have the ids 1, 2,
+        3 and so on; the ids of etcd's members are hashes.
+        """
+        members = tuple(
+            ClusterMember(one.member_id, one.settings.name, one.settings.listen_peer_urls)
+            for one in self.places.values()
+        )
+        return Cluster(identity.cluster_id(self.places), members, member)
+
+    async def start(self, member: int) -> None:
+        """Start a member from its files; when this returns, it waits for its first input."""
+        place = self.places[member]
+        place.scope, place.ended, place.failure = trio.CancelScope(), trio.Event(), None
+        place.gates, place.is_ready, place.log = Gates(), False, LogTail()
+        for gate in place.held_gates:
+            gate.hold()
+        begun = trio.Event()
+        self._nursery.start_soon(self._live, place, begun)
+        await begun.wait()
+        if place.failure is not None:
+            raise UserError(f"S{member} can't be started: {place.failure}")
+
+    async def _live(self, place: Place, begun: trio.Event) -> None:
+        """Run a member until it ends. The others go on, whatever its end."""
+        place.task = trio.lowlevel.current_task()
+        try:
+            with place.scope, ExitStack() as opened:
+                server = place.server = self._assemble(place, opened)
+                await servers.run_parts(server, lambda _: self._is_ready(place), begun)
+                place.failure = server.driver.failure
+        except* Exception as errors:
+            place.failure = errors.exceptions[0]
+        finally:
+            place.server = place.task = None
+            place.ended.set()
+            begun.set()  # also after a failed start: the caller finds `failure`
+
+    def _assemble(self, place: Place, opened: ExitStack) -> Server:
+        settings = place.settings
+        ports = servers.open_ports(settings, opened)
+        is_first = is_first_start(self._files, settings)
+        cluster = self._cluster_of(place.member_id) if is_first else None
+        data = servers.data_of(self._files, settings, cluster)
+        opened.callback(data.storage.close)
+        birth = Birth(
+            place.clock,
+            self._seed,
+            self.request_ids,
+            started_at=place.clock.now_ms,
+            first_draw=place.lives << 32,
+        )
+        place.lives += 1
+
+        def record(start: Start) -> Callable[[Input], None]:
+            return lambda input: self.observer(place.member_id, input)
+
+        server = servers.assemble(settings, data, ports, place.gates, record, birth)
+        server.clients_server.connect = partial(CapturingConnection, self.capture)
+        server.clients_server.handlers = self.capture.listening(server.v3_api.handlers)
+        return server
+
+    def _is_ready(self, place: Place) -> None:
+        place.is_ready = True
+
+    async def crash(self, member: int) -> Stored:
+        """Kill a member; return what its disk holds."""
+        place = self.places[member]
+        if place.server is not None:
+            place.server.driver.kill()
+            place.scope.cancel()
+            await place.ended.wait()
+        return self.stored(member)
+
+    async def start_proxy(self, settings: Settings) -> None:
+        """Start a proxy; when this returns, it knows the members and serves clients."""
+        self.proxy = await self._nursery.start(self._stand_before_members, settings)
+
+    async def _stand_before_members(
+        self, settings: Settings, task_status: trio.TaskStatus[Proxy]
+    ) -> None:
+        async with proxies.running(settings) as proxy:
+            task_status.started(proxy)
+            await trio.sleep_forever()
+
+    # -- letting through ----------------------------------------------------------------------
+
+    async def let_timer_through(self, member: int) -> None:
+        """Tell a member that its timer has run out; its clock must show that."""
+        await self._let_through(self.places[member].gates.due, lambda about: True, TIMEOUT_S)
+
+    async def let_sync_through(self, member: int, is_told: Callable[[], bool]) -> None:
+        """Tell a member that its writes are synced; a sync may have nothing new for it."""
+        gate = self.places[member].gates.synced
+        while not is_told() and await self._let_through(gate, lambda about: True, TIMEOUT_S):
+            pass
+
+    async def let_apply_through(self, member: int) -> None:
+        """Let a member apply the committed entries."""
+        gate = self.places[member].gates.committed
+        while await self._let_through(gate, lambda about: True, TIMEOUT_S) and gate.waiting:
+            pass
+
+    async def let_message_through(
+        self, member: int, message: Message, sender_has_died: bool = False
+    ) -> bool:
+        """Let a message reach a member; False if it was lost on its way."""
+        gate = self.places[member].gates.delivered
+        sender = self.places.get(message.sender)
+        could_not = sender is not None and any(
+            isinstance(one.about, PeerUnreachable) and one.about.member == member
+            for one in sender.gates.delivered.waiting
+        )
+        timeout_s = UNREACHABLE_S if could_not or sender_has_died else LOST_S
+        return await self._let_through(gate, lambda about: is_same(about, message), timeout_s)
+
+    async def let_report_through(self, member: int, peer: int) -> bool:
+        """Tell a member whether its snapshot was delivered."""
+
+        def is_it(about: object) -> bool:
+            return isinstance(about, SnapshotReported) and about.member == peer
+
+        return await self._let_through(self.places[member].gates.delivered, is_it, TIMEOUT_S)
+
+    def let_in(self, member: int, request_id: int) -> bool:
+        """Let a waiting request reach the member; False if there is none with this id."""
+        for waiting in tuple(self.places[member].gates.received.waiting):
+            about = waiting.about
+            if isinstance(about, RequestSubmitted) and about.request_id == request_id:
+                self.places[member].gates.received.let_through(waiting)
+                return True
+        return False
+
+    async def lose_message(self, member: int, message: Message) -> None:
+        """Drop a message that waits at a member's gate, or will arrive there."""
+        gate = self.places[member].gates.delivered
+        waiting = await self._await_at(gate, lambda about: is_same(about, message), LOST_S)
+        if waiting is not None:
+            gate.waiting.remove(waiting)
+
+    async def double_message(self, member: int, message: Message) -> None:
+        """Deliver a message twice."""
+        gate = self.places[member].gates.delivered
+        waiting = await self._await_at(gate, lambda about: is_same(about, message), LOST_S)
+        if waiting is not None:
+            gate.waiting.append(Waiting(waiting.action, waiting.about))
+
+    async def _let_through(
+        self, gate: Gate, is_it: Callable[[object], bool], timeout_s: float
+    ) -> bool:
+        waiting = await self._await_at(gate, is_it, timeout_s)
+        if waiting is not None:
+            gate.let_through(waiting)
+        return waiting is not None
+
+    async def _await_at(
+        self, gate: Gate, is_it: Callable[[object], bool], timeout_s: float
+    ) -> Waiting | None:
+        """Wait until it arrives: sockets, disks and tasks take their time."""
+        with trio.move_on_after(timeout_s):
+            pause = 0.0
+            while True:
+                for waiting in gate.waiting:
+                    if is_it(waiting.about):
+                        return waiting
+                await trio.sleep(pause)
+                pause = min(0.01, pause + 0.0005)
+        return None
+
+    # -- own requests -------------------------------------------------------------------------
+
+    def feed(self, member: int, input: Input) -> None:
+        """Give a member an input that no real event causes, such as an election on demand."""
+        server = self.places[member].server
+        if server is not None:
+            server.driver.feed(input)
+
+    def submit(self, member: int, request_id: int, request: Request) -> None:
+        """Send a request of our own, which does not wait at the gate."""
+        server = self.places[member].server
+        if server is not None:
+            server.driver.submit(request_id, request, OwnClient())
+            self.let_in(member, request_id)
+
+    async def settle(self) -> None:
+        """Let the tasks of the members run until all of them wait."""
+        await trio.testing.wait_all_tasks_blocked()
+
+    # -- inspection ---------------------------------------------------------------------------
+
+    async def at_the_door(self) -> list[tuple[int, RequestSubmitted]]:
+        """Requests that wait at the gates, in order of arrival, without clients that have gone."""
+        found = []
+        for place in self.places.values():
+            for waiting in tuple(place.gates.received.waiting):
+                about = waiting.about
+                if place.server is None or not isinstance(about, RequestSubmitted):
+                    continue
+                if place.server.driver.waits(about.request_id):
+                    found.append((place.member_id, about))
+                else:
+                    place.gates.received.let_through(waiting)  # the driver drops it
+        return sorted(found, key=lambda one: one[1].request_id)
+
+    async def log_of(self, member: int) -> LogTail:
+        """The newest records of a member's log, read from its files."""
+        place = self.places[member]
+        if place.server is not None:
+            place.log.read_on(place.server.data.storage.wal.held)
+            return place.log
+        directory = Directory(place.settings.data_dir, place.settings.wal_dir)
+        with ExitStack() as opened:
+            files = []
+            for segment in segments(self._files, directory):
+                file = self._files.open(f"{directory.wal}/{segment}")
+                opened.callback(file.close)
+                files.append((segment, file))
+            place.log.read_on(files)
+        return place.log
+
+    async def files_of(self, member: int) -> tuple[list[SegmentName], list[SnapshotName]]:
+        """The log files of a member and its snapshots, the oldest first."""
+        settings = self.places[member].settings
+        directory = Directory(settings.data_dir, settings.wal_dir)
+        return segments(self._files, directory), snapshots(self._files, directory)
+
+    async def tasks_of(self, member: int) -> list[TaskAtWork]:
+        """The tasks of a member; none while it is down."""
+        task = self.places[member].task
+        return [] if task is None else tasks_below(task)
+
+    async def waiting_of(self, member: int) -> list[tuple[str, list[object]]]:
+        """For each gate of a member, the subjects of the actions that wait there."""
+        gates = self.places[member].held_gates
+        return [(gate.name, [one.about for one in gate.waiting]) for gate in gates]
+
+    async def passages(self) -> tuple[list[str], dict[str, str], list[tuple[HttpRequest, str]]]:
+        """The proxy's endpoints, those it avoids with the reason, and the requests under way."""
+        assert self.proxy is not None, "there is a proxy"
+        under_way = [(one.request, one.endpoint) for one in self.proxy.under_way]
+        return self.proxy.director.endpoints(), self.proxy.director.avoided(), under_way
+
+    async def by_themselves(self) -> list[tuple[int, PeerUnreachable | RequestCancelled]]:
+        """Waiting inputs that the network or a client has caused, without a step."""
+        return [
+            (place.member_id, waiting.about)
+            for place in self.places.values()
+            if place.server is not None
+            for gate in (place.gates.delivered, place.gates.received)
+            for waiting in gate.waiting
+            if isinstance(waiting.about, PeerUnreachable | RequestCancelled)
+        ]
+
+    async def cancel(self, member: int, request_id: int) -> None:
+        """Let a client go away, and tell the member."""
+        server = self.places[member].server
+        if server is not None:
+            server.driver.cancel(request_id)
+            await self.tell(member, RequestCancelled, request_id)
+
+    async def forget(self, member: int, about: Input) -> None:
+        """Drop a waiting input."""
+        place = self.places[member]
+        for gate in (place.gates.delivered, place.gates.received):
+            for waiting in tuple(gate.waiting):
+                if waiting.about is about:
+                    gate.waiting.remove(waiting)
+
+    async def tell(self, member: int, kind: type[Input], number: int) -> None:
+        """Deliver a waiting input of this kind; `number` is its member or request."""
+        place = self.places[member]
+        for gate in (place.gates.delivered, place.gates.received):
+            for waiting in tuple(gate.waiting):
+                match waiting.about:
+                    case PeerUnreachable(_, found) | RequestCancelled(_, found):
+                        if isinstance(waiting.about, kind) and found == number:
+                            gate.let_through(waiting)
+                            return
+
+
+class OwnClient:
+    """A client for our own requests; the run shows their answers."""
+
+    def replied(self, answer: Answer) -> None:
+        """The session knows the answer already."""
+
+    def notified(self, event: Event | None, done: bool) -> None:
+        """The session knows the event already."""
+
+
+def is_same(about: object, message: Message) -> bool:
+    """Whether the message that arrived is the one that was sent."""
+    if about == message:
+        return True
+    if type(about) is not type(message):
+        return False
+    if isinstance(about, InstallSnapshot) and isinstance(message, InstallSnapshot):
+        one, other = about.snapshot, message.snapshot
+        return (about.sender, one.index, one.term) == (message.sender, other.index, other.term)
+    # etcd's bytes have no field for the member that forwarded a request for another leader.
+    return messages.encode(about) == messages.encode(message)

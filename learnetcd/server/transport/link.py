@@ -1,0 +1,315 @@
+"""A link: the connections to one other member, in both directions.
+
+                 message stream    <- it has opened it, we write: all but appends and snapshots
+    us           append stream     <- it has opened it, we write: appends
+     |    -----  POST /raft        messages without a stream, four at a time       ---->  it
+     |    -----  POST /raft/snapshot   one at a time                               ---->
+     +    <====  message stream    we have opened it, it writes
+          <====  append stream     we have opened it, it writes
+
+Sending never waits. A message goes to a stream or a queue. If there is no room, the message is
+lost, and the member is told so: Raft sends again what matters. So a slow member never delays
+messages to the others.
+
+A stream that is silent for five seconds counts as dead, even if the operating system keeps its
+connection. So each stream has a heartbeat of its own, three times as often.
+
+Source: etcd 3.4 etcdserver/api/rafthttp/peer.go, stream.go, pipeline.go, snapshot_sender.go.
+"""
+
+from __future__ import annotations
+
+from typing import Protocol
+
+import trio
+
+from learnetcd.core.member.cluster import name_of
+from learnetcd.core.raft.messages import AppendEntries, InstallSnapshot, Message
+from learnetcd.core.wire.protobuf import Malformed
+from learnetcd.etcd.api.http import HttpResponse
+from learnetcd.etcd.disk.bolt.reading import Reading
+from learnetcd.etcd.peer import delivery, messages
+from learnetcd.etcd.peer.handshake import CLUSTER, Local
+from learnetcd.etcd.peer.streams import (
+    AppendDecoder,
+    AppendEncoder,
+    Decoder,
+    MessageDecoder,
+    MessageEncoder,
+    StreamKind,
+)
+from learnetcd.server import journal
+from learnetcd.server.http.client import (
+    ClientConnection,
+    HttpClient,
+    NoAnswer,
+    NotBelieved,
+    OutOfFiles,
+)
+
+POSTS_AT_A_TIME = 4
+MOST_WAITING_POSTS = 64
+MOST_UNSENT_PIECES = 4096
+
+SILENCE_S = 5
+"""A stream that is silent for so long is dead."""
+HEARTBEAT_S = SILENCE_S / 3
+REDIAL_S = 0.1
+STILL_S = 60
+"""A snapshot may take any time, but must not stand still for so long. After its last piece some
+megabytes may still be on the way, so its answer takes longer than that to a message."""
+
+REMOVED = (403, 410)
+"""The status by which others answer a member that was removed from the cluster."""
+
+
+class Sink(Protocol):
+    """A stream that another member has opened: our messages to it go there."""
+
+    @property
+    def unsent(self) -> int:
+        """How many pieces the other side has not taken yet."""
+        ...
+
+    def write(self, data: bytes) -> None:
+        """Send, now or as soon as the other side takes it."""
+        ...
+
+    def close(self) -> None:
+        """End the stream."""
+        ...
+
+
+class Host(Protocol):
+    """The member on this side, as its links see it."""
+
+    def received(self, message: Message) -> None:
+        """A message has arrived."""
+        ...
+
+    def unreachable(self, member_id: int) -> None:
+        """A message could not be delivered."""
+        ...
+
+    def snapshot_reported(self, member_id: int, delivered: bool) -> None:
+        """A snapshot was delivered, or could not be."""
+        ...
+
+    async def database(self) -> Reading:
+        """The database with the v3 store as it is now."""
+        ...
+
+    def was_removed(self) -> None:
+        """The other member says that we were removed from the cluster."""
+        ...
+
+
+class Link:
+    """The connections to one other member."""
+
+    def __init__(
+        self, member_id: int, urls: tuple[str, ...], local: Local, host: Host, client: HttpClient
+    ) -> None:
+        """Nothing is connected yet."""
+        self.member_id = member_id
+        self.urls = urls
+        """Its peer URLs; the first is tried first."""
+        self._local = local
+        self._host = host
+        self._client = client
+        self.connected_since: float | None = None
+        """The time since when nothing has failed, on trio's clock; None after a failure."""
+        self._messages: tuple[Sink, MessageEncoder] | None = None
+        self._appends: tuple[Sink, AppendEncoder] | None = None
+        self._to_post, self._posts = trio.open_memory_channel[Message](MOST_WAITING_POSTS)
+        self._to_install, self._installs = trio.open_memory_channel[InstallSnapshot](1)
+        self.scope = trio.CancelScope()
+        """Cancelled when the member is removed."""
+
+    async def run(self) -> None:
+        """Keep the connections open, until cancelled."""
+        with self.scope:
+            async with trio.open_nursery() as nursery:
+                for _ in range(POSTS_AT_A_TIME):
+                    nursery.start_soon(self._keep_posting)
+                nursery.start_soon(self._keep_installing)
+                nursery.start_soon(self._keep_alive)
+                for kind in StreamKind:
+                    nursery.start_soon(self._keep_reading, kind)
+
+    # -- sending ----------------------------------------------------------------------------------
+
+    def send(self, message: Message) -> None:
+        """Send a message by the best connection; it may be lost."""
+        if isinstance(message, InstallSnapshot):
+            self._install_later(message)
+        elif isinstance(message, AppendEntries) and self._appends is not None:
+            sink, append_encoder = self._appends
+            self._write(sink, append_encoder.encode(message))
+        elif self._messages is not None:
+            sink, encoder = self._messages
+            self._write(sink, encoder.encode(message))
+        else:
+            self._post_later(message)
+
+    def _write(self, sink: Sink, data: bytes) -> None:
+        # The encoder counts this as sent, so it can't be dropped: a stream that lags is closed.
+        if sink.unsent > MOST_UNSENT_PIECES:
+            sink.close()
+            self._host.unreachable(self.member_id)
+        else:
+            sink.write(data)
+
+    # -- streams that it has opened ---------------------------------------------------------------
+
+    def attach(self, kind: StreamKind, sink: Sink) -> None:
+        """Write to this new stream from now on, and close the old one."""
+        self._close(kind)
+        if kind is StreamKind.MESSAGE:
+            self._messages = sink, MessageEncoder()
+        else:
+            self._appends = sink, AppendEncoder()
+
+    def detach(self, sink: Sink) -> None:
+        """A stream has ended."""
+        if self._messages is not None and self._messages[0] is sink:
+            self._messages = None
+        if self._appends is not None and self._appends[0] is sink:
+            self._appends = None
+
+    def _close(self, kind: StreamKind) -> None:
+        writer = self._messages if kind is StreamKind.MESSAGE else self._appends
+        if writer is not None:
+            writer[0].close()
+
+    def close(self) -> None:
+        """The member was removed."""
+        self.scope.cancel()
+        for kind in StreamKind:
+            self._close(kind)
+
+    async def _keep_alive(self) -> None:
+        while True:
+            await trio.sleep(HEARTBEAT_S)
+            for writer in (self._messages, self._appends):
+                if writer is not None:
+                    sink, encoder = writer
+                    self._write(sink, encoder.heartbeat)
+
+    # -- requests of ours -------------------------------------------------------------------------
+
+    def _post_later(self, message: Message) -> None:
+        try:
+            self._to_post.send_nowait(message)
+        except trio.WouldBlock:
+            self._host.unreachable(self.member_id)
+
+    async def _keep_posting(self) -> None:
+        async for message in self._posts:
+            if not await self._post("/raft", "application/protobuf", messages.encode(message)):
+                self._host.unreachable(self.member_id)
+
+    def _install_later(self, install: InstallSnapshot) -> None:
+        try:
+            self._to_install.send_nowait(install)
+        except trio.WouldBlock:
+            self._host.snapshot_reported(self.member_id, delivered=False)
+
+    async def _keep_installing(self) -> None:
+        async for install in self._installs:
+            delivered = await self._install(install)
+            self._host.snapshot_reported(self.member_id, delivered)
+
+    async def _install(self, install: InstallSnapshot) -> bool:
+        """Send a snapshot, and the database with the v3 store."""
+        with await self._host.database() as reading:
+            # In a thread, because both may be large.
+            body = await trio.to_thread.run_sync(delivery.packed, install, reading.copy())
+        return await self._post("/raft/snapshot", "application/octet-stream", body, STILL_S)
+
+    async def _post(
+        self, path: str, content_type: str, body: bytes, still_s: float = SILENCE_S
+    ) -> bool:
+        headers = {"Content-Type": content_type, **self._local.headers()}
+        try:
+            response = await self._client.request(
+                self.urls[0], "POST", path, headers, body, still_s
+            )
+        except NoAnswer:
+            self._fails()
+            return False
+        if response.status in REMOVED:
+            self._host.was_removed()
+        if response.status != 204:
+            self._was_refused(response, response.body)
+            return False
+        self._works()
+        return True
+
+    def _was_refused(self, response: HttpResponse, reason: bytes) -> None:
+        journal.warn_rarely(
+            "another member refuses us",
+            member=name_of(self.member_id),
+            url=self.urls[0],
+            status=response.status,
+            reason=reason.decode(errors="replace").strip(),
+            our_cluster=name_of(self._local.cluster_id),
+            its_cluster=dict(response.headers).get(CLUSTER.lower(), "unknown"),
+        )
+
+    def _log_failure(self, error: NotBelieved | OutOfFiles) -> None:
+        """Log what an operator must mend; a member that is only down comes back by itself."""
+        journal.warn_rarely(
+            "can't connect to another member",
+            member=name_of(self.member_id),
+            url=self.urls[0],
+            reason=str(error),
+        )
+
+    def _works(self) -> None:
+        if self.connected_since is None:
+            self.connected_since = trio.current_time()
+
+    def _fails(self) -> None:
+        self.connected_since = None
+        self.urls = (*self.urls[1:], self.urls[0])  # try the next one first
+
+    # -- streams that we open ---------------------------------------------------------------------
+
+    async def _keep_reading(self, kind: StreamKind) -> None:
+        """Open a stream, read it to its end, and open it again."""
+        path = f"/raft/stream/{kind.value}/{name_of(self._local.member_id)}"
+        headers = self._local.headers(self.member_id)
+        while True:
+            try:
+                async with self._client.opened(self.urls[0], path, headers) as (head, connection):
+                    if head.status in REMOVED:
+                        self._host.was_removed()
+                    if head.status == 200:
+                        self._works()
+                        await self._read(kind, connection)
+                    else:
+                        with trio.move_on_after(SILENCE_S):
+                            self._was_refused(head, await connection.whole_body())
+            except (NotBelieved, OutOfFiles) as error:
+                self._log_failure(error)
+            except (NoAnswer, Malformed):
+                pass  # after an unreadable message a new stream starts at a message's begin
+            self._fails()
+            await trio.sleep(REDIAL_S)
+
+    async def _read(self, kind: StreamKind, connection: ClientConnection) -> None:
+        decoder = self._decoder(kind)
+        while True:
+            with trio.move_on_after(SILENCE_S) as silence:
+                piece = await connection.piece()
+            if silence.cancelled_caught or not piece:
+                return
+            for message in decoder.feed(piece):
+                if message is not None:
+                    self._host.received(message)
+
+    def _decoder(self, kind: StreamKind) -> Decoder:
+        if kind is StreamKind.MESSAGE:
+            return MessageDecoder()
+        return AppendDecoder(sender=self.member_id, receiver=self._local.member_id)

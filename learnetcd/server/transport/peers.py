@@ -1,0 +1,284 @@
+"""Peers: the links of this member to all others.
+
+    the store says   /0/members: 8e9e..., 2d2e..., b7f1...
+    so there are     a link to 2d2e..., a link to b7f1...
+
+The members agree on the list of members: it is in the store, and changes when a change of members
+is applied. The tree of the store is never changed in place, so comparing the root of that directory
+shows whether the list is new.
+
+A store may be behind. A member that joins, or was down, may hear from a leader that its own store
+does not know yet. It must answer, or it never gets the log that names this leader. So it also uses
+the list that it got when it joined, and the addresses that other members send with each request.
+
+A member that finds itself removed stops: its messages would only disturb the others.
+
+Source: etcd 3.4 etcdserver/api/rafthttp/transport.go (AddRemote); etcdserver/server.go.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import assert_never
+
+import trio
+
+from learnetcd.core.member import cluster
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.core.member.member import Member
+from learnetcd.core.raft.messages import AppendEntries, InstallSnapshot, Message
+from learnetcd.core.store.tree import Item, find
+from learnetcd.errors import UserError
+from learnetcd.etcd.api import responses
+from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Result, SlowWork, Submission
+from learnetcd.etcd.api.meters import Deliveries, Meters
+from learnetcd.etcd.api.version import version_in
+from learnetcd.etcd.disk.bolt.reading import Reading
+from learnetcd.etcd.disk.errors import DataRefused
+from learnetcd.etcd.peer.endpoints import Attachment, Delivery, Endpoints, Parcel
+from learnetcd.etcd.peer.handshake import CLUSTER, FROM, PEER_URLS, Caller, Local, introduced
+from learnetcd.server import journal
+from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.connection import Stream
+from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.transport.link import Link, Sink
+
+LEAVING_S = 1
+"""A member that removes itself stays so long, to tell the others that this is committed
+(etcdserver/server.go, stopWithDelay)."""
+
+
+class Removed(UserError):
+    """This member was removed from the cluster."""
+
+
+class Peers:
+    """The links to all other members."""
+
+    def __init__(
+        self,
+        driver: MemberDriver,
+        local: Local,
+        client: HttpClient,
+        known: Sequence[ClusterMember],
+        meters: Meters,
+    ) -> None:
+        """`known`: the members, for as long as the store does not name them."""
+        self._driver = driver
+        self._local = local
+        self._client = client
+        self._known = {one.id: one for one in known}
+        self._meters = meters
+        self._endpoints = Endpoints(driver.member, local)
+        self._links: dict[int, Link] = {}
+        self._nursery: trio.Nursery
+        self._seen: Item | None = None
+        """The directory of members at the last look."""
+
+    async def run(self) -> None:
+        """Keep the links, until cancelled."""
+        async with self._client, trio.open_nursery() as self._nursery:
+            while True:
+                self._look()
+                await self._driver.until(self._is_something_new)
+
+    def send(self, message: Message) -> None:
+        """Send a message; without a link to its receiver it is lost."""
+        link = self._links.get(message.receiver)
+        if link is None:
+            return
+        began = time.perf_counter_ns()
+        link.send(message)
+        if isinstance(message, AppendEntries):
+            self._meters.appends_sent += 1
+            self._meters.followers[message.receiver].observe(time.perf_counter_ns() - began)
+
+    def handle(self, request: HttpRequest) -> Result | Stream:
+        """Answer a request of another member."""
+        self._meet(Caller(request.headers, self._local))
+        answered = self._endpoints.handle(request)
+        match answered:
+            case HttpResponse():
+                if answered.status == 412:
+                    log_refused_member(request, answered)
+                return answered
+            case Submission():
+                return answered
+            case Parcel():
+                return SlowWork(partial(self._unpack, answered))
+            case Delivery():
+                if answered.message is not None:
+                    self.received(answered.message)
+                return answered.response
+            case Attachment():
+                return Stream(answered.response, partial(self.attach, answered), self.detach)
+            case _:
+                assert_never(answered)
+
+    def _unpack(self, parcel: Parcel) -> Callable[[], HttpResponse]:
+        """Read a snapshot, and the v3 store that came with it; then the member gets both."""
+        delivery = self._endpoints.unpack(parcel)
+        if isinstance(delivery, HttpResponse):
+            return lambda: delivery
+        install = delivery.message
+        assert isinstance(install, InstallSnapshot), f"a snapshot was unpacked, not {install}"
+        snapshot = install.snapshot
+        try:
+            v3 = self._driver.storage.take_database(snapshot.index, delivery.database)
+        except DataRefused as trouble:
+            journal.warn_rarely("refused a snapshot", reason=str(trouble))
+            return partial(responses.refusal, 400, str(trouble))
+
+        def go_on() -> HttpResponse:
+            used = None if v3.is_new else v3
+            self.received(replace(install, snapshot=replace(snapshot, v3=used)))
+            return delivery.response
+
+        return go_on
+
+    def attach(self, attachment: Attachment, sink: Sink) -> None:
+        """Another member has opened a stream."""
+        link = self._links.get(attachment.receiver)
+        if link is None:
+            sink.close()  # it was just removed, or just added and will ask again
+        else:
+            link.attach(attachment.kind, sink)
+
+    def detach(self, sink: Sink) -> None:
+        """A stream has ended."""
+        for link in self._links.values():
+            link.detach(sink)
+
+    # -- the members --------------------------------------------------------------------------
+
+    def _is_something_new(self, member: Member) -> bool:
+        return find(member.store.root, cluster.MEMBERS) is not self._seen
+
+    def _meet(self, caller: Caller) -> None:
+        """Keep the address of a member that the store does not know yet."""
+        met = introduced(caller)
+        if met is not None and met.id not in self._links:
+            self._known[met.id] = met
+            self._look()
+
+    def _look(self) -> None:
+        store = self._driver.member.store
+        self._seen = find(store.root, cluster.MEMBERS)
+        removed = cluster.removed(store)
+        if self._local.member_id in removed:
+            self._nursery.start_soon(self._leave)
+        members = self._known | {one.id: one for one in cluster.members(store)}
+        others = {
+            one.id: one for one in members.values() if self._is_other(one) and one.id not in removed
+        }
+        for gone in self._links.keys() - others.keys():
+            self._links.pop(gone).close()
+            del self._meters.followers[gone]
+        for member_id, other in others.items():
+            if member_id not in self._links:
+                link = Link(member_id, other.peer_urls, self._local, self, self._client)
+                self._links[member_id] = link
+                self._meters.followers[member_id] = Deliveries()
+                self._nursery.start_soon(link.run)
+            elif set(self._links[member_id].urls) != set(other.peer_urls):
+                self._links[member_id].urls = other.peer_urls
+
+    async def _leave(self) -> None:
+        await trio.sleep(LEAVING_S)
+        self.was_removed()
+
+    def connected_for_s(self, member_id: int) -> float:
+        """For how long the link to a member has worked without a break; 0 if it does not."""
+        link = self._links.get(member_id)
+        since = None if link is None else link.connected_since
+        return 0.0 if since is None else trio.current_time() - since
+
+    async def ask_leader(self, path: str, body: bytes = b"") -> HttpResponse | None:
+        """Ask the leader what only that one knows; None if there is no answer now."""
+        leader = self._driver.member.raft.leader
+        headers = {"Content-Type": "application/protobuf"}
+        for url in self._links[leader].urls if leader in self._links else ():
+            with suppress(NoAnswer):
+                return await self._client.request(url, "POST", path, headers, body)
+        return None
+
+    async def database(self) -> Reading:
+        """The v3 store that is sent with a snapshot."""
+        return await self._driver.database.read()
+
+    async def versions(self) -> list[str]:
+        """The versions of the other members; "" for each that does not answer."""
+        others = [one for one in cluster.members(self._driver.member.store) if self._is_other(one)]
+        versions = [""] * len(others)
+
+        async def ask(place: int, urls: tuple[str, ...]) -> None:
+            versions[place] = await self._version_at(urls)
+
+        async with (
+            trio.open_nursery() as nursery
+        ):  # all at once, so that a silent one delays no other
+            for place, other in enumerate(others):
+                nursery.start_soon(ask, place, other.peer_urls)
+        return versions
+
+    def _is_other(self, member: ClusterMember) -> bool:
+        return member.id != self._local.member_id
+
+    async def _version_at(self, urls: tuple[str, ...]) -> str:
+        for url in urls:
+            with suppress(NoAnswer):
+                if spoken := version_in(await self._client.request(url, "GET", "/version")):
+                    return spoken
+        return ""
+
+    # -- called by links ----------------------------------------------------------------------
+
+    def received(self, message: Message) -> None:
+        """A message has arrived."""
+        if isinstance(message, InstallSnapshot):
+            sender, index = f"{message.sender:x}", message.snapshot.index
+            journal.info("received a snapshot", sender=sender, raft_index=index)
+        elif isinstance(message, AppendEntries):
+            self._meters.appends_received += 1
+        self._driver.receive(message)
+
+    def unreachable(self, member_id: int) -> None:
+        """A message could not be delivered."""
+        if member_id in self._meters.followers:  # it may have been removed
+            self._meters.followers[member_id].failed += 1
+        self._driver.unreachable(member_id)
+
+    def snapshot_reported(self, member_id: int, delivered: bool) -> None:
+        """A snapshot was delivered, or could not be."""
+        message = "delivered a snapshot" if delivered else "could not deliver a snapshot"
+        journal.info(message, receiver=f"{member_id:x}")
+        self._driver.snapshot_reported(member_id, delivered)
+
+    def was_removed(self) -> None:
+        """Stop: this member was removed from the cluster."""
+        self._driver.fail(
+            Removed(
+                f"Member {self._local.member_id:x} was removed from the cluster, so it stops. To "
+                "use it again, add it as a new member, with an empty data directory."
+            )
+        )
+
+
+def log_refused_member(request: HttpRequest, answered: HttpResponse) -> None:
+    """Log a member of another cluster that has contacted us: one of them has a wrong address."""
+    journal.warn_rarely(
+        "refused another member",
+        reason=answered.body.decode().strip(),
+        **{
+            name: request.headers.get(header.lower(), "unknown")[:200]
+            for name, header in {
+                "its_id": FROM,
+                "its_cluster": CLUSTER,
+                "its_urls": PEER_URLS,
+            }.items()
+        },
+    )

@@ -1,0 +1,165 @@
+"""The director: the members that a proxy asks, and those that it avoids for now.
+
+    --initial-cluster            peer URLs of the members at the beginning
+      GET /members, at one of them       --> client URLs: the endpoints, in a new random order
+                                         --> peer URLs: the members to ask the next time
+    DATA/proxy/cluster           {"PeerURLs":["http://10.0.0.1:2380", ...]}
+
+Members come and go. So the director fetches the list again and again, and keeps the peer URLs of
+the last answer in a file. A restarted proxy finds its cluster even if all members on its command
+line are gone. The file has etcd's format: each program can start with the file of the other.
+
+An endpoint that failed is avoided for a while, so that not every client has to wait for it. The
+order of endpoints is random, so that not all proxies ask the same member; it stays until the next
+list.
+
+Source: etcd 3.4 proxy/httpproxy/director.go; etcdmain/etcd.go, startProxy.
+
+Differs: the v2 proxy avoids a failed endpoint for the whole waiting time. etcd's proxy tries it
+again as soon as it reads the list of members anew.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+
+import trio
+
+from learnetcd.core.member.cluster import ClusterMember
+from learnetcd.errors import UserError
+from learnetcd.etcd.disk.directory import PRIVATE_FOLDER
+from learnetcd.etcd.disk.real_files import open_privately
+from learnetcd.server import journal
+from learnetcd.server.bootstrap.discovery import wait_for_cluster
+from learnetcd.server.bootstrap.preflight import ask
+from learnetcd.server.bootstrap.srv import members_from_srv
+from learnetcd.server.data_directory import proxy_folder
+from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.secure.tls import Tls
+from learnetcd.server.secure.tls_settings import peers_files
+
+TIMEOUT_S = 5
+"""For each member that is asked for the list."""
+WITHOUT_ENDPOINTS_S = 1
+"""Without endpoints no client can be served, so the next question comes sooner."""
+
+
+class Director:
+    """The endpoints of a cluster, as a proxy knows them."""
+
+    def __init__(self, settings: Settings, peer_urls: list[str]) -> None:
+        """Nothing is fetched before `refresh`."""
+        self._settings = settings
+        self._peer_urls = peer_urls
+        self._tls = Tls(peers_files(settings))
+        self._endpoints: list[str] = []
+        self._failed: dict[str, tuple[float, str]] = {}
+        """For each endpoint that failed: until when it is avoided, and why."""
+
+    def endpoints(self) -> list[str]:
+        """The client URLs to ask, in this order, without those that are avoided."""
+        if not self._failed:
+            return self._endpoints
+        avoided = self.avoided()
+        return [url for url in self._endpoints if url not in avoided]
+
+    def avoided(self) -> dict[str, str]:
+        """The endpoints that failed a while ago, each with the reason."""
+        now = trio.current_time()
+        self._failed = {url: one for url, one in self._failed.items() if one[0] > now}
+        return {url: why for url, (_, why) in self._failed.items()}
+
+    def failed(self, url: str, why: str) -> None:
+        """Avoid an endpoint for a while."""
+        wait_ms = self._settings.proxy_failure_wait_ms
+        self._failed[url] = (trio.current_time() + wait_ms / 1000, why)
+        journal.warn("avoiding a member that failed", url=url, reason=why, for_ms=wait_ms)
+
+    async def run(self) -> None:
+        """Fetch the list of members again and again."""
+        while True:
+            has_some = bool(self.endpoints())
+            interval_s = self._settings.proxy_refresh_interval_ms / 1000
+            await trio.sleep(interval_s if has_some else min(interval_s, WITHOUT_ENDPOINTS_S))
+            await self.refresh()
+
+    async def refresh(self) -> None:
+        """Fetch the list of members; if none of them answers, there are no endpoints."""
+        before = set(self._endpoints)
+        members = await self._current_members()
+        endpoints = sorted({url for one in members for url in one.client_urls})
+        if set(endpoints) != before:
+            journal.info("endpoints found", urls=endpoints)
+        # A new list object: requests under way go on with the old one.
+        self._endpoints = random.sample(endpoints, len(endpoints))
+        peer_urls = sorted({url for one in members for url in one.peer_urls})
+        if peer_urls:
+            self._peer_urls = peer_urls
+            keep(self._settings, peer_urls)
+
+    async def _current_members(self) -> tuple[ClusterMember, ...]:
+        for url in self._peer_urls:
+            try:
+                _, members = await ask(url, TIMEOUT_S, self._settings.peer_routes, self._tls)
+            except NoAnswer as error:
+                journal.warn_rarely("a member names no endpoints", url=url, why=str(error))
+            else:
+                # A member that was started alone by mistake knows no endpoints.
+                if any(member.client_urls for member in members):
+                    return members
+        return ()
+
+
+# -- what is kept -----------------------------------------------------------------------------
+
+
+def keep(settings: Settings, peer_urls: list[str]) -> None:
+    """Write the peer URLs to the file, which is complete at any moment."""
+    target = proxy_folder(settings) / "cluster"
+    draft = target.with_name("cluster.bak")
+    try:
+        with open(draft, "wb", opener=open_privately) as file:
+            file.write(json.dumps({"PeerURLs": peer_urls}, separators=(",", ":")).encode())
+            file.flush()
+            os.fsync(file.fileno())
+        draft.replace(target)
+    except OSError as error:
+        journal.warn("can't write the list of members", file=target, why=str(error))
+
+
+async def first_peer_urls(settings: Settings) -> list[str]:
+    """The peer URLs to ask first: those in the file, or else those in the settings."""
+    folder = proxy_folder(settings)
+    try:
+        folder.mkdir(PRIVATE_FOLDER, parents=True, exist_ok=True)
+        text = (folder / "cluster").read_text(encoding="utf-8")
+    except FileNotFoundError:
+        return await named_peer_urls(settings)
+    except (OSError, UnicodeError) as error:
+        raise UserError(f"{folder}/cluster can't be used: {error}.") from error
+    return read_peer_urls(text, f"{folder}/cluster")
+
+
+def read_peer_urls(text: str, name: str) -> list[str]:
+    """Read the file that `keep`, or etcd, has written."""
+    try:
+        match json.loads(text):
+            case {"PeerURLs": [*urls]} if all(isinstance(url, str) for url in urls):
+                return urls
+    except ValueError:
+        pass
+    raise UserError(f'{name} should hold {{"PeerURLs":["http://...", ...]}}, not {text[:80]!r}.')
+
+
+async def named_peer_urls(settings: Settings) -> list[str]:
+    """The peer URLs in the settings, by any of the three ways to name members."""
+    if settings.discovery:
+        members = await wait_for_cluster(settings)
+    elif settings.discovery_srv:
+        members = await members_from_srv(settings)
+    else:
+        members = settings.initial_cluster
+    return sorted(url for one in members for url in one.peer_urls)

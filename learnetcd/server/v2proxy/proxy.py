@@ -1,0 +1,322 @@
+"""The proxy: it holds no data, and forwards clients' requests to the members.
+
+    curl --> proxy, on this machine --> one of the members, wherever they are
+                  |
+                  +-- director: which members there are, and which to avoid
+
+A program uses the proxy on its own machine, at an address that never changes, and need not know the
+members. The proxy is no member: it has no vote, and a cluster may have any number of proxies. It
+adds no promise and takes none away: the client gets the member's answer, errors included. A write
+without a quorum, for example, is refused by the member, after the member's own timeout.
+
+Some headers are about one connection only (*hop by hop*), so each side of the proxy has its own.
+The proxy adds the client's address in `X-Forwarded-For`. Everything else passes unchanged, and the
+proxy reads of an answer only where it ends. So forwarding costs about as much as a member needs for
+a read.
+
+A member that checks certificates sees the proxy's certificate, not the client's. So that
+certificate must not carry the name of a user. Names and passwords pass through.
+
+Source: etcd 3.4 proxy/httpproxy/reverse.go, proxy.go; RFC 9110 §7.6.1.
+
+Differs: if a member fails during a request, the v2 proxy repeats only reads at the next member. The
+client of a write gets the error 502 and must check the result; etcd's proxy repeats the write,
+which may then be done twice. The proxy forwards the events of a watch at once; in etcd they wait
+until the response ends. If a response breaks off, the client sees it; etcd ends the response as if
+it were complete. The `--cors` headers come only from the proxy; with etcd's they come twice.
+
+Left out: metrics of the proxy itself; it forwards `/metrics`, too.
+"""
+
+from __future__ import annotations
+
+import re
+import socket
+from collections.abc import AsyncIterator, Sequence
+from contextlib import ExitStack, asynccontextmanager
+
+import trio
+
+from learnetcd.core.store import event_json
+from learnetcd.etcd.api import cors, responses, target
+from learnetcd.etcd.api.http import Headers, HttpRequest, HttpResponse
+from learnetcd.server import journal
+from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.http.connection import Connection, Stream
+from learnetcd.server.http.response_reader import AnswerReader
+from learnetcd.server.http.server import HttpServer
+from learnetcd.server.notify import tell_systemd_ready
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.secure.tls import Tls
+from learnetcd.server.secure.tls_settings import clients_files, peers_files, secured
+from learnetcd.server.server import CLIENT_PORT, ENDINGS, listen_at, raise_file_limit
+from learnetcd.server.v2proxy.director import Director, first_peer_urls
+from learnetcd.server.v2proxy.upstream import Upstream, Upstreams
+
+CONFIGURATION = "/v2/config/local/proxy"
+"""The one page of the proxy itself: its endpoints."""
+
+# fmt: off
+OF_ONE_CONNECTION = frozenset([
+    "connection", "content-length", "expect", "keep-alive", "proxy-authenticate",
+    "proxy-authorization", "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
+])
+"""Headers that are not forwarded: each connection has its own."""
+# fmt: on
+FORWARDED = "x-forwarded-for"
+"""The addresses of the client and of the proxies on the way."""
+CHANGED_HEADERS = OF_ONE_CONNECTION | {FORWARDED}
+SET_BY_PROXY = (*OF_ONE_CONNECTION, "access-control-[^:]*", "date")
+"""Headers of answers that are not passed back: the proxy sets its own."""
+NOT_PASSED_BACK = re.compile(rf"\n(?:{'|'.join(SET_BY_PROXY)}):[^\n]*", re.IGNORECASE)
+
+
+class Proxy:
+    """A server that stands between clients and the members."""
+
+    def __init__(
+        self, settings: Settings, director: Director, listeners: Sequence[socket.socket]
+    ) -> None:
+        """Forward the requests that come in at these ports to the director's endpoints."""
+        self.director = director
+        self.listeners = listeners
+        self.is_readonly = settings.proxy == "readonly"
+        self._origins = frozenset(settings.cors)
+        files = clients_files(settings)
+        self.server = HttpServer(self.handle, None, tls=Tls(files))
+        # As in etcd: with certificates for members only, these are used for client ports, too.
+        tls = Tls(files if files.names or files.is_self_signed else peers_files(settings))
+        self.upstreams = Upstreams(settings, self.server, tls)
+        self.under_way: dict[Passage, None] = {}
+        """Unanswered requests, in order of arrival."""
+
+    def close(self) -> None:
+        """Close the kept connections."""
+        self.upstreams.close()
+
+    def handle(self, request: HttpRequest) -> HttpResponse | Stream:
+        """Answer requests about the proxy itself, and forward all others."""
+        if self.is_readonly and request.method != "GET":
+            return HttpResponse(501, ())
+        paths = target.paths_of(request)
+        if paths is None:
+            return responses.bad_request()
+        path, clean_path = paths
+        if clean_path != path:
+            return responses.moved(request.method, target.location(clean_path, request.query))
+        headers = cors.sharing(self._origins, request)
+        if request.method == "OPTIONS":
+            return HttpResponse(200, headers)
+        if path == CONFIGURATION:
+            return self._configuration(request).plus(headers)
+        passage = Passage(self, request, headers)
+        return Stream(None, passage.begin, passage.end)
+
+    def _configuration(self, request: HttpRequest) -> HttpResponse:
+        if request.method != "GET":
+            return responses.not_allowed("GET")
+        urls = ",".join(event_json.string(url) for url in self.director.endpoints())
+        return responses.text(f'{{"endpoints":[{urls}]}}\n')
+
+
+class Passage:
+    """One forwarded request, and its answer on the way back."""
+
+    # fmt: off
+    __slots__ = (
+        "_body", "_endpoints", "_has_begun", "_own", "_proxy", "_tried", "_upstream", "client",
+        "request",
+    )
+    # fmt: on
+
+    def __init__(self, proxy: Proxy, request: HttpRequest, own: Headers) -> None:
+        """`own`: the proxy's own headers for the answer."""
+        self._proxy = proxy
+        self.request = request
+        self._own = own
+        self.client: Connection
+        self._endpoints: list[str] = []
+        """The endpoints at the time of the request."""
+        self._tried = 0
+        """How many of them were asked."""
+        self._upstream: Upstream | None = None
+        """The connection from which the answer comes, while a member is asked."""
+        self._body: list[bytes] = []
+        """The pieces of an answer that is sent when it is complete."""
+        self._has_begun = False
+        """Whether the client has got the head."""
+
+    @property
+    def endpoint(self) -> str:
+        """The endpoint that is being asked; "" if there is none."""
+        return self._endpoints[self._tried - 1] if self._tried else ""
+
+    def begin(self, client: Connection) -> None:
+        """Ask a member."""
+        self.client = client
+        self._proxy.under_way[self] = None
+        self._endpoints = self._proxy.director.endpoints()
+        if self._endpoints:
+            self._ask_next()
+        else:
+            self._fail(503, "httpproxy: zero endpoints currently available")
+
+    def end(self, client: Connection) -> None:
+        """The client has its answer, or has gone."""
+        self._proxy.under_way.pop(self)
+        if self._upstream is not None:
+            self._upstream.close()  # the rest of an unfinished answer is not needed
+
+    # -- to a member --------------------------------------------------------------------------
+
+    def _ask_next(self) -> None:
+        """Ask the next endpoint, on a kept connection or on a new one."""
+        if self._tried == len(self._endpoints):
+            self._give_up()
+            return
+        url = self._endpoints[self._tried]
+        self._tried += 1
+        upstream = self._proxy.upstreams.idle(url)
+        if upstream is not None:
+            self._ask(upstream)
+        else:
+            self._proxy.server.nursery.start_soon(self._connect, url)
+
+    async def _connect(self, url: str) -> None:
+        try:
+            upstream = await self._proxy.upstreams.connect(url)
+        except NoAnswer as error:
+            self._proxy.director.failed(url, str(error))
+            if self._is_wanted:
+                self._ask_next()
+            return
+        if self._is_wanted:
+            self._ask(upstream)
+        else:
+            self._proxy.upstreams.keep(upstream)
+
+    @property
+    def _is_wanted(self) -> bool:
+        """Whether the client is still there."""
+        return self in self._proxy.under_way
+
+    def _ask(self, upstream: Upstream) -> None:
+        self._upstream = upstream
+        data = request_for_member(self.request, self.client.address, upstream.host)
+        upstream.ask(self.request.method, data, self)
+
+    def failed(self, why: str) -> None:
+        """The member has not answered, or not completely."""
+        self._upstream = None
+        if self._has_begun:
+            self.client.close()  # so that the client does not take a part for the whole
+            return
+        self._proxy.director.failed(self.endpoint, why)
+        if self.request.method in {"GET", "HEAD"}:
+            self._ask_next()
+        else:
+            self._give_up()  # it may have arrived: another member might do it twice
+
+    def _give_up(self) -> None:
+        number = len(self._endpoints)
+        self._fail(502, f"httpproxy: unable to get response from {number} endpoint(s)")
+
+    def _fail(self, status: int, words: str) -> None:
+        self.client.respond(responses.message(status, words).plus(self._own))
+
+    # -- and back -----------------------------------------------------------------------------
+
+    def answer_arrived(self, answer: AnswerReader) -> None:
+        """Forward the answer: as it arrives if its length is unknown, else as a whole."""
+        if answer.is_complete:
+            self._upstream = None
+        elif not answer.has_head:
+            return
+        if self._has_begun or not (answer.is_complete or answer.length is not None):
+            self._pass_on(answer)
+            return
+        self._body.append(answer.taken())
+        if answer.is_complete:
+            body = bytes(answer.length or 0) if answer.has_no_body else b"".join(self._body)
+            self.client.respond(self._response(answer, body))
+
+    def _response(self, answer: AnswerReader, body: bytes = b"") -> HttpResponse:
+        return HttpResponse(answer.status, self._own, body, headers_for_client(answer.lines))
+
+    def _pass_on(self, answer: AnswerReader) -> None:
+        """Forward what has arrived."""
+        if not self._has_begun:
+            self._has_begun = True
+            self.client.begin(self._response(answer))
+        piece = answer.taken()
+        if piece:
+            self.client.write(piece)
+        if answer.is_complete and not self.client.is_closed:
+            self.client.finish()
+
+
+# -- changes on the way -----------------------------------------------------------------------
+
+
+def request_for_member(request: HttpRequest, address: str, host: str) -> bytes:
+    """The request in the form for a member: with the client's address, for the member's host."""
+    headers, left_out = request.headers, CHANGED_HEADERS
+    if "connection" in headers:
+        left_out |= {name.strip().lower() for name in headers["connection"].split(",")}
+    query = f"?{request.query}" if request.query else ""
+    lines = [f"{request.method} {request.path}{query} HTTP/1.1"]
+    lines += [f"{name}: {value}" for name, value in headers.items() if name not in left_out]
+    if "host" not in headers or "host" in left_out:
+        lines.append(f"host: {host}")
+    before = headers.get(FORWARDED)
+    lines.append(f"{FORWARDED}: {before}, {address}" if before else f"{FORWARDED}: {address}")
+    if request.body or request.method not in {"GET", "HEAD"}:
+        lines.append(f"content-length: {len(request.body)}")
+    return "\r\n".join([*lines, "", ""]).encode("latin-1") + request.body
+
+
+def headers_for_client(lines: str) -> str:
+    """The headers of an answer in the form for the client, each with its line end."""
+    kept = NOT_PASSED_BACK.sub("", lines)
+    return f"{kept[1:]}\n" if kept else ""
+
+
+# -- from the start to the end ----------------------------------------------------------------
+
+
+def serve_until_ended(settings: Settings) -> int:
+    """Run a proxy until a signal comes, and return that signal."""
+    return trio.run(serve, settings)
+
+
+async def serve(settings: Settings) -> int:
+    """The same, in an event loop."""
+    raise_file_limit()
+    ended_by = 0
+    async with running(secured(settings)) as proxy:
+        with trio.open_signal_receiver(*ENDINGS) as signals:
+            journal.info("proxy: ready to serve client requests", urls=settings.listen_client_urls)
+            tell_systemd_ready()
+            async for number in signals:
+                ended_by = number
+                break
+            await proxy.server.stop(proxy.listeners)
+    return ended_by
+
+
+@asynccontextmanager
+async def running(settings: Settings) -> AsyncIterator[Proxy]:
+    """Run a proxy at its ports, for as long as the block lasts."""
+    with ExitStack() as opened:
+        listeners = [
+            opened.enter_context(listen_at(url, CLIENT_PORT)) for url in settings.listen_client_urls
+        ]
+        director = Director(settings, await first_peer_urls(settings))
+        await director.refresh()
+        proxy = Proxy(settings, director, listeners)
+        opened.callback(proxy.close)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(director.run)
+            nursery.start_soon(proxy.server.run, proxy.listeners)
+            yield proxy
+            nursery.cancel_scope.cancel()

@@ -1,0 +1,289 @@
+"""Upstreams: a proxy's connections to members, each for one request after the other.
+
+    client   --GET /v2/keys/x-->   proxy   --GET /v2/keys/x-->   member
+    client   <------- 200 -------  proxy   <------- 200 -------  member
+                                     |
+                                     +--- the connection to the member is kept for the next request
+
+A new connection takes a round trip, and with TLS a handshake, which costs more than many requests.
+So a connection is kept after its answer, and the next request takes the one that was used last. The
+server's poller reads from these connections, as from those of clients. So a request and its answer
+pass without a task of their own, and a connection that its member closes is noticed at once, not by
+the next request.
+
+A task is needed only to wait: for a new connection, for a socket that does not take all bytes, and
+for a slow client. While a client does not read, the proxy does not read from its member, either, so
+that nothing piles up here.
+
+Differs: if an idle connection from the v2 proxy to a member turns out to be closed, etcd's proxy
+sends the request again on a new one. Ours assumes that the member may have got the request, and
+repeats only reads.
+
+Source: Go's net/http, transport.go; etcd 3.4 pkg/transport/timeout_transport.go (the limits).
+"""
+
+from __future__ import annotations
+
+import math
+import socket
+from typing import Protocol
+from urllib.parse import urlsplit
+
+import httptools
+import trio
+
+from learnetcd.server.http.client import PORTS, NoAnswer, not_connected, within
+from learnetcd.server.http.connection import READ_BYTES, Connection
+from learnetcd.server.http.response_reader import AnswerReader
+from learnetcd.server.http.server import HttpServer
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.secure.tls import NotTrusted, SecuredSocket, Tls, client_context
+from learnetcd.server.secure.tls_errors import why
+
+MOST_IDLE = 128
+"""Connections to one member that are kept: so many clients at a time need no new ones."""
+
+
+class Asker(Protocol):
+    """A forwarded request, as its connection sees it."""
+
+    client: Connection
+    """The client that has sent it."""
+
+    def answer_arrived(self, answer: AnswerReader) -> None:
+        """More of the answer has arrived."""
+
+    def failed(self, why: str) -> None:
+        """The rest of the answer will not come."""
+
+
+class Upstreams:
+    """All connections to members."""
+
+    def __init__(self, settings: Settings, server: HttpServer, tls: Tls) -> None:
+        """The poller of the proxy's server also serves these connections."""
+        self.server = server
+        self.dial_s = limit_s(settings.proxy_dial_timeout_ms)
+        self.write_s = limit_s(settings.proxy_write_timeout_ms)
+        self.read_s = limit_s(settings.proxy_read_timeout_ms)
+        self._tls = tls
+        self._idle: dict[str, list[Upstream]] = {}
+
+    def idle(self, url: str) -> Upstream | None:
+        """A kept connection to a member, if there is one."""
+        idle = self._idle.get(url)
+        return idle.pop() if idle else None
+
+    async def connect(self, url: str) -> Upstream:
+        """A new connection; `NoAnswer` if the member is down, or is not trusted."""
+        with within(self.dial_s):
+            return Upstream(url, await connected(url, self._tls), self)
+
+    def keep(self, upstream: Upstream) -> None:
+        """Keep a connection for the next request."""
+        idle = self._idle.setdefault(upstream.url, [])
+        if len(idle) < MOST_IDLE:
+            idle.append(upstream)
+        else:
+            upstream.close()
+
+    def forget(self, upstream: Upstream) -> None:
+        """A connection has ended."""
+        idle = self._idle.get(upstream.url, [])
+        if upstream in idle:
+            idle.remove(upstream)
+
+    def close(self) -> None:
+        """Close the kept connections."""
+        for idle in self._idle.values():
+            for upstream in list(idle):
+                upstream.close()
+
+
+def limit_s(limit_ms: int) -> float:
+    """A time limit of the settings, in which 0 means none."""
+    return limit_ms / 1000 if limit_ms else math.inf
+
+
+class Upstream:
+    """One connection to a member."""
+
+    # fmt: off
+    __slots__ = (
+        "_answer", "_asker", "_is_listening", "_limit", "_pool", "_rest", "_socket", "host",
+        "is_closed", "url",
+    )
+    # fmt: on
+
+    def __init__(self, url: str, connected: socket.socket, pool: Upstreams) -> None:
+        """Start without a request."""
+        self.url = url
+        self.host = urlsplit(url).netloc
+        self.is_closed = False
+        self._pool = pool
+        self._socket = connected
+        self._asker: Asker | None = None
+        self._answer: AnswerReader
+        """The answer to the current request, as far as it has arrived."""
+        self._rest = b""
+        """The part of the request that the socket has not taken yet."""
+        self._limit = trio.CancelScope()
+        """Ends when the member was silent for too long, if there is such a limit."""
+        self._is_listening = False
+        self._listen()
+        if pool.read_s < math.inf:
+            pool.server.nursery.start_soon(self._wait_for_silence)
+
+    def ask(self, method: str, question: bytes, asker: Asker) -> None:
+        """Send a request; `asker` gets the answer, or the reason why there is none."""
+        self._asker, self._answer = asker, AnswerReader(method)
+        self._limit_silence(self._pool.read_s)
+        try:
+            sent = self._socket.send(question)
+        except BlockingIOError:
+            sent = 0
+        except OSError as error:
+            self._fail(str(error))
+            return
+        if sent < len(question):
+            self._rest = question[sent:]
+            self._pool.server.nursery.start_soon(self._send_rest)
+
+    async def _send_rest(self) -> None:
+        """Send the rest, as the socket takes it."""
+        try:
+            with within(self._pool.write_s):
+                while self._rest:
+                    await trio.lowlevel.wait_writable(self._socket)
+                    try:
+                        self._rest = self._rest[self._socket.send(self._rest) :]
+                    except BlockingIOError:
+                        continue
+        except trio.ClosedResourceError:
+            return  # `close` was called
+        except (OSError, NoAnswer) as error:
+            self._fail(str(error))
+
+    # -- reading ------------------------------------------------------------------------------
+
+    def _listen(self) -> None:
+        self._is_listening = True
+        self._pool.server.poller.add(self._socket, self._readable)
+
+    def _stop_reading(self) -> None:
+        if self._is_listening:
+            self._is_listening = False
+            self._pool.server.poller.remove(self._socket)
+
+    def _readable(self) -> None:
+        """Read the bytes that have arrived; called by the poller."""
+        if self.is_closed:
+            return  # by a call earlier in this round
+        asker = self._asker
+        if asker is not None and asker.client.unsent:
+            self._stop_reading()
+            self._pool.server.nursery.start_soon(self._wait_for, asker.client)
+            return
+        try:
+            data = self._socket.recv(READ_BYTES)
+        except BlockingIOError:
+            return
+        except OSError as error:
+            self._fail(str(error))
+            return
+        if asker is None:
+            self.close()  # the member has closed it, or sends bytes without a request
+        elif data:
+            self._take(data, asker)
+        else:
+            self._fail("the connection was closed before the answer was complete")
+
+    async def _wait_for(self, client: Connection) -> None:
+        """Read again when the client has taken what came before."""
+        self._limit_silence(math.inf)  # the client is slow, not the member
+        await client.taken()
+        if not self.is_closed:
+            self._limit_silence(self._pool.read_s)
+            self._listen()
+
+    def _take(self, data: bytes, asker: Asker) -> None:
+        answer = self._answer
+        try:
+            answer.feed(data)
+        except httptools.HttpParserError as error:
+            self._fail(f"the answer is not HTTP: {error}")
+            return
+        if answer.is_complete:
+            self._settle()  # first, because the client's next request may come at once
+        else:
+            self._limit_silence(self._pool.read_s)
+        asker.answer_arrived(answer)
+
+    def _settle(self) -> None:
+        """The answer is complete."""
+        self._asker = None
+        self._limit_silence(math.inf)
+        if self._answer.keeps_alive and not self._rest:
+            self._pool.keep(self)
+        else:
+            self.close()
+
+    # -- the end ------------------------------------------------------------------------------
+
+    def _limit_silence(self, seconds: float) -> None:
+        """Let the member be silent for so long, from now on."""
+        if self._pool.read_s < math.inf:
+            self._limit.deadline = trio.current_time() + seconds
+
+    async def _wait_for_silence(self) -> None:
+        """End the connection when the member was silent for too long."""
+        with self._limit:
+            await trio.sleep_forever()
+        if not self.is_closed:
+            self._fail(f"no answer within {self._pool.read_s:g} s")
+
+    def _fail(self, why: str) -> None:
+        asker = self._asker
+        self.close()
+        if asker is not None:
+            asker.failed(why)
+
+    def close(self) -> None:
+        """Close at once; the asker is not called any more."""
+        if self.is_closed:
+            return
+        self.is_closed, self._asker, self._rest = True, None, b""
+        self._limit.cancel()
+        self._pool.forget(self)
+        self._stop_reading()
+        trio.lowlevel.notify_closing(self._socket)
+        self._socket.close()
+
+
+async def connected(url: str, tls: Tls) -> socket.socket:
+    """Connect to a member; `NoAnswer` if it is down, or is not trusted."""
+    parts = urlsplit(url)
+    host = parts.hostname or ""
+    try:  # a member may advertise a bad address
+        stream = await trio.open_tcp_stream(host, parts.port or PORTS.get(parts.scheme, 0))
+    except (OSError, ValueError) as error:
+        raise not_connected(error) from error
+    plain = socket.socket(fileno=stream.socket.detach())
+    plain.setblocking(False)
+    if parts.scheme != "https":
+        return plain
+    try:
+        secured = SecuredSocket(plain, client_context(tls.files), host)
+    except (OSError, ValueError) as error:
+        plain.close()
+        raise NoAnswer(f"no handshake: {why(error)}") from error
+    try:
+        await secured.shake_hands()
+        tls.check_names(secured.certificate())
+    except (OSError, NotTrusted) as error:
+        secured.close()
+        raise NoAnswer(f"no handshake: {why(error)}") from error
+    except BaseException:
+        secured.close()
+        raise
+    return secured

@@ -1,0 +1,211 @@
+"""The dissector: the fields of a record on disk or a message on the wire, byte by byte.
+
+    2f 00 00 00 00 00 00 81    length       47 bytes, and 1 of padding
+    08 02                      type         entry
+    10 e4 9b 83 f4 0d          crc          de80cde4
+    1a 27                      data         39 bytes: the fields that follow
+    08 00                      data.type    NORMAL
+    10 02                      data.term    2
+    ...
+
+The bytes come from `learnetcd.etcd.disk.record` and `learnetcd.etcd.peer.streams`, and
+`learnetcd.core.wire.protobuf.spans` finds the fields in the same walk that decodes them. The data
+of a log entry are opened once more: for Raft they are plain bytes, for a user they are the client's
+request. A request that writes to an account holds a secret, and a screen shows neither its text nor
+its bytes.
+
+Left out: the bytes of a snapshot in flight, which is as long as the store.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from enum import Enum
+from functools import lru_cache
+
+from learnetcd.core.member.cluster import name_of
+from learnetcd.core.member.command import is_v2, is_v3, may_hold_password
+from learnetcd.core.member.namespace import AUTH
+from learnetcd.core.raft.entry import NO_MEMBER, Entry
+from learnetcd.core.raft.messages import AppendEntries, InstallSnapshot, Message
+from learnetcd.core.tracing import member_name
+from learnetcd.core.wire import etcdserverpb, proto3_spans, raftpb, walpb
+from learnetcd.core.wire.proto3 import Message as V3Message
+from learnetcd.core.wire.protobuf import Malformed, Protobuf, Span, spans
+from learnetcd.core.wire.rpcpb.internal import InternalRaftRequest
+from learnetcd.etcd.api.trace_json import NOT_SHOWN
+from learnetcd.etcd.disk import record
+from learnetcd.etcd.disk.record import LENGTH_BYTES, RecordType
+from learnetcd.etcd.peer import messages
+from learnetcd.etcd.peer.streams import AppendEncoder, MessageEncoder, StreamKind
+from learnetcd.session.views import PieceView, WireView
+from learnetcd.simulator.disks import file_disk
+from learnetcd.simulator.disks.disk import Record
+from learnetcd.text import printable
+
+MEMBERS = {"from_", "to", "vote", "node_id", "voters"}
+"""Fields that hold the number of a member."""
+
+VALUES = {"val", "prev_value"}
+"""Fields of a client's request that hold values of keys."""
+
+NOTHING = (0, "", b"")
+"""Values of empty fields; `no` is 0, too."""
+
+DATA_OF_A_RECORD: dict[RecordType, type[Protobuf]] = {
+    RecordType.METADATA: etcdserverpb.Metadata,
+    RecordType.ENTRY: raftpb.Entry,
+    RecordType.STATE: raftpb.HardState,
+    RecordType.SNAPSHOT: walpb.Snapshot,
+}
+
+
+# --- records ------------------------------------------------------------------------------------
+
+
+def bytes_of(kept: Record) -> tuple[RecordType, bytes]:
+    """The type and the data of a record, in etcd's encoding."""
+    return _entry(kept) if isinstance(kept, Entry) else file_disk.bytes_of(kept)
+
+
+# A screen draws the same log after each step, and most of it stays.
+@lru_cache(maxsize=4096)
+def _entry(entry: Entry) -> tuple[RecordType, bytes]:
+    return file_disk.bytes_of(entry)
+
+
+@lru_cache(maxsize=4096)
+def sealed(kind: RecordType, data: bytes, running: int) -> tuple[bytes, int]:
+    """The record that follows on the checksum `running`, and the checksum after it."""
+    made = record.sealed(kind, data, running)
+    return record.packed(made), made.crc
+
+
+def pieces_of_record(data: bytes) -> tuple[PieceView, ...]:
+    """A record in a file: its length, its fields, its padding."""
+    found = record.unpacked(data, 0)
+    assert found is not None, "a record has a length"
+    body = found.record.encode()
+    padding = data[LENGTH_BYTES + len(body) :]
+    words = f"{len(body)} bytes" + (f", and {len(padding)} of padding" if padding else "")
+    pieces = [PieceView(data[:LENGTH_BYTES], "length", words)]
+    for span in spans(walpb.Record, body):
+        pieces += _opened(span, body, DATA_OF_A_RECORD.get(found.type))
+    pieces[1] = replace(pieces[1], text=found.type.name.lower())
+    if padding:
+        pieces.append(PieceView(padding, "padding", "to a multiple of eight"))
+    return tuple(pieces)
+
+
+# --- messages -----------------------------------------------------------------------------------
+
+
+def wire_view(message: Message) -> WireView:
+    """A message as it travels between real members."""
+    sender, receiver = message.sender, message.receiver
+    if isinstance(message, InstallSnapshot):
+        return WireView(
+            f"POST /raft/snapshot, from {member_name(sender)} to {member_name(receiver)}: "
+            "the message, and behind it the whole database. It is as long as the store.",
+            (),
+        )
+    body = messages.encode(message)
+    if isinstance(message, AppendEntries):
+        kind, frame = StreamKind.APPEND, AppendEncoder().encode(message)
+    else:
+        kind, frame = StreamKind.MESSAGE, MessageEncoder().encode(message)
+    head = frame[: len(frame) - len(body)]
+    pieces = [PieceView(head[-LENGTH_BYTES:], "length", f"{len(body)} bytes follow")]
+    if kind is StreamKind.APPEND:
+        pieces.insert(0, PieceView(head[:1], "frame", "an append, in full"))
+    for span in spans(raftpb.Message, body):
+        pieces += _opened(span, body)
+    path = f"GET /raft/stream/{kind.value}/{name_of(receiver)}"
+    way = f"on the stream that {member_name(receiver)} has opened at {member_name(sender)}: {path}"
+    return WireView(way, tuple(pieces))
+
+
+# --- fields -------------------------------------------------------------------------------------
+
+
+def _opened(span: Span, data: bytes, inside: type[Protobuf] | None = None) -> Iterator[PieceView]:
+    """A field; if it holds a message, its head and then the fields of that message."""
+    raw = data[span.offset : span.offset + span.length]
+    inner = span.value if isinstance(span.value, bytes) else b""
+    is_open = span.name.endswith("data") and not may_hold_password(inner)
+    is_of_v3 = inside is None and is_open and is_v3(inner)
+    if is_open and not is_of_v3:
+        inside = inside or _inside(inner)
+    if not is_of_v3 and (inside is None or not inner):
+        nothing = span.value in NOTHING and not isinstance(span.value, Enum)
+        text = NOT_SHOWN if may_hold_password(inner) else _text(span)
+        yield PieceView(raw, _name(span.name), text, nothing)
+        return
+    words = f"{len(inner)} bytes: the fields that follow"
+    yield PieceView(raw[: len(raw) - len(inner)], _name(span.name), words)
+    if inside is None:
+        yield from pieces_of_v3(InternalRaftRequest, inner, f"{_name(span.name)}.")
+        return
+    try:
+        found = spans(inside, inner)
+    except Malformed as trouble:  # from another release of etcd: show the plain bytes
+        yield PieceView(inner, _name(span.name), str(trouble))
+        return
+    is_secret = any(one.name == "path" and is_of_accounts(one.value) for one in found)
+    for one in found:
+        for piece in _opened(one, inner):
+            text = NOT_SHOWN if is_secret and one.name in VALUES and one.value else piece.text
+            yield replace(piece, name=f"{_name(span.name)}.{piece.name}", text=text)
+
+
+def pieces_of_v3(message: type[V3Message], data: bytes, path: str = "") -> Iterator[PieceView]:
+    """The fields of a message of the v3 API."""
+    for span in proto3_spans.spans(message, data):
+        raw = data[span.offset : span.offset + span.length]
+        yield PieceView(raw, path + span.name, _text(span))
+
+
+def is_of_accounts(path: object) -> bool:
+    """Whether a request writes to the keys that hold password hashes."""
+    return isinstance(path, str) and path.startswith(f"{AUTH}/")
+
+
+def _inside(data: bytes) -> type[Protobuf] | None:
+    """The message type of an entry's data: a client's request, a change of members, or None."""
+    if is_v2(data):
+        return etcdserverpb.Request
+    for change in (raftpb.ConfChange, raftpb.ConfChangeV2):
+        try:
+            spans(change, data)
+        except Malformed:
+            continue
+        return change
+    return None
+
+
+def _name(name: str) -> str:
+    """The field's name in etcd; `from` is a Python keyword, so ours is called `from_`."""
+    return name.replace("from_", "from")
+
+
+def _text(span: Span) -> str:
+    """The value of a field in words."""
+    value, last = span.value, span.name.rpartition(".")[2].partition("[")[0]
+    match value:
+        case None:
+            return "the fields that follow"
+        case bool():
+            return "yes" if value else "no"
+        case Enum():
+            return value.name
+        case int() if last == "crc":
+            return f"{value:08x}, of all records so far"
+        case int() if last in MEMBERS:
+            return member_name(value) if value != NO_MEMBER else "0: no member"
+        case int():
+            return str(value)
+        case bytes():
+            return printable(value.decode("utf-8", "backslashreplace"))
+        case _:
+            return printable(str(value)) or '""'

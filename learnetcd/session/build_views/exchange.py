@@ -1,0 +1,181 @@
+"""HTTP exchanges: a client's request and its response, byte by byte and explained.
+
+    PUT /v2/keys/msg HTTP/1.1            put msg=hello
+    Host: S1:2379
+    Content-Type: application/x-www...   the body is a form
+    Content-Length: 11
+
+    value=hello                          what is written, and for how long
+
+    HTTP/1.1 201 Created                 done, and the key is new
+    X-Etcd-Index: 9                      the index of the last change in this member's store
+    X-Raft-Index: 14                     the last log entry that it has applied
+    X-Raft-Term: 2                       its term
+    {"action":"set", ...}                done at etcd index 9
+
+Simulated clients have no sockets. For them this page makes the bytes that curl would send and that
+a real member would answer. In a live run the bytes were captured at the socket.
+
+Clients of the v3 API speak gRPC: see `grpc_exchange`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from learnetcd.core.member.request import Outcome, Request, WatchRequest
+from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.store.event import Event
+from learnetcd.core.tracing import member_name
+from learnetcd.etcd.api import answers, request_lines
+from learnetcd.session.build_views.grpc_exchange import grpc_view, lines_for
+from learnetcd.session.views import ExchangeView, PieceView
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.disks.file_disk import CLUSTER_ID
+from learnetcd.simulator.words import answer_text, notices_text, request_text
+
+END = b"\r\n"
+
+HEADERS = {
+    "content-type": "the type of the body",
+    "content-length": "the length of the body in bytes",
+    "transfer-encoding": "the body comes in chunks, one for each event",
+    "host": "the name under which the client asks the member",
+    "user-agent": "the user and the password",
+    "x-forwarded-for": "the client behind a proxy",
+    "accept": "the types that the client accepts",
+    "connection": "whether the connection stays open",
+    "date": "the wall clock of the member",
+    "x-etcd-cluster-id": "the id of the cluster",
+    "x-etcd-index": "the index of the last change in this member's store",
+    "x-raft-index": "the last log entry that it has applied",
+    "x-raft-term": "its term",
+}
+
+HEARD = "the watch is accepted: an event follows when there is one"
+
+STATUS = {
+    200: "done",
+    201: "done, and the key is new",
+    400: "the request is not valid",
+    401: "a user name and its password are needed",
+    403: "this can't be done with this key",
+    404: "there is no such key",
+    412: "the comparison failed: nothing was changed",
+    500: "unknown: it may have happened, or may happen yet",
+    503: "there is no leader now",
+}
+
+
+def exchange_view(
+    record: ClientRecord,
+    url: str,
+    flags: tuple[str, ...] = (),
+    headers: Mapping[str, str] | None = None,
+) -> ExchangeView:
+    """The exchange of a simulated client with the member at `url`; `flags` are for etcdctl.
+
+    `headers`: those of a call of gRPC, if a real client sent it.
+    """
+    if isinstance(record.request, V3Request):
+        seen = grpc_view(record, record.request, url, bool(flags), headers)
+        is_silent = record.answer is not None and seen.asked and not seen.told
+        return replace(seen, silence=silence(record)) if is_silent else seen
+    request = request_lines.http_request(record.request)
+    if request is None:
+        return ExchangeView("", "", (), ())
+    asked = request_lines.as_bytes(request, url.removeprefix("http://"))
+    return view_of(record.request, url, flags, asked, answer_bytes(record), record)
+
+
+def view_of(
+    request: Request,
+    url: str,
+    flags: tuple[str, ...],
+    asked: bytes,
+    answer_bytes: bytes,
+    record: ClientRecord | None = None,
+) -> ExchangeView:
+    """Request and response line by line, and the commands for the same request."""
+    done = record is not None and record.answer is not None
+    answer = what_came_of_it(record) if record is not None and done else ""
+    return ExchangeView(
+        *lines_of(request, url, flags),
+        asked=tuple(pieces(asked, request_text(request), "what is written, as a form")),
+        told=tuple(
+            pieces(answer_bytes, HEARD if isinstance(request, WatchRequest) else "", answer)
+        ),
+        silence="" if answer_bytes or not done else silence(record),
+    )
+
+
+def lines_of(request: Request, url: str, flags: tuple[str, ...]) -> tuple[str, str]:
+    """The same request for curl and for etcdctl."""
+    if isinstance(request, V3Request):
+        return lines_for(request, url, patient=bool(flags))
+    made = request_lines.http_request(request)
+    line = request_lines.etcdctl_of(request, url, *flags)
+    curl = request_lines.curl_of(made, url) if made is not None else ""
+    return curl, f"ETCDCTL_API=2 {line}" if line else ""
+
+
+# --- what was told --------------------------------------------------------------------------------
+
+
+def answer_bytes(record: ClientRecord) -> bytes:
+    """The response as a real member would send it; empty while there is none."""
+    answer = record.answer
+    if answer is None or (
+        answer.event is None and answer.error is None and answer.outcome is not Outcome.WAITING
+    ):
+        return b""
+    header = ("X-Etcd-Cluster-Id", f"{CLUSTER_ID:x}")
+    response = answers.answer_response(header, False, answer)
+    length = "" if answer.outcome is Outcome.WAITING else f"Content-Length: {len(response.body)}"
+    head = response.head() + (f"{length}\r\n" if length else "Transfer-Encoding: chunked\r\n")
+    events = b"".join(answers.notice(one) for one in record.notices if isinstance(one, Event))
+    return head.encode("latin-1") + END + response.body + events
+
+
+def what_came_of_it(record: ClientRecord) -> str:
+    """The answer in words."""
+    assert record.answer is not None, "it was answered"
+    if record.answer.outcome is Outcome.WAITING:
+        return notices_text(record.notices)
+    return answer_text(record.request, record.answer)
+
+
+def silence(record: ClientRecord | None) -> str:
+    """Why a client that waits no longer got no response."""
+    assert record is not None, "it was asked"
+    who = member_name(record.member)
+    if record.answer is not None and record.answer.outcome is Outcome.REFUSED:
+        return f"nothing: {who} is down, and refuses the connection"
+    ended = f"the connection to {who} broke, or the client gave up"
+    return f"nothing: {ended}. The write may have happened, or may yet"
+
+
+# --- line by line -----------------------------------------------------------------------------
+
+
+def pieces(data: bytes, first: str, body: str) -> Iterator[PieceView]:
+    """The lines of a request or of an answer, each with its meaning."""
+    head, blank, rest = data.partition(END + END)
+    for number, line in enumerate(head.split(END) if head else ()):
+        yield PieceView(line + END, "", meaning(line) if number else first or status_text(line))
+    if blank:
+        yield PieceView(END, "", "the head ends here")
+    for number, line in enumerate(rest.splitlines(keepends=True)):
+        yield PieceView(line, "", body if number == 0 else "")
+
+
+def meaning(line: bytes) -> str:
+    """The meaning of a header."""
+    return HEADERS.get(line.partition(b":")[0].strip().lower().decode("latin-1"), "")
+
+
+def status_text(line: bytes) -> str:
+    """The meaning of a status line."""
+    status = line.split(b" ")[1:2]
+    return STATUS.get(int(status[0]), "") if status and status[0].isdigit() else ""

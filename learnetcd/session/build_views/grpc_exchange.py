@@ -1,0 +1,134 @@
+"""gRPC exchanges: a call of the v3 API, byte by byte and explained.
+
+    :path: /etcdserverpb.KV/Put              put x=1
+    content-type: application/grpc           the body holds messages of Protocol Buffers
+    00             compressed    no
+    00 00 00 06    length        6 bytes follow
+    0a 01 78       key           x
+    12 01 31       value         1
+
+    :status: 200                             gRPC answers; whether it was done stands at the end
+    00             compressed    no
+    ...
+    grpc-status: 0                           done
+
+HTTP/2 packs headers (HPACK), so the important ones stand here as both sides read them. The messages
+stand here as they travel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from learnetcd.core.member.request import Answer, Outcome, V3Answer
+from learnetcd.core.member.v3_request import AboutAccounts, V3Request
+from learnetcd.core.member.v3_words import response_in_words
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import DONE, Code, Status
+from learnetcd.core.wire.rpcpb.watch import WatchResponse
+from learnetcd.etcd.v3 import request_lines
+from learnetcd.etcd.v3.frames import HEAD, framed
+from learnetcd.etcd.v3.headers import BEGIN, CONTENT_TYPE, trailers
+from learnetcd.session.build_views.dissector import pieces_of_v3
+from learnetcd.session.views import ExchangeView, PieceView
+from learnetcd.simulator.clients import ClientRecord
+
+HEADERS = {
+    ":method": "each call is a POST",
+    ":scheme": "http: without TLS; https: with TLS",
+    ":authority": "the name under which the client asks the member",
+    "te": "the client can read what comes after the messages",
+    "user-agent": "the library of the client",
+    "grpc-timeout": "how long the client waits: a number and its unit",
+    "hasleader": "the client wants no answer without a leader",
+    ":status": "gRPC answers: the outcome stands at the end",
+    "content-type": "messages of Protocol Buffers follow",
+    "grpc-message": "what the client reads",
+}
+
+STATUS = {
+    Code.OK: "done",
+    Code.UNAVAILABLE: "unknown: it may have happened, or may happen yet",
+}
+
+
+SECRET = ExchangeView("", "", (), (), silence="not shown: it may hold a password")
+
+
+def grpc_view(
+    record: ClientRecord,
+    request: V3Request,
+    url: str,
+    patient: bool,
+    headers: Mapping[str, str] | None = None,
+) -> ExchangeView:
+    """The exchange of a client with the member at `url`; `headers`: those that it sent."""
+    if isinstance(request.message, AboutAccounts):
+        return SECRET
+    found = request_lines.call_of(request.message)
+    if found is None:
+        return ExchangeView("", "", (), ())
+    method, sent = found
+    headers = headers or {":path": method.path, "content-type": CONTENT_TYPE}
+    asked = (*headers_in(headers, str(request)), *message_in(sent))
+    return ExchangeView(*lines_for(request, url, patient), asked, tuple(answer_in(record)))
+
+
+def lines_for(request: V3Request, url: str, patient: bool) -> tuple[str, str]:
+    """The lines for curl and etcdctl; `patient`: etcdctl waits for minutes."""
+    found = request_lines.call_of(request.message)
+    flags = ("--command-timeout", "10m") if patient else ()
+    return (
+        "" if found is None else request_lines.curl_of(*found, url),
+        request_lines.etcdctl_of(request.message, url, *flags),
+    )
+
+
+def answer_in(record: ClientRecord) -> Iterator[PieceView]:
+    """All that the client was told: headers, messages, and the status at the end."""
+    answer = record.answer
+    if answer is None or not (isinstance(answer, V3Answer) or answer.error):
+        return  # it waits, or the connection broke
+    messages = [*responses_in(answer), *(one for one in record.notices if isinstance(one, Message))]
+    yield from headers_in(dict(BEGIN), "")
+    for message in messages:
+        yield from message_in(message)
+    if answer.outcome is not Outcome.WAITING:
+        yield from headers_in(dict(trailers(status_of(answer))), "")
+
+
+def responses_in(answer: Answer) -> Iterator[Message]:
+    """The message in an answer, if there is one."""
+    if isinstance(answer, V3Answer) and answer.response is not None:
+        yield answer.response
+
+
+def status_of(answer: Answer) -> Status:
+    """How the call ended."""
+    if isinstance(answer, V3Answer):
+        return DONE if answer.refused is None else answer.refused.status
+    return Status(Code.UNAVAILABLE, "" if answer.error is None else answer.error.cause)
+
+
+# --- line by line, and byte by byte ---------------------------------------------------------------
+
+
+def headers_in(headers: Mapping[str, str], path: str) -> Iterator[PieceView]:
+    """Each header with its meaning; `path`: what the client wants, in words."""
+    for name, value in headers.items():
+        text = HEADERS.get(name, "")
+        if name == ":path":
+            text = path
+        elif name == "grpc-status":
+            text = STATUS.get(Code(int(value)), f"refused: {Code(int(value)).name.lower()}")
+        yield PieceView(f"{name}: {value}".encode("latin-1", "replace"), "", text)
+
+
+def message_in(message: Message) -> Iterator[PieceView]:
+    """A message in its frame, field by field."""
+    frame = framed(message.encode())
+    data = frame[HEAD.size :]
+    yield PieceView(frame[:1], "compressed", "no")
+    words = response_in_words(message) if isinstance(message, WatchResponse) else ""
+    yield PieceView(frame[1 : HEAD.size], "length", f"{len(data)} bytes follow {words}".rstrip())
+    yield from pieces_of_v3(type(message), data)

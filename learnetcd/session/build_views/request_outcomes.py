@@ -1,0 +1,199 @@
+"""Request outcomes: what really became of a client's request, which the client can't see.
+
+    the client was told     the truth
+    unknown (timed out)     "committed at 4"               it happened all the same
+    unknown (timed out)     "overwritten"                  it never will
+    pending                 "stored on 1 of 3"             it may happen yet
+    done: 1                 "old: c3 had put x=B before"   a stale read
+
+A client gets one of three answers: done, refused, or unknown. After *unknown*, only the logs of the
+members could tell it more, and this page looks into them.
+
+Left out: requests of long ago. Only the last entries and records are searched, so that a picture
+of a long run costs no more than one of a short run.
+"""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+from learnetcd.core.member.command import Command, decode_command
+from learnetcd.core.member.request import (
+    Answer,
+    KeyRequest,
+    Method,
+    Outcome,
+    ReadKind,
+    Request,
+    WatchRequest,
+    request_id_of,
+)
+from learnetcd.core.member.v3_request import LOGGED, V3Command, V3Request
+from learnetcd.core.member.v3_words import event_in_words
+from learnetcd.core.mvcc.errors import RefusedByRule
+from learnetcd.core.mvcc.key_range import key_range
+from learnetcd.core.mvcc.rules import READ_AT
+from learnetcd.core.mvcc.transaction import only_reads
+from learnetcd.core.mvcc.watch import event_of
+from learnetcd.core.raft.configuration import ConfigChange
+from learnetcd.core.raft.entry import Entry
+from learnetcd.core.store.path import is_below
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.words import request_text
+from learnetcd.simulator.world import World
+
+SEARCHED = 200
+"""The last entries of a log, and the last records of a disk, that are searched."""
+
+
+class RequestOutcomes:
+    """The real outcomes of the requests in one world."""
+
+    def __init__(self, world: World) -> None:
+        """Search the logs once for all requests."""
+        self.world = world
+        self._holders = places_of_entries(world)
+
+    def of(self, record: ClientRecord) -> str:
+        """The real outcome of a request, in a few words; empty if the client knows all."""
+        if isinstance(record.request, WatchRequest):
+            return ""  # it is in no log, and what it was told is all there is
+        if isinstance(record.request, V3Request) and is_read(record.request):
+            return self._of_v3_read(record)
+        if is_read(record.request) and not _goes_through_the_log(record):
+            return self._of_read(record)
+        holders = self._holders.get(record.request_id, [])
+        is_refused = record.answer is not None and record.answer.outcome is Outcome.REFUSED
+        if is_refused and not (holders and is_done_all_the_same(record)):
+            return "refused: nothing was changed"
+        for index, holder in holders:
+            if index <= world_queries.commit_index(self.world, holder):
+                return f"committed at {index}"
+        if record.answer is not None and record.answer.outcome is Outcome.DONE:
+            return "committed"  # long ago: its entry is behind what was searched
+        if holders:
+            index, holder = holders[0]
+            if self._is_replaced(index, holder):
+                return f"overwritten: entry {index} now holds something else"
+            count = len(world_queries.members(self.world))
+            return f"stored on {len(holders)} of {count}, not committed"
+        return "overwritten" if record.request_id in self._written else "in no log"
+
+    @cached_property
+    def _written(self) -> set[int]:
+        """The requests that a disk has a record of; a replaced record stays for a while."""
+        disks = [self.world.disk(member) for member in world_queries.members(self.world)]
+        records = [record for disk in disks for _, record in disk.last_records(SEARCHED)]
+        return {_request_id(record) for record in records if isinstance(record, Entry)}
+
+    def waiting_entry(self, record: ClientRecord) -> tuple[int, int] | None:
+        """The place of a request's uncommitted entry: (index, member); None without one."""
+        for index, member in self._holders.get(record.request_id, []):
+            if self.world.alive(member) and index > world_queries.commit_index(self.world, member):
+                return index, member
+        return None
+
+    def _of_read(self, record: ClientRecord) -> str:
+        """A read is stale if a newer write of the key was confirmed before the client asked."""
+        answer, read = record.answer, record.request
+        if answer is None or answer.outcome is Outcome.UNKNOWN or not isinstance(read, KeyRequest):
+            return ""
+        for other in self.world.clients.latest(SEARCHED):
+            write, told = other.request, other.answer
+            if told is None or told.event is None or not isinstance(write, KeyRequest):
+                continue
+            node = told.event.node
+            is_newer = write.method is not Method.GET and node.modified_index > answer.etcd_index
+            if is_newer and _concerns(node.key, read.key) and other.answered_in < record.asked_in:
+                return f"old: c{other.request_id} had {request_text(write)} before"
+        return "fresh"
+
+    def _of_v3_read(self, record: ClientRecord) -> str:
+        """The same for the v3 store: a client knew a revision with a newer change of the keys."""
+        read = record.request.message  # type: ignore[union-attr]  # see `of`
+        revision = revision_of(record.answer)
+        if not revision or not isinstance(read, RangeRequest) or read.revision:
+            return ""
+        before = (
+            revision_of(other.answer)
+            for other in self.world.clients.latest(SEARCHED)
+            if other.answered_in < record.asked_in
+        )
+        stores = (member.v3.store.keys for member in world_queries.living(self.world))
+        newest = max(stores, key=lambda keys: keys.revision)
+        keys = key_range(read.key, read.range_end)
+        for change in newest.changes(revision + 1, max(before, default=0)):
+            if change.kv.key in keys:
+                told = event_in_words(event_of(change))
+                return f"old: {told} at revision {change.revision.main} was known before"
+        return "fresh"
+
+    def _is_replaced(self, index: int, holder: int) -> bool:
+        """Whether a different entry is committed at the index where the holder has this one."""
+        if not self.world.alive(holder):
+            return False
+        own_term = self.world.member(holder).raft.log.term_at(index)
+        logs = [member.raft.log for member in world_queries.living(self.world)]
+        return any(log.commit_index >= index and log.term_at(index) != own_term for log in logs)
+
+
+def _concerns(written: str, read: str) -> bool:
+    """Whether a read of `read` sees a write of `written`: the same key, or one above or below."""
+    return written == read or is_below(written, read) or is_below(read, written)
+
+
+def is_read(request: Request) -> bool:
+    """Whether a request changes nothing; in the v3 interface, whether it makes no log entry."""
+    if isinstance(request, V3Request):
+        message = request.message
+        return (
+            only_reads(message) if isinstance(message, TxnRequest) else type(message) not in LOGGED
+        )
+    return isinstance(request, KeyRequest) and request.method is Method.GET
+
+
+def is_done_all_the_same(record: ClientRecord) -> bool:
+    """Whether a refused request of the v3 interface did its writes, if it has an entry.
+
+    A read in a transaction may fail after the writes, and a full database refuses only the next
+    ones (see `core.member.v3_apply`).
+    """
+    refused = getattr(record.answer, "refused", None)
+    if isinstance(refused, RefusedByRule):
+        return refused.verdict.rule is READ_AT
+    return refused is not None
+
+
+def revision_of(answer: Answer | None) -> int:
+    """How far the v3 store was that answered; 0 if there is no answer that says it."""
+    header = getattr(getattr(answer, "response", None), "header", None)
+    return 0 if header is None else header.revision
+
+
+def _goes_through_the_log(record: ClientRecord) -> bool:
+    request = record.request
+    return isinstance(request, KeyRequest) and request.read is ReadKind.QUORUM
+
+
+def places_of_entries(world: World) -> dict[int, list[tuple[int, int]]]:
+    """For each request, the places of its entry: (index, member)."""
+    found: dict[int, list[tuple[int, int]]] = {}
+    for member in world_queries.members(world):
+        if world.alive(member):
+            log = world.member(member).raft.log
+            entries = log.entries(max(log.first_index, log.last_index - SEARCHED), log.last_index)
+        else:
+            entries = world_queries.on_disk(world, member).entries[-SEARCHED:]
+        for entry in entries:
+            found.setdefault(_request_id(entry), []).append((entry.index, member))
+    return found
+
+
+def _request_id(entry: Entry) -> int:
+    """The client request that an entry carries; 0 for none."""
+    if isinstance(entry.payload, ConfigChange):
+        return request_id_of(entry.payload)
+    command = decode_command(entry.payload) if entry.payload else None
+    return command.request_id if isinstance(command, Command | V3Command) else 0

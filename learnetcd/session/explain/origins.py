@@ -1,0 +1,99 @@
+"""Origins: all steps that led to one step, back to the acts with which they began.
+
+    step 1  S2 stands  -->  step 2  its disk has its vote  . . . . . . . . . . counted  .
+                       -->  step 3  S1 votes  -->  step 4  its disk  -->  step 5  S2 leads
+
+Each step has one direct cause, and `causes` follows those. But a member that wins has counted
+several votes, and a leader that commits has counted acknowledgements, which it got in earlier
+steps. This page follows both kinds of links, for a picture.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from learnetcd.core.tracing.elections import BecameLeader, ElectionStarted, VoteCounted
+from learnetcd.core.tracing.replication import (
+    EntriesDurable,
+    EntryCommitted,
+    LeaderAppended,
+    MatchAdvanced,
+)
+from learnetcd.session.build_views.narration import Story
+from learnetcd.session.explain.causes import NEAR, find_step, without_housekeeping
+from learnetcd.session.views import CauseView
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import ApplyCommitted, Deliver, FireTimer, Sync
+from learnetcd.simulator.timeline import Timeline
+
+MOST_CAUSES = 24
+"""A picture has no more boxes than this: the nearest steps."""
+
+
+def origins(
+    timeline: Timeline, story: Story, event_id: tuple[int, int, int]
+) -> tuple[CauseView, ...]:
+    """The steps that led to a sentence of the story, the earliest first; the last is its own."""
+    found: dict[int, CauseView] = {}
+    ahead = [find_step(timeline, story, event_id)]
+    story.narration(ahead[0] - NEAR, ahead[0])  # played once, remembered
+    while ahead and len(found) < MOST_CAUSES:
+        step = max(ahead)  # the latest first: what is left out lies furthest back
+        ahead.remove(step)
+        found[step] = cause = _cause(timeline, story, step)
+        ahead += {cause.follows, *cause.counts} - {0, *found, *ahead}
+    return tuple(found[step] for step in sorted(found))
+
+
+HOW = {Deliver: "message", Sync: "disk", FireTimer: "timer", ApplyCommitted: "apply"}
+"""The kind of input of each kind of decision."""
+
+
+def _cause(timeline: Timeline, story: Story, step: int) -> CauseView:
+    decision = timeline.decision(step)
+    told = without_housekeeping(story.narration(step, step))
+    return CauseView(
+        step=step,
+        at_ms=told[0].at_ms,
+        member=world_queries.member_of(decision),
+        how=HOW.get(type(decision), "act"),
+        sentences=tuple(one.text for one in told),
+        follows=story.cause(step),
+        counts=_counted(story, step),
+    )
+
+
+def _counted(story: Story, step: int) -> tuple[int, ...]:
+    """The earlier steps of a member whose votes or acknowledgements it counted in this one."""
+    for member, event in story.heard(step):
+        if isinstance(event, BecameLeader | EntryCommitted):
+            story.narration(step - NEAR, step)  # played at once, not step by step
+        if isinstance(event, BecameLeader):
+            return tuple(dict.fromkeys(_votes(story, step, member)))
+        if isinstance(event, EntryCommitted):
+            return tuple(dict.fromkeys(_acknowledgements(story, step, member, event.last)))
+    return ()
+
+
+def _votes(story: Story, step: int, candidate: int) -> Iterator[int]:
+    """The steps in which it got a vote, back to the one in which it stood for election."""
+    for earlier in range(step - 1, max(0, step - NEAR), -1):
+        for member, event in story.heard(earlier):
+            if member == candidate and isinstance(event, VoteCounted) and event.granted:
+                yield earlier
+            if member == candidate and isinstance(event, ElectionStarted):
+                return
+
+
+def _acknowledgements(story: Story, step: int, leader: int, index: int) -> Iterator[int]:
+    """The steps in which it learned that a member, or its own disk, holds the log up to `index`."""
+    for earlier in range(step - 1, max(0, step - NEAR), -1):
+        for member, event in story.heard(earlier):
+            if member != leader:
+                continue
+            if isinstance(event, MatchAdvanced) and event.match_index >= index:
+                yield earlier
+            if isinstance(event, EntriesDurable) and event.last >= index:
+                yield earlier
+            if isinstance(event, LeaderAppended) and event.first <= index <= event.last:
+                return

@@ -1,0 +1,69 @@
+"""Why, and why not: explanations from the rules that decided, and from the steps that led there.
+
+    why_not(entry 4 at S1)    the clauses of COMMIT, applied to S1's present state
+    why(S2 leads)             the votes that it counted
+    why_not(vote of S2)       the clauses of GRANT_VOTE, applied as if the candidate asked now
+    why(a sentence)           the step that caused it, the cause of that step ...
+
+An explanation uses the code by which the member itself decides: a rule is a tuple of clauses
+(`core/raft/rules.py`), and `commit_facts` and `vote_facts` gather its facts. So it can't contradict
+what the member does.
+
+This page only passes each question on:
+
+    entries   is it there, committed, applied, and what is missing?
+    votes     votes, roles, terms
+    causes    sentences, messages, timers, clients
+    v3_causes    what clients of the v3 interface were told; its revisions and leases
+"""
+
+from __future__ import annotations
+
+from learnetcd.errors import UserError
+from learnetcd.session.build_views.narration import Story
+from learnetcd.session.explain import causes, commits, v3_causes, votes
+from learnetcd.session.explain.subjects import Explanation, Subject
+from learnetcd.simulator.timeline import Timeline
+
+
+def why(timeline: Timeline, story: Story, subject: Subject) -> Explanation:
+    """Explain why something is as it is."""
+    world = timeline.world
+    match subject.kind, subject.numbers:
+        case "entry", (member, index):
+            return commits.why_entry(world, member, index)
+        case "role", (member,):
+            return votes.why_role(world, member)
+        case "vote", (voter, candidate):
+            return votes.why_vote(world, voter, candidate)
+        case "term", (term,):
+            return votes.why_term(world, story, term)
+        case "message", (sender, receiver, number, copy):
+            return causes.why_message(world, story, (sender, receiver, number, copy))
+        case "timer", (member,):
+            return causes.why_timer(world, story, member)
+        case "event", (member, number, ordinal):
+            return causes.why_event(timeline, story, (member, number, ordinal))
+        case "client", (request_id,):
+            return causes.why_client(world, story, request_id)
+        case "revision", (member, revision):
+            return v3_causes.why_revision(world, member, revision)
+        case "lease", (member, lease_id):
+            return v3_causes.why_lease(world, member, lease_id)
+        case _:
+            raise UserError(f"Nothing is known about a {subject.kind} {subject.numbers}.")
+
+
+def why_not(timeline: Timeline, story: Story, subject: Subject) -> Explanation:
+    """Explain why something has not happened: not committed, not leader, no vote, no answer."""
+    world = timeline.world
+    match subject.kind, subject.numbers:
+        case "entry", (member, index):
+            return commits.why_not_entry(world, member, index)
+        case "role", (member,):
+            return votes.why_not_leader(world, member)
+        case "vote", (voter, candidate):
+            return votes.why_not_vote(world, voter, candidate)
+        case _:
+            # For all else, `why` and `why not` have the same answer.
+            return why(timeline, story, subject)

@@ -1,0 +1,365 @@
+"""Navigation: the user's place in a history, and the ways forward and back.
+
+    forward(CHANGE)     0 ------------------> 6
+    back()              0 <---- 4 <---- 5 <-- 6
+    crash(2) at 4       0 ----> 4 ----> 5'            a branch, "crash at 4"; the old one stays
+    undo(), undo()      the crash is taken back, then the step back: at 5 again
+
+*Back* moves along a history, to the stop before. *Undo* moves along what the user did: acts, steps,
+jumps, another profile, another scene. Both only change the place: no history is ever changed or
+thrown away. After an undo, *forward* does not repeat what was taken back; *redo* does.
+
+In a free run (`advance`), time also passes between two decisions, so that the bars of timers run
+down smoothly. This time belongs to the reader's place. It is recorded, as the decision that time
+passed, only when an act needs it.
+
+Left out: acts on the cluster (`actions`) and pictures of it (`queries`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import NamedTuple
+
+from learnetcd.errors import UserError
+from learnetcd.session import changes, watch_expression
+from learnetcd.session.lock import RLock, locked
+from learnetcd.session.run_tree import History, Position
+from learnetcd.session.views import Choice
+from learnetcd.simulator import grains, world_queries
+from learnetcd.simulator.decisions import Decision, PassTime
+from learnetcd.simulator.grains import Grain
+from learnetcd.simulator.language import conditions
+from learnetcd.simulator.language.conditions import Condition
+from learnetcd.simulator.timeline import Timeline
+from learnetcd.simulator.world import World
+
+SLICE = 200
+"""Decisions that are carried out before other threads get their turn."""
+
+MOST_UNDOS = 10_000
+"""Acts that can be taken back; each costs a few numbers."""
+
+
+class Reached(NamedTuple):
+    """The result of *run until* or *next change*."""
+
+    came_true: bool
+    """Whether the condition holds, or something changed."""
+    sentence: str
+
+
+STOPPED = Reached(False, "Stopped: another view moved this session.")
+
+
+class Navigation:
+    """A place in one of several histories, with undo and redo."""
+
+    def __init__(self, history: History) -> None:
+        """Start with one history, at its current step."""
+        self.lock = RLock()
+        self._histories = [history]
+        self._place = 0
+        self._later_ms = 0
+        self._follows = True
+        self._undo: list[Position] = []
+        self._redo: list[Position] = []
+        self._before: World | None = None
+        """The world before the last move: pictures mark what differs from it."""
+        self._ran_to: Position | None = None
+        """Where the last `advance` ended. One undo takes back all free runs in a row."""
+
+    # -- where we are ---------------------------------------------------------------------------
+
+    @property
+    def _history(self) -> History:
+        return self._histories[self._place]
+
+    @property
+    def _timeline(self) -> Timeline:
+        return self._history.timeline
+
+    @property
+    def _world(self) -> World:
+        return self._timeline.world
+
+    @property
+    def _position(self) -> Position:
+        timeline = self._timeline
+        return Position(self._place, timeline.branch, timeline.step, self._later_ms, self._follows)
+
+    def _go_to(self, position: Position) -> None:
+        """Go to a position, and mark what changed since the stop before it."""
+        self._place = position.history
+        timeline = self._timeline
+        if timeline.branch != position.branch:
+            timeline.switch(position.branch, 0)
+        before = self._history.stop_before(position.step, Grain.MESSAGE)
+        if before < timeline.step:
+            timeline.back(timeline.step - before)  # quick when done again and again
+        else:
+            timeline.seek(before)
+        self._before = timeline.world.fork()
+        timeline.seek(position.step)
+        self._later_ms, self._follows = position.later_ms, position.follows
+
+    @contextmanager
+    def _move(self, grain: Grain | None) -> Iterator[None]:
+        """Make the block one move that can be undone; if the block fails, nothing has happened.
+
+        With a grain, the place after it becomes a stop of this grain.
+        """
+        start, before = self._position, self._world.fork()
+        try:
+            yield
+        except BaseException:
+            if self._position != start:
+                self._go_to(start)
+            raise
+        if self._position == start:
+            return
+        self._remember(start)
+        if grain is not None:
+            self._before = before
+            self._history.stop(grain)
+
+    def _remember(self, start: Position) -> None:
+        self._undo.append(start)
+        del self._undo[:-MOST_UNDOS]
+        self._redo.clear()
+
+    # -- going forward and back -----------------------------------------------------------------
+
+    @locked
+    def forward(self, grain: Grain = Grain.MESSAGE) -> None:
+        """Go on by one press of a key."""
+        with self._move(grain):
+            self._later_ms = 0
+            self._carry_out(self._plan(grain))
+
+    @locked
+    def next_change(self) -> Reached:
+        """Go on until the role, term, vote, disk or commit index of a member changes.
+
+        The sentence says what changed, or names the recorded act that happened; or else it says why
+        nothing changed, and what would change something.
+        """
+        before, start_ms = changes.facts(self._world), self._world.now
+        follows_a_run = self._steps_ahead > 0
+        with self._move(Grain.CHANGE):
+            self._later_ms = 0
+            decisions, act = self._plan_change()
+            self._carry_out(decisions)
+        world = self._world
+        if found := changes.what_changed(before, changes.facts(world)) or act:
+            return Reached(True, found)
+        if follows_a_run and not self._steps_ahead:
+            return Reached(False, changes.END_OF_RECORDED)
+        return Reached(False, changes.nothing_changed(world, world.now - start_ms))
+
+    @property
+    def _steps_ahead(self) -> int:
+        """How many recorded steps lie ahead that are to be followed."""
+        return self._timeline.length - self._timeline.step if self._follows else 0
+
+    def _plan_change(self) -> tuple[list[Decision], str]:
+        """The decisions up to the next change, or to the end of a recorded run; and the act."""
+        decisions, act = changes.plan(self._world, self._path_ahead())
+        return decisions[: self._steps_ahead or None], act
+
+    def _plan(self, grain: Grain) -> list[Decision]:
+        """The decisions of one press of a key; on recorded steps, at most up to the next stop."""
+        decisions = grains.plan(self._world, grain, self._path_ahead())
+        step, length = self._timeline.step, self._timeline.length
+        if self._follows and step < length:
+            del decisions[self._history.stop_after(step, grain) - step :]
+        return decisions
+
+    @locked
+    def back(self, grain: Grain = Grain.MESSAGE) -> None:
+        """Go back to the previous stop of that grain."""
+        self.seek(self._history.stop_before(self._timeline.step, grain))
+
+    @locked
+    def seek(self, step: int) -> None:
+        """Go to any step of this branch."""
+        timeline = self._timeline
+        if not 0 <= step <= timeline.length:
+            raise UserError(f"There is no step {step}: this branch has 0 to {timeline.length}.")
+        with self._move(None):
+            self._go_to(Position(self._place, timeline.branch, step))
+
+    @locked
+    def undo(self) -> None:
+        """Take back the last move; nothing is lost, and `redo` brings it back."""
+        if not self._undo:
+            raise UserError("There is nothing to undo.")
+        self._redo.append(self._position)
+        self._go_to(self._undo.pop())
+        # Going on does not repeat what was taken back; only `redo` does.
+        self._follows = False
+
+    @locked
+    def redo(self) -> None:
+        """Repeat the move that was taken back."""
+        if not self._redo:
+            raise UserError("There is nothing to redo.")
+        self._undo.append(self._position)
+        self._go_to(self._redo.pop())
+
+    @locked
+    def choose(self, choice: Choice | Decision) -> None:
+        """Let exactly this happen next."""
+        decision = choice.decision if isinstance(choice, Choice) else choice
+        if not isinstance(decision, Decision):
+            raise UserError("Choose one of the things that can happen next.")
+        with self._move(Grain.CHANGE):
+            self._later_ms = 0
+            self._decide(decision)
+
+    def run_until(self, condition_text: str, limit_ms: int = 60_000) -> Reached:
+        """Run until a condition comes true, for at most `limit_ms` of the cluster's time.
+
+        The condition is written in words (`S2 leads or time 3 s`, see `language.conditions`) or as
+        a Python expression (`S1.term > 3 and not leader`, see `watch_expression`).
+
+        Other threads get their turn in between; if one of them moves the session, the run ends.
+        """
+        with self.lock:
+            condition = self._condition(condition_text)
+        return self._run_to(condition, limit_ms)
+
+    @locked
+    def holds(self, condition_text: str) -> bool:
+        """Whether such a condition is true now; the run stays where it is."""
+        return self._condition(condition_text).holds(self._world)
+
+    def _run_to(self, condition: Condition, limit_ms: int) -> Reached:
+        with self.lock:
+            start, before, until = self._position, self._world.fork(), self._world.now + limit_ms
+            self._later_ms = 0
+            here = self._position
+        while True:
+            with self.lock:
+                if self._position != here:
+                    return STOPPED
+                ended = self._run_slice(condition, until)
+                here = self._position
+                if ended is not None:
+                    self._history.stop(Grain.CHANGE)
+                    if here != start:
+                        self._remember(start)
+                        self._before = before
+                    return ended
+
+    def _condition(self, text: str) -> Condition:
+        """Read a condition in words, or else as a watch expression."""
+        world = self._world
+        try:
+            return conditions.parse(world_queries.with_ids(world, text), world.member_ids)
+        except UserError:
+            if not watch_expression.is_meant(text):
+                raise
+        return Condition(text.strip(), watch_expression.parse(text, world).holds)
+
+    def _run_slice(self, condition: Condition, until: int) -> Reached | None:
+        """Run one slice; None if the run is not over."""
+        first = self._timeline.step + 1
+        for _ in range(SLICE):
+            world = self._world
+            if condition.holds(world):
+                self._history.loosen(first, self._timeline.step)
+                return Reached(
+                    True, f"{condition.text}: true at {world.now} ms, step {world.step}."
+                )
+            decision = self._next_decision()
+            if decision is None or world.now >= until:
+                self._history.loosen(first, self._timeline.step)
+                why_ended = "nothing happens any more" if decision is None else "the time is up"
+                return Reached(False, f"{condition.text}: not true at {world.now} ms; {why_ended}.")
+            self._decide(decision)
+        self._history.loosen(first, self._timeline.step)
+        self._history.story.landmarks()  # found slice by slice, so that the next picture is quick
+        return None
+
+    @locked
+    def advance(self, ms: int) -> None:
+        """Let the cluster run for `ms` of its time; one undo takes back all such runs in a row.
+
+        Time passes between two decisions, too, but is not recorded before something happens.
+        """
+        start, before = self._position, self._world.fork()
+        until = self._world.now + self._later_ms + ms
+        first = self._timeline.step + 1
+        for _ in range(SLICE):
+            due = self._next_due()
+            if due is None or due[0] > until:
+                self._later_ms = max(0, until - self._world.now)
+                break
+            self._later_ms = 0
+            self._decide(due[1])
+        self._history.loosen(first, self._timeline.step)
+        if self._timeline.step >= first:
+            self._before = before
+        if start != self._ran_to:
+            self._remember(start)
+        self._ran_to = self._position
+
+    def _next_decision(self) -> Decision | None:
+        """The next recorded decision, or else the one that is due first."""
+        ahead = next(iter(self._path_ahead()), None)
+        return ahead if ahead is not None else self._world.next_decision()
+
+    def _next_due(self) -> tuple[int, Decision] | None:
+        """The next decision and its time; a recorded act of the user is due at once."""
+        decision = self._next_decision()
+        if decision is None:
+            return None
+        for due in self._world.choices():
+            if due.decision == decision:
+                return due.at, decision
+        return (decision.ms if isinstance(decision, PassTime) else self._world.now), decision
+
+    def _path_ahead(self) -> Iterator[Decision]:
+        """The recorded decisions ahead, if they are to be followed."""
+        timeline = self._timeline
+        steps = range(timeline.step + 1, timeline.length + 1) if self._follows else ()
+        return (timeline.decision(step) for step in steps)
+
+    def _carry_out(self, decisions: list[Decision]) -> None:
+        for decision in decisions:
+            self._decide(decision)
+
+    def _decide(self, decision: Decision, verb: str = "") -> None:
+        """Carry out one decision; `verb` names the act that it belongs to."""
+        self._take_in(decision, verb)
+
+    def _take_in(self, decision: Decision, verb: str, tried: World | None = None) -> None:
+        """Record a decision; if it opens a branch, the branch is named by the act."""
+        timeline = self._timeline
+        branch, step = timeline.branch, timeline.step
+        timeline.decide(decision, tried)
+        if timeline.branch != branch:
+            name = f"{verb or decision.text().split(' ')[0]} at {step}"
+            self._history.rename(timeline.branch, self._free_name(name))
+        if timeline.step == timeline.length:
+            self._follows = True
+
+    # -- names of branches ----------------------------------------------------------------------
+
+    def _branch_lengths(self, *histories: History) -> frozenset[tuple[str, int]]:
+        """The branches of these histories, or of all, with their lengths."""
+        return frozenset(
+            (branch.name, branch.length)
+            for history in histories or self._histories
+            for branch in history.timeline.branches()
+        )
+
+    def _free_name(self, wanted: str) -> str:
+        """The name, with a number behind it if it is taken."""
+        taken, name, number = {branch for branch, _ in self._branch_lengths()}, wanted, 1
+        while name in taken:
+            number += 1
+            name = f"{wanted} ({number})"
+        return name

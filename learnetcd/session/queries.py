@@ -1,0 +1,243 @@
+"""Queries: pictures of the cluster, its story in words, and answers to *why*.
+
+None of these calls moves the session, but for `predict`: it goes on until the answer is known.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from pathlib import Path
+
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.errors import UserError
+from learnetcd.session import (
+    class_votes,
+    client_histories,
+    next_steps,
+    predictions,
+    reads,
+    spans,
+    watch_expression,
+)
+from learnetcd.session.branching import Branching
+from learnetcd.session.build_views.cluster_view import Painter
+from learnetcd.session.explain import origins, why
+from learnetcd.session.explain.subjects import Explanation, Subject
+from learnetcd.session.lock import locked
+from learnetcd.session.navigation import STOPPED
+from learnetcd.session.predictions import Judgement, Prediction
+from learnetcd.session.run_tree import History
+from learnetcd.session.sources import source_of
+from learnetcd.session.views import (
+    CauseView,
+    Choice,
+    ClusterView,
+    InvariantView,
+    LandmarkView,
+    Narration,
+    RuleView,
+    SpanView,
+)
+from learnetcd.simulator.class_vote import ClassVote
+from learnetcd.simulator.histories.history import Judged
+from learnetcd.simulator.language import library
+from learnetcd.simulator.language.conditions import FORMS, Condition
+from learnetcd.simulator.network import describe_cut
+from learnetcd.simulator.statelines import state_lines
+from learnetcd.simulator.world import World
+
+
+class Queries(Branching):
+    """A session as its views see it."""
+
+    def __init__(self, history: History) -> None:
+        """Start with one history."""
+        super().__init__(history)
+        self._drawn: tuple[object, ClusterView] | None = None
+        """The last picture, and what it depends on."""
+
+    # -- looking --------------------------------------------------------------------------------
+
+    @locked
+    def view(self) -> ClusterView:
+        """The whole cluster, now."""
+        shown = (self._position, self._timeline.length, self._before)
+        if self._drawn is None or self._drawn[0] != shown:
+            self._drawn = (shown, self._draw())
+        return self._drawn[1]
+
+    @locked
+    def view_at(self, step: int) -> ClusterView:
+        """The whole cluster at another step of this branch; the session does not move."""
+        timeline = self._timeline
+        before = timeline.world_at(step - 1) if step > 0 else None
+        return self._paint(timeline.world_at(step), before)
+
+    def _draw(self) -> ClusterView:
+        return self._paint(self._world.fork(), self._before, self._later_ms)
+
+    def _paint(self, world: World, before: World | None, later_ms: int = 0) -> ClusterView:
+        timeline = self._timeline
+        painter = Painter(world, before, later_ms)
+        judge = world.judge
+        return ClusterView(
+            scene=self._history.beginning.title,
+            profile=world.setup.profile,
+            seed=world.setup.seed,
+            now_ms=painter.now,
+            step=world.step,
+            length=timeline.length,
+            branch=timeline.branch,
+            members=painter.members(),
+            packets=painter.packets(),
+            clients=painter.clients(),
+            cuts=tuple(sorted(world.cuts)),
+            walls=describe_cut(world.cuts, world.member_ids),
+            broken_rules=self._shown_off(world),
+            safe=judge.safe if judge else 0,
+            invariants=len(judge.invariants) if judge else 0,
+            violated=tuple(v.name for v in judge.violations) if judge else (),
+            is_part=world.setup.others_outside,
+        )
+
+    @locked
+    def state_lines(self) -> tuple[str, ...]:
+        """The cluster in one line a member."""
+        return state_lines(self._world)
+
+    @locked
+    def evaluate(self, expression: str) -> str:
+        """The value of a watch expression now, as Python prints it (see `watch_expression`)."""
+        return repr(watch_expression.parse(expression, self._world).value(self._world))
+
+    @locked
+    def digest(self) -> str:
+        """A checksum of this state: equal states have equal digests."""
+        return self._world.digest()
+
+    @locked
+    def choices(self) -> tuple[Choice, ...]:
+        """What can happen next, the earliest first."""
+        return next_steps.choices(self._world, self._later_ms)
+
+    @locked
+    def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
+        """The story of some steps of this branch, a sentence for each thing that happened."""
+        told = self._history.story.narration(first_step, last_step)
+        return class_votes.in_story(told, self._history, first_step, last_step)
+
+    @locked
+    def landmarks(self) -> tuple[LandmarkView, ...]:
+        """The marks of this branch's timeline."""
+        return class_votes.on_timeline(self._history.story.landmarks(), self._history)
+
+    @locked
+    def keep_votes(self, votes: Iterable[ClassVote]) -> None:
+        """Keep what a class answered about this run: the story tells it, a recording holds it."""
+        self._history.class_votes = tuple(votes)
+
+    @locked
+    def span(self, first: int, last: int) -> SpanView:
+        """Some steps of this branch as one picture: each message from end to end, each role."""
+        title = self._history.beginning.title or "A run"
+        return spans.span(self._timeline, self._history.story, title, first, last)
+
+    @locked
+    def invariants(self) -> tuple[InvariantView, ...]:
+        """The invariants, with their violations in this run."""
+        return next_steps.invariants(self._world)
+
+    @locked
+    def rules(self) -> tuple[RuleView, ...]:
+        """The safety rules that can be switched off."""
+        broken = self._shown_off(self._world)
+        return tuple(
+            RuleView(rule.name, rule.sentence, rule.name not in broken, rule.breaks)
+            for rule in BROKEN_RULES.values()
+        )
+
+    def _shown_off(self, world: World) -> tuple[str, ...]:
+        """The rules that the views say are off."""
+        return () if self._history.beginning.hides_rules else _broken_rules(world)
+
+    @staticmethod
+    def source(symbol: str) -> tuple[str, int, tuple[str, ...]]:
+        """The source of a symbol of learnetcd: path, number of its first line, its lines."""
+        return source_of(symbol)
+
+    @staticmethod
+    def scenes() -> tuple[tuple[str, str], ...]:
+        """The scenes that can be opened: name and claim."""
+        return tuple((scene.name, scene.claim) for scene in library.scenes())
+
+    @locked
+    def script(self) -> tuple[str, ...]:
+        """The acts of the open scene, to be played line by line with `act`."""
+        title = self._history.beginning.title
+        is_file = title.endswith(".txt") and Path(title).is_file()
+        if title not in library.scene_names() and not is_file:
+            return ()
+        return tuple(act.text for act in library.load_scene(title).acts)
+
+    @staticmethod
+    def conditions() -> tuple[tuple[str, str], ...]:
+        """The conditions of `run_until`: an example of each, and its meaning."""
+        return tuple((form.example, form.meaning) for form in FORMS)
+
+    # -- predicting -----------------------------------------------------------------------------
+
+    @locked
+    def prediction(self, known: Collection[str] = ()) -> Prediction | None:
+        """A question about what happens next, unless its key is `known`; None if there is none."""
+        return predictions.question_at(self._world, known)
+
+    @locked
+    def next_event(self) -> Prediction | None:
+        """The question what comes next, for a moment without another one; None if all are down."""
+        return predictions.what_comes_next(self._world) if self._world.alive_ids else None
+
+    def predict(self, question: Prediction, answer: int) -> Judgement:
+        """Go on until an option of the question has come true, and judge the answer: its number."""
+        if not 0 <= answer < len(question.options):
+            raise UserError(f"Choose one of the {len(question.options)} answers.")
+        is_decided = Condition(question.question, lambda now: question.outcome(now) is not None)
+        if self._run_to(is_decided, predictions.LIMIT_S * 1000) is STOPPED:
+            raise UserError("The question is open: another view moved this session.")
+        with self.lock:
+            return predictions.judge(question, answer, self._timeline, self._history.story)
+
+    # -- asking why -----------------------------------------------------------------------------
+
+    @locked
+    def why(self, subject: Subject) -> Explanation:
+        """Answer why something is as it is."""
+        answers = class_votes.why(self._history, subject)
+        return answers or why.why(self._timeline, self._history.story, subject)
+
+    @locked
+    def why_not(self, subject: Subject) -> Explanation:
+        """Answer why something has not happened, and what it would take."""
+        return why.why_not(self._timeline, self._history.story, subject)
+
+    @locked
+    def compare_reads(self, member: int, key: str) -> Explanation:
+        """Read a key in each of the three ways from this moment; the run stays as it is."""
+        return reads.compare_reads(self._world, member, key)
+
+    @locked
+    def causes(self, event_id: tuple[int, int, int]) -> tuple[CauseView, ...]:
+        """The steps that led to a sentence of the narration, the earliest first."""
+        return origins.origins(self._timeline, self._history.story, event_id)
+
+    @locked
+    def histories(self, last_step: int) -> tuple[Judged, ...]:
+        """The operations of clients on each key up to a step, and whether they are linearizable."""
+        timeline = self._timeline
+        return client_histories.histories(
+            timeline.setup, map(timeline.decision, range(1, last_step + 1))
+        )
+
+
+def _broken_rules(world: World) -> tuple[str, ...]:
+    broken = {rule for member in world.member_ids for rule in world.config(member).rules.broken}
+    return tuple(sorted(broken))

@@ -1,0 +1,132 @@
+"""The replay of an attached session: the last events and status reports, back and forth.
+
+    event       41        42        43        44        45        46
+    status       .                   .                             .
+    at 45 the replay shows the events up to 45, and the members as of the status report after 43
+
+The replay keeps only the last events and the last status reports of the servers. It simulates
+nothing: so a member may be shown a moment behind the event, and *why*, branches and faults are
+missing. A server that was started with `learnetcd serve --record FILE` records its inputs, and that
+file opens as a full session.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Sequence
+from typing import NoReturn
+
+from learnetcd.errors import UserError
+from learnetcd.session.lock import locked
+from learnetcd.session.navigation import Reached
+from learnetcd.session.real.read_only import Look, ReadOnlySession, seen_line
+from learnetcd.session.real.remote_events import RemoteEvents
+from learnetcd.session.session import Grain
+from learnetcd.session.views import Choice, ClusterView
+from learnetcd.simulator.decisions import Decision
+
+SENTENCE_MS = 100
+"""The time of one event in a free run: the servers' own clocks can't be compared."""
+
+THE_NEXT = "the next event"
+
+
+class AttachedReplay(ReadOnlySession):
+    """The events of an attached session, to be stepped through."""
+
+    greeting = (
+        "The last events of these servers: step back (,) and forward (.). It can't answer why. "
+        "v leads to the present."
+    )
+    why_read_only = (
+        "This replay holds only events and status reports: you can step through it, and no more. "
+        "To ask why, start the server with `serve --record FILE` and open that file."
+    )
+
+    def __init__(self, events: RemoteEvents, looks: Sequence[Look]) -> None:
+        """Go to the end. `looks` are in order, and there is at least one."""
+        super().__init__(events)
+        self._looks = tuple(looks)
+        self._steps = [look.step for look in looks]
+        self._first, self._last = max(events.first, self._steps[0]), events.length
+        self._step = self._last
+        self._passed_ms = 0
+
+    def past(self) -> NoReturn:
+        """Refuse: it is the past already."""
+        raise UserError("This is the past already: step back with (,).")
+
+    # -- looking ----------------------------------------------------------------------------------
+
+    @locked
+    def view(self) -> ClusterView:
+        """The servers as of the last status report before this event."""
+        step = self._step
+        look = self._looks[max(0, bisect_right(self._steps, step) - 1)]
+        told = self._events.between(step, step)
+        now_ms = told[0].at_ms if told else self._events.now_ms
+        return self._picture(Look(step, look.members, look.clients), now_ms)
+
+    @locked
+    def state_lines(self) -> tuple[str, ...]:
+        """A line for each server."""
+        return tuple(map(seen_line, self.view().members))
+
+    @locked
+    def choices(self) -> tuple[Choice, ...]:
+        """To go on."""
+        text = THE_NEXT if self._step < self._last else "the last event: v leads to the present"
+        return (Choice(text, THE_NEXT, 0),)
+
+    # -- going through it -------------------------------------------------------------------------
+
+    @locked
+    def seek(self, step: int) -> None:
+        """Go to an event, or to the oldest one that is kept."""
+        if step > self._last:
+            raise UserError(f"There is no event {step}: the last one is {self._last}.")
+        self._step = max(self._first, step)
+
+    @locked
+    def forward(self, grain: Grain = Grain.MESSAGE) -> None:
+        """Go on to the next event, or to the next mark."""
+        self.seek(min(self._stops(grain, +1), default=self._last))
+
+    @locked
+    def next_change(self) -> Reached:
+        """Go on to the next mark, and repeat its sentence."""
+        self.forward(Grain.CHANGE)
+        told = self._events.between(self._step, self._step)
+        return Reached(True, told[0].text if told else "")
+
+    @locked
+    def back(self, grain: Grain = Grain.MESSAGE) -> None:
+        """Go back to the event before, or to the mark before."""
+        self.seek(max(self._stops(grain, -1), default=self._first))
+
+    def _stops(self, grain: Grain, way: int) -> list[int]:
+        """The steps in that direction at which this grain stops."""
+        here = self._step
+        if grain is not Grain.CHANGE:
+            return [here + way] if self._first <= here + way <= self._last else []
+        return [mark.step for mark in self.landmarks() if (mark.step - here) * way > 0]
+
+    @locked
+    def choose(self, choice: Choice | Decision) -> None:
+        """Go on."""
+        self.forward()
+
+    @locked
+    def advance(self, ms: int) -> None:
+        """Go on by itself."""
+        self._passed_ms += ms
+        sentences, self._passed_ms = divmod(self._passed_ms, SENTENCE_MS)
+        self.seek(min(self._step + sentences, self._last))
+
+    def hold_gate(self, member: int, gate: str) -> NoReturn:
+        """Refuse: a replay has no gates."""
+        self.full()
+
+    def open_gate(self, member: int, gate: str) -> NoReturn:
+        """Refuse: a replay has no gates."""
+        self.full()

@@ -1,0 +1,494 @@
+"""Live sessions: the same views and keys, over members with real sockets and real files.
+
+    session = LiveSession(size=3)             # ports are open, nothing happens yet
+    session.run_until("leader")
+    ...                                       # elsewhere, etcdctl set /msg hello hangs ...
+    session.forward(Grain.MESSAGE)            # ... until a step applies and answers it
+
+Every input of a real member waits at a gate (`learnetcd.server.stepped.held_cluster`). Beside the
+members runs a *simulated copy* of them: a simulated world that started from the contents of their
+disks and gets the same inputs in the same order. The copy says what can happen next and when, and
+views draw the copy. The members take each step first, the copy second (`lockstep`), and then the
+two are compared. So a live run has the same pictures, sentences, invariants and recording as a
+simulated one, and each step checks the simulator against real members.
+
+The network between the members exists only in the copy. A cut, a pause or a slow link is a decision
+not to let a message through the gate.
+
+A proxy in front of the members has no gate and is not in the copy: it runs by the wall clock. The
+requests that it forwards wait at the members' gates like all others.
+
+Time passes only with the steps, so timers stand still until the next step. Real members can't go
+back. `past` opens their run so far as a simulated session, which can.
+
+Left out: broken rules (no server runs with one), a change of the profile, and new machines.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+from typing import NoReturn
+
+from learnetcd.core.member.inputs import (
+    RequestSubmitted,
+)
+from learnetcd.core.member.member import Member
+from learnetcd.core.member.request import Request
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.server.local.temporary_folder import LentFolder
+from learnetcd.server.server import config_of
+from learnetcd.server.stepped.cluster_thread import ClusterThread
+from learnetcd.server.stepped.held_cluster import HeldCluster
+from learnetcd.server.stepped.held_folder import proxy_settings, settings_in
+from learnetcd.session.branching import Branching
+from learnetcd.session.lock import locked
+from learnetcd.session.real.live_views import LiveDetails
+from learnetcd.session.real.lockstep import Lockstep, Noted, as_decisions, followed
+from learnetcd.session.run_tree import History, Origin
+from learnetcd.session.session import Session
+from learnetcd.session.views import Choice, ClusterView, ProxyView
+from learnetcd.simulator import grains
+from learnetcd.simulator.decisions import (
+    Crash,
+    Decision,
+    Drop,
+    FailDisk,
+    Impossible,
+    PassTime,
+    Restart,
+    SetProfile,
+    SetRule,
+    StartMember,
+    Submit,
+)
+from learnetcd.simulator.digest import mark_of_members
+from learnetcd.simulator.disks.initial_disk import InitialDisk
+from learnetcd.simulator.grains import Grain
+from learnetcd.simulator.invariants import Judge
+from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.simulator.live_recorder import decision_of, knobs_of
+from learnetcd.simulator.recording import Recording
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.timeline import Timeline
+from learnetcd.simulator.words import request_text
+
+MOST_STEPS_TO_BE_READY = 1000
+"""The usual number is about a hundred."""
+
+NO_WAY_BACK = (
+    "Real members can't go back. Their past can be opened as a simulated run, in which you can "
+    "step back, branch and ask why: that is the key v."
+)
+
+
+class LiveSession(Session):
+    """Real members that move only when the user steps them."""
+
+    def __init__(
+        self,
+        size: int | None = None,
+        folder: str | Path | None = None,
+        *,
+        seed: int = 1,
+        profile: str = "etcd-3.3",
+        scene: Scene | None = None,
+        proxy: bool = False,
+        wall_ms: int,
+    ) -> None:
+        """Start members in a folder, or in a temporary one; with `proxy`, a proxy as well."""
+        self._scene = scene
+        """The scene that they start with (see `real_scene`)."""
+        self._lent: LentFolder | None = None
+        if folder is None:
+            self._lent = LentFolder()
+            folder = self._lent.path
+        self._at_the_door: list[tuple[int, RequestSubmitted]] = []
+        self._seen_door: list[int] = []
+        self._seen_proxy: ProxyView | None = None
+        self._has_news = False
+        self._trouble = ""
+        """What went wrong between two acts; the next act raises it."""
+        try:
+            settings = settings_in(Path(folder), size, profile)
+        except UserError:
+            self._give_back_folder()
+            raise
+        self.client_urls = tuple(one.listen_client_urls[0] for one in settings)
+        """The client URL of each member."""
+        self._in_front = proxy_settings(Path(folder), settings) if proxy else None
+        self.proxy_url = self._in_front.listen_client_urls[0] if self._in_front else ""
+        """The URL of the proxy; empty without one."""
+        self._cluster = HeldCluster(settings, seed=seed, wall_ms=wall_ms)
+        stored = {member: self._cluster.stored(member) for member in self._cluster.places}
+        self._cluster.count_requests_after(stored.values())
+        config = config_of(settings[0])
+        setup = Setup(
+            members=tuple(stored),
+            seed=seed,
+            profile=profile,
+            knobs=knobs_of(config, profile),
+            wall_ms=wall_ms,
+            beginnings=tuple(InitialDisk.of(member, found) for member, found in stored.items()),
+        )
+        if scene is not None:
+            setup = setup.with_times_of(scene.setup)
+        ports = " ".join(url.removeprefix("http://127.0.0.1") for url in self.client_urls)
+        title = f"live {ports}" if scene is None else f"live {scene.name} {ports}"
+        super().__init__(History(Timeline(setup, Judge()), Origin(title)))
+        self._thread = ClusterThread(self._cluster)
+        first_url = self.proxy_url or self.client_urls[0]
+        self._lookout = LiveDetails(self._thread, self._cluster, self.client_urls, first_url)
+        self._lockstep = Lockstep(self._cluster, self._thread)
+        try:
+            for member in stored:
+                self._thread.do(self._cluster.start, member)
+            self._record_what_followed()
+        except BaseException:
+            self.close()
+            raise
+        self._saved = self._branch_lengths()
+
+    @locked
+    def make_ready(self) -> None:
+        """Go on until there is a leader and all members, and the proxy, accept clients."""
+        places = self._cluster.places.values()
+        for _ in range(MOST_STEPS_TO_BE_READY):
+            if all(place.is_ready for place in places):
+                break
+            self._decide_next()
+            self._thread.do(self._cluster.settle)
+        for act in self._scene.start if self._scene is not None else ():
+            self.act(act.text)
+        if self._in_front is not None:
+            self._thread.do(self._cluster.start_proxy, self._in_front)
+        self._history.stop(Grain.CHANGE)
+        self._before = None
+        self._saved = self._branch_lengths()
+
+    def _decide_next(self) -> None:
+        decision = self._next_decision()
+        if decision is not None:
+            self._decide(decision)
+
+    def close(self) -> None:
+        """Stop the members and close their ports; only a temporary folder is removed."""
+        self._thread.close()
+        self._give_back_folder()
+
+    def _give_back_folder(self) -> None:
+        lent, self._lent = self._lent, None
+        if lent is not None:
+            lent.give_back()
+
+    @property
+    def is_live(self) -> bool:
+        """Whether its members are real ones, which can't go back."""
+        return True
+
+    @property
+    def greeting(self) -> str:
+        """The members' URLs, and why they don't answer yet."""
+        first, *others = self.client_urls
+        ports = "".join(f" :{url.rpartition(':')[2]}" for url in others)
+        if self.proxy_url:
+            ports += f", and a proxy in front of them at :{self.proxy_url.rpartition(':')[2]}"
+        return (
+            f"Real members, at {first}{ports}. Press h for how to ask them. They stand still: a "
+            "client's request waits until you step (.) or let them run (space). v opens their past."
+        )
+
+    @property
+    def invitation(self) -> tuple[str, ...]:
+        """Commands for another terminal that write a key."""
+        return self._lookout.invitation
+
+    def past(self) -> Session:
+        """The run so far as a simulated session, which can go back."""
+        with self.lock:
+            recording = Recording.of(self._timeline, self._history.beginning.title)
+        return Session.of(recording)
+
+    # -- looking --------------------------------------------------------------------------------
+
+    @locked
+    def view(self) -> ClusterView:
+        """The whole cluster, now, with the requests that wait at the members' gates."""
+        try:
+            self._look_for_news()
+        except UserError as error:
+            self._trouble = str(error)  # a view never fails: the next act raises it
+        view = replace(super().view(), proxy=self._seen_proxy)
+        if not self._at_the_door:
+            return view
+        waiting = tuple(self._lookout.at_the_door(*one) for one in self._at_the_door)
+        return replace(view, clients=view.clients + waiting)
+
+    def _draw(self) -> ClusterView:
+        """The picture of the simulated copy, with the details of the real members."""
+        view, world, look = super()._draw(), self._world.fork(), self._lookout
+        return replace(
+            view,
+            members=tuple(
+                look.member(one, world.disk(one.id), world.machine(one.id).sync is not None)
+                for one in view.members
+            ),
+            clients=tuple(look.client(one, world.clients[one.id]) for one in view.clients),
+        )
+
+    @locked
+    def has_news(self) -> bool:
+        """Whether a client came or went, or the proxy moved, since the last call.
+
+        Raises what went wrong since the last act.
+        """
+        self._raise_trouble()
+        self._look_for_news()
+        has_news, self._has_news = self._has_news, False
+        return has_news
+
+    def _look_for_news(self) -> None:
+        """Catch up. What a view finds stays news, because a screen does not draw each view."""
+        here = self._timeline.step
+        self._catch_up()
+        door, proxy = [request.request_id for _, request in self._at_the_door], self._proxy()
+        has_proxy_moved = self._seen_proxy not in (None, proxy)
+        if self._timeline.step != here or door != self._seen_door or has_proxy_moved:
+            self._has_news = True
+        self._seen_door, self._seen_proxy = door, proxy
+
+    def _proxy(self) -> ProxyView | None:
+        if self._cluster.proxy is None:
+            return None
+        try:
+            return self._lookout.proxy(self.proxy_url)
+        except UserError:
+            return None  # the members have stopped: the next act raises it
+
+    @locked
+    def choices(self) -> tuple[Choice, ...]:
+        """What can happen next: waiting requests first, held ones last."""
+        first = self._door()
+        held = [one for one in self._at_the_door if one not in first and self._world.alive(one[0])]
+        return (
+            *(taking(*one) for one in first),
+            *super().choices(),
+            *(replace(taking(*one), text=f"held: {taking(*one).text}") for one in held),
+        )
+
+    @locked
+    def at_the_door(self) -> tuple[RequestSubmitted, ...]:
+        """The requests that wait at the members' gates, in the order of arrival."""
+        self._catch_up()
+        return tuple(request for _, request in self._at_the_door)
+
+    def _door(self) -> list[tuple[int, RequestSubmitted]]:
+        """The waiting requests whose member can take them."""
+        world = self._world
+        return [
+            (member, one)
+            for member, one in self._at_the_door
+            if world.alive(member) and not world.paused(member)
+            if "received" not in world.machine(member).held
+        ]
+
+    @locked
+    def live_mark(self) -> str:
+        """A checksum of the state of the real members; that of the simulated copy is the same."""
+        return mark_of_members(self._members(), None)
+
+    def _members(self) -> list[Member]:
+        servers = (place.server for place in self._cluster.places.values())
+        return [server.driver.member for server in servers if server is not None]
+
+    # -- going on -------------------------------------------------------------------------------
+
+    @locked
+    def advance(self, ms: int) -> None:
+        """Let `ms` of the members' time pass, with all that is due in it."""
+        self._raise_trouble()
+        super().advance(ms)
+
+    def _next_decision(self) -> Decision | None:
+        """A waiting request goes first: its client has waited while the cluster stood still."""
+        self._catch_up()
+        for member, one in self._door():
+            return Submit(member, one.request_id, one.request)
+        return super()._next_decision()
+
+    def _plan(self, grain: Grain) -> list[Decision]:
+        return self._waiting_request(grain) or super()._plan(grain)
+
+    def _plan_change(self) -> tuple[list[Decision], str]:
+        if request := self._waiting_request(Grain.CHANGE):
+            return request, request[0].text()
+        return super()._plan_change()
+
+    def _waiting_request(self, grain: Grain) -> list[Decision]:
+        """The decisions with which a member takes the request that waits first, if there is one."""
+        self._catch_up()
+        for member, one in self._door():
+            taken: Decision = Submit(member, one.request_id, one.request)
+            trial = self._world.fork()
+            trial.decide(taken)
+            rest = [] if grain is Grain.EFFECT else grains.plan_after_act(trial, member)
+            return [taken, *rest]
+        return []
+
+    def _carry_out(self, decisions: list[Decision]) -> None:
+        """Carry out the decisions; stop at a planned one that has become impossible."""
+        for place, decision in enumerate(decisions):
+            try:
+                self._decide(decision)
+            except Impossible:
+                if place == 0:
+                    raise
+                return
+
+    @contextmanager
+    def _move(self, grain: Grain | None) -> Iterator[None]:
+        """Make the block one move. Real members have no undo."""
+        self._raise_trouble()
+        self._catch_up()
+        before, step = self._world.fork(), self._timeline.step
+        yield
+        if self._timeline.step != step and grain is not None:
+            self._before = before
+            self._history.stop(grain)
+
+    def _raise_trouble(self) -> None:
+        trouble, self._trouble = self._trouble, ""
+        if trouble:
+            raise UserError(trouble)
+
+    def _remember(self, start: object) -> None:
+        """Real members have no undo."""
+
+    def _numbered(self, decisions: list[Decision]) -> list[Decision]:
+        """Give the requests of a scene numbers that no other client has."""
+        return [
+            replace(one, request_id=next(self._cluster.request_ids))
+            if isinstance(one, Submit)
+            else one
+            for one in decisions
+        ]
+
+    def _submit(self, member: int, request: Request, *first: Decision) -> int:
+        number = next(self._cluster.request_ids)
+        with self.lock:
+            self._act(*first, Submit(member, number, request), member=member)
+        return number
+
+    # -- one step -------------------------------------------------------------------------------
+
+    def _decide(self, decision: Decision, verb: str = "") -> None:
+        """Let the members do it, then the simulated copy."""
+        refuse_what_no_server_does(decision)
+        trial, told = self._world.fork(), Noted()
+        trial.observer = lambda world, member, input, effects: told.append((member, input))
+        trial.decide(decision)  # an impossible decision must fail before the members move
+        wanted, decision = decision, self._lockstep.do(decision, self._world, trial, told)
+        noted = self._lockstep.notes()
+        if told and not noted and not isinstance(decision, Crash | Restart | Drop):
+            raise UserError(
+                f"{member_name(told[0][0])} was not told {decision.text()!r}: "
+                "its machine does not answer."
+            )
+        if wanted != decision and trial.now > self._world.now:
+            self._take_in(PassTime(trial.now), verb)  # a lost message took its time, too
+        came = as_decisions(decision, noted)
+        trial.observer = None
+        for one in came:
+            self._take_in(one, verb, trial if came == [wanted] else None)
+        self._lockstep.compare({member for member, _ in noted}, self._world)
+
+    def _catch_up(self) -> None:
+        """Take over what no step decides: clients that left, peers that could not be reached."""
+        cluster, world = self._cluster, self._world
+        for member, place in cluster.places.items():
+            if place.failure is not None and world.alive(member):
+                self._decide(Crash(member))
+                raise UserError(f"{member_name(member)} has stopped: {place.failure}")
+        for member, about in self._thread.do(cluster.by_themselves):
+            decision = decision_of(member, about)
+            try:
+                self._decide(decision)
+            except Impossible:
+                # The simulated copy does not wait for it: nothing comes of it.
+                if not self._world.paused(member):
+                    self._thread.do(cluster.forget, member, about)
+        self._at_the_door = self._thread.do(cluster.at_the_door)
+
+    def _record_what_followed(self) -> None:
+        """Record what members did at their start that the simulated copy does not do by itself."""
+        for decision in followed(self._lockstep.notes()):
+            self._take_in(decision, "")
+
+    # -- what real members can't do -------------------------------------------------------------
+
+    def seek(self, step: int) -> None:
+        """Refuse: real members can't go back."""
+        no_way_back()
+
+    def back(self, grain: Grain = Grain.MESSAGE) -> None:
+        """Refuse: real members can't go back."""
+        no_way_back()
+
+    def undo(self) -> None:
+        """Refuse: real members can't go back."""
+        no_way_back()
+
+    def redo(self) -> None:
+        """Refuse: real members can't go back."""
+        no_way_back()
+
+    def switch(self, name: str) -> None:
+        """Refuse: real members have one history."""
+        no_way_back()
+
+    def turn_to(self, other: Branching) -> None:
+        """Refuse: real members have one history."""
+        no_way_back()
+
+    def set_profile(self, name: str) -> None:
+        """Refuse: real members keep their profile."""
+        refuse_what_no_server_does(SetProfile(name))
+
+
+def taking(member: int, request: RequestSubmitted) -> Choice:
+    """The choice to let a member take a waiting request."""
+    who, number = member_name(member), request.request_id
+    taken = Submit(member, number, request.request)
+    return Choice(f"{who} takes c{number}: {request_text(request.request)}", taken, 0)
+
+
+def no_way_back() -> NoReturn:
+    """Raise the error for all moves into the past."""
+    raise UserError(NO_WAY_BACK)
+
+
+def refuse_what_no_server_does(decision: Decision) -> None:
+    """Raise a `UserError` for a decision that only a simulated cluster can carry out."""
+    match decision:
+        case SetRule():
+            raise UserError(
+                "No server runs with a broken rule. Open the past of this run (the key v), and "
+                "switch rules off there."
+            )
+        case SetProfile():
+            raise UserError("Real members keep the profile with which they were started.")
+        case FailDisk():
+            raise UserError(
+                "The disks of real members can't be made to fail. Open the past of this run (the "
+                "key v), and try it there."
+            )
+        case StartMember():
+            raise UserError(
+                "A live session can't start a new machine. Choose the number of members at the "
+                "start: --live --size 5."
+            )
+        case _:
+            pass

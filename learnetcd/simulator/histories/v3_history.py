@@ -1,0 +1,148 @@
+"""Histories of the v3 interface, for the same judge as those of the v2 interface.
+
+    v3 put a=1                                         put a 1
+    v3 get a                                           get a
+    v3 txn if value(a)=1 then put a=2 else get a       put a 2, if it is 1 (compare and swap)
+
+So one model of a key (`history.after`) serves both. Only requests about a single key can be told
+so. A key that other requests write, too, is not judged: one with a lease, or in a range of keys.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind, V3Answer
+from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.mvcc.key_range import KeyRange, key_range
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.kv import (
+    CompareResult,
+    CompareTarget,
+    DeleteRangeRequest,
+    DeleteRangeResponse,
+    PutRequest,
+    PutResponse,
+    RangeRequest,
+    RangeResponse,
+    TxnRequest,
+    TxnResponse,
+)
+from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.histories.history import Operation, Reply, Value, Witness
+from learnetcd.simulator.world import World
+from learnetcd.text import bytes_to_text
+
+
+def v3_histories(world: World, witness: Witness) -> dict[str, list[Operation]]:
+    """The operations of a simulated run on keys of the v3 store that can be judged alone."""
+    found: dict[bytes, list[Operation]] = {}
+    entangled: list[KeyRange] = []
+    for record in world.clients.values():
+        if not isinstance(record.request, V3Request):
+            continue
+        told = as_of_v2(record.request.message)
+        if told is None:
+            entangled += written_by(record.request.message)
+            continue
+        key, request = told
+        found.setdefault(key, []).extend(operations_of(record, request, witness))
+    return {
+        f"v3 {bytes_to_text(key)}": operations
+        for key, operations in found.items()
+        if not any(key in keys for keys in entangled)
+    }
+
+
+def as_of_v2(message: Message) -> tuple[bytes, KeyRequest] | None:
+    """The key of a request, and the same request of the v2 interface; None if there is none."""
+    match message:
+        case RangeRequest(key=key, range_end=b"", revision=0, serializable=False):
+            return key, KeyRequest(Method.GET, bytes_to_text(key), read=ReadKind.INDEX)
+        case PutRequest(key=key, value=value, lease=0, ignore_value=False):
+            return key, KeyRequest(Method.PUT, bytes_to_text(key), bytes_to_text(value))
+        case DeleteRangeRequest(key=key, range_end=b""):
+            return key, KeyRequest(Method.DELETE, bytes_to_text(key))
+        case TxnRequest():
+            return compare_and_swap(message)
+        case _:
+            return None
+
+
+def compare_and_swap(request: TxnRequest) -> tuple[bytes, KeyRequest] | None:
+    """A transaction that writes a key if it has a value, and else reads it."""
+    if [len(part) for part in (request.compare, request.success, request.failure)] != [1, 1, 1]:
+        return None
+    compare, put, read = request.compare[0], request.success[0].request_put, request.failure[0]
+    is_equal = (compare.target, compare.result) == (CompareTarget.VALUE, CompareResult.EQUAL)
+    if not (is_equal and compare.value) or put is None or put.lease or put.key != compare.key:
+        return None
+    if compare.range_end or read.request_range != RangeRequest(compare.key):
+        return None
+    asked = KeyRequest(
+        Method.PUT,
+        bytes_to_text(put.key),
+        bytes_to_text(put.value),
+        prev_value=bytes_to_text(compare.value),
+    )
+    return put.key, asked
+
+
+def written_by(message: Message) -> Iterator[KeyRange]:
+    """The keys that a request may write. A lease writes the keys that were put with it."""
+    match message:
+        case PutRequest():
+            yield key_range(message.key, b"")
+        case DeleteRangeRequest():
+            yield key_range(message.key, message.range_end)
+        case TxnRequest():
+            for one in (*message.success, *message.failure):
+                for part in (one.request_put, one.request_delete_range, one.request_txn):
+                    if part is not None:
+                        yield from written_by(part)
+
+
+# --- answers --------------------------------------------------------------------------------------
+
+
+def operations_of(
+    record: ClientRecord, request: KeyRequest, witness: Witness
+) -> Iterator[Operation]:
+    """The client's operation; once more for each time that its command was applied again."""
+    client, answer = f"c{record.request_id}", record.answer
+    if answer is not None and answer.outcome is Outcome.REFUSED:
+        return  # nothing was done
+    done_at = witness.applied_at.get(record.request_id, [])
+    if isinstance(answer, V3Answer) and answer.response is not None:
+        done_at = done_at[1:]
+        told = told_by(request, answer.response)
+        yield Operation(client, record.asked_at, record.answered_at, request, told)
+    if request.method is not Method.GET:
+        for moment in done_at:
+            yield Operation(client, record.asked_at, moment, request, None)
+
+
+def told_by(request: KeyRequest, response: Message) -> Reply | None:
+    """What an answer says of the key before the request; None if it says nothing."""
+    match response:
+        case RangeResponse():
+            return Reply(bool(response.kvs), value_in(response.kvs))
+        case PutResponse(prev_kv=KeyValue() as before):
+            return Reply(True, bytes_to_text(before.value))
+        case DeleteRangeResponse(deleted=0):
+            return Reply(False, None)
+        case DeleteRangeResponse(prev_kvs=kvs) if kvs:
+            return Reply(True, value_in(kvs))
+        case TxnResponse(succeeded=True):
+            return Reply(True, request.prev_value)
+        case TxnResponse():
+            read = response.responses[0].response_range
+            return Reply(False, value_in(read.kvs if read else ()))
+        case _:
+            return None
+
+
+def value_in(kvs: tuple[KeyValue, ...]) -> Value:
+    """The value of the key, if it was there."""
+    return bytes_to_text(kvs[0].value) if kvs else None

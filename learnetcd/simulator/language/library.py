@@ -1,0 +1,64 @@
+"""The library: the scenes that come with learnetcd, and the reader's own.
+
+    load_scene("cut-leader")         by name, from the folder `scenes`
+    load_scene("my/scene.txt")       the reader's own file
+    scenes()                         name, claim and topic of each scene of the library
+
+`docs/scenes.md` describes the language of these files.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from importlib.resources import files
+from pathlib import Path
+
+from learnetcd.errors import UserError, did_you_mean
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.language.scene_file import TOPICS, Scene, head_of, parse
+from learnetcd.text import read_text
+
+FOLDER = files("learnetcd.simulator") / "scenes"
+
+SUFFIX = ".txt"
+
+
+@fast_dataclass(frozen=True, slots=True)
+class SceneInfo:
+    """A scene in a list."""
+
+    name: str
+    claim: str
+    topic: str
+
+
+@cache
+def scene_names() -> tuple[str, ...]:
+    """The names of all scenes of the library, sorted."""
+    names = [entry.name for entry in FOLDER.iterdir()]
+    return tuple(sorted(name.removesuffix(SUFFIX) for name in names if name.endswith(SUFFIX)))
+
+
+def scene_text(name: str) -> str:
+    """The text of a scene of the library."""
+    return (FOLDER / f"{name}{SUFFIX}").read_text(encoding="utf-8")
+
+
+def load_scene(name: str) -> Scene:
+    """Find a scene by name, or by the path of a file; `UserError` if there is none."""
+    if name in scene_names():
+        return parse(name, scene_text(name))
+    path = Path(name)
+    if path.suffix or "/" in name or path.is_file():
+        return parse(path.stem, read_text(path, "scene"))
+    words = [f"There is no scene {name!r}.", did_you_mean(name, scene_names())]
+    words.append(f"`learnetcd check scenes` lists all {len(scene_names())} of them.")
+    raise UserError(" ".join(word for word in words if word))
+
+
+@cache
+def scenes() -> tuple[SceneInfo, ...]:
+    """All scenes of the library, by topic and name. Only their heads are read: a key waits."""
+    heads = {name: head_of(scene_text(name)) for name in scene_names()}
+    listed = [SceneInfo(name, head["claim"], head["topic"]) for name, head in heads.items()]
+    return tuple(sorted(listed, key=lambda scene: (TOPICS.index(scene.topic), scene.name)))

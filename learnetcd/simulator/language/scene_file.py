@@ -1,0 +1,361 @@
+"""The scenario language: a claim about a cluster, the acts that show it, and the expected results.
+
+    claim: A leader needs two votes of three; it does not wait for the third.
+    cites: Raft §5.2
+    topic: elections
+    fails-under: B05
+    setup: timer S1 14; timer S2 11; timer S3 18
+
+    # S2 has the shortest timer.
+    step
+    > S2 C t1 v2 c0 []
+    step 3
+    | S2 leads term 1: it has the votes of S1, S2.
+    ! safe
+
+First the head, one `key: value` a line, up to an empty line or the first act; then the body. Your
+own scene needs a `claim` and acts, and nothing else: `cites` and `topic` are for the scenes that
+come with learnetcd. `setup` takes the lines of a `Setup`, and `start` takes acts to play before the
+scene begins, with semicolons between them. In the body a line without a sign is an act; the others
+begin with a sign:
+
+    #   a note to the reader
+    >   a state line as it must be now; `…` stands for anything
+    |   a sentence of the trace since the last act
+    ?   a condition that holds now
+    =   the state of a request: `= c1 done`, `= c2 done x=1`, `= c3 pending`
+    !   `! safe`, or `! violated: election safety`
+
+A scene is a page of a lesson, a script that the screens play, and a test, all in one.
+
+Left out: loops and variables: they would make mistakes in a scene hard to see.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from operator import itemgetter
+
+from learnetcd.errors import UserError, did_you_mean
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.grains import Grain
+from learnetcd.simulator.language import acts, conditions
+from learnetcd.simulator.language.acts import Act
+from learnetcd.simulator.setup import Setup
+from learnetcd.text import plain, printable
+
+TOPICS = (
+    "elections",
+    "pre-vote",
+    "replication",
+    "safety",
+    "disks",
+    "snapshots",
+    "members",
+    "reads",
+    "clients",
+    "v3 store",
+    "leadership",
+    "clocks",
+    "network",
+)
+"""The topics of scenes, in the order in which they are shown."""
+
+SIGNS = {
+    "#": "a note",
+    ">": "a state line",
+    "|": "a sentence",
+    "?": "a condition",
+    "=": "the state of a request",
+    "!": "the verdict of the judge",
+}
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Line:
+    """One line of a scene's body."""
+
+    number: int
+    """In the file, from 1."""
+    sign: str
+    """One of `SIGNS`; empty for an act."""
+    text: str
+    act: Act | None = None
+
+    @property
+    def is_expected(self) -> bool:
+        """Whether it is an expected result."""
+        return self.sign in tuple(">|?=!")
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Scene:
+    """A claim, and the acts and results that show it."""
+
+    name: str
+    claim: str
+    citation: str
+    topic: str
+    fails_under: tuple[str, ...]
+    """Ids of mutants, and `rule NAME`: with this mutant, or without this rule, the scene fails."""
+    setup: Setup
+    grain: Grain
+    """The work that follows an act by itself: at EFFECT, none."""
+    start: tuple[Act, ...]
+    """The acts before the scene begins."""
+    body: tuple[Line, ...]
+    source: tuple[str, ...]
+    """The lines of the file."""
+    watch: str = ""
+    """An expression whose value the screens show after each step."""
+
+    @property
+    def acts(self) -> tuple[Act, ...]:
+        """The acts in their order: a script to play."""
+        return tuple(line.act for line in self.body if line.act is not None)
+
+    @property
+    def is_about_a_violation(self) -> bool:
+        """Whether it expects a broken invariant."""
+        return any(line.sign == "!" and line.text != "safe" for line in self.body)
+
+
+class BadScene(UserError):
+    """A scene with mistakes: the message names each line, and the expected form."""
+
+    def __init__(self, name: str, number: int, what: str, *others: tuple[int, str]) -> None:
+        """Name the first wrong line, and the others."""
+        wrong = [(number, what), *others]
+        super().__init__("\n".join(f"Scene {name}, line {at}: {said}" for at, said in wrong))
+
+
+class _Mistakes:
+    """Collects the mistakes, so that one message names them all."""
+
+    def __init__(self) -> None:
+        self.found: list[tuple[int, str]] = []
+
+    @contextmanager
+    def at(self, number: int) -> Iterator[None]:
+        """Note a `UserError` in the block as a mistake of this line."""
+        try:
+            yield
+        except UserError as error:
+            self.found.append((number, str(error)))
+
+    def tell(self, name: str) -> None:
+        """Refuse the scene, if there are mistakes."""
+        if self.found:
+            first, *others = _each_list_once(sorted(self.found, key=itemgetter(0)))
+            raise BadScene(name, *first, *others)
+
+
+def _each_list_once(mistakes: Iterable[tuple[int, str]]) -> Iterator[tuple[int, str]]:
+    """Leave out a list of all acts, topics or rules that an earlier mistake has shown."""
+    shown = set[str]()
+    for number, what in mistakes:
+        mistake, _, known = what.partition(" There are: ")
+        yield number, mistake if known in shown else what
+        shown.add(known)
+
+
+def parse(name: str, text: str) -> Scene:
+    """Read a scene; a `BadScene` names each wrong line."""
+    lines = _lines(text)
+    begin, end = _place_of_head(lines)
+    mistakes, head, body = _Mistakes(), _Head(), list[Line]()
+    for number, line in enumerate(lines[begin:end], begin + 1):
+        with mistakes.at(number):
+            head.read(number, line)
+    setup, start = head.setup_in(mistakes), head.start_in(mistakes)
+    with mistakes.at(max(1, end)):
+        head.check()
+    for number, line in enumerate(lines[end:], end + 1):
+        with mistakes.at(number):
+            body += body_line(number, line.strip())
+    mistakes.tell(name)
+    return Scene(
+        name=name,
+        claim=head.values["claim"],
+        citation=head.values.get("cites", ""),
+        topic=head.values.get("topic", ""),
+        fails_under=_words(head.values.get("fails-under", "")),
+        setup=setup,
+        grain=head.grain,
+        start=start,
+        body=tuple(body),
+        source=tuple(lines),
+        watch=head.values.get("watch", ""),
+    )
+
+
+def head_of(text: str) -> Mapping[str, str]:
+    """The claim, the topic and the like, without `setup`, `start` and the body."""
+    lines = _lines(text)
+    begin, end = _place_of_head(lines)
+    head = _Head()
+    for number, line in enumerate(lines[begin:end], begin + 1):
+        head.read(number, line)
+    return head.values
+
+
+def _lines(text: str) -> list[str]:
+    """The lines without control characters: they are printed, and may be from an unknown source."""
+    return [printable(re.sub(r"\s", " ", line)) for line in plain(text).rstrip().split("\n")]
+
+
+def _words(text: str, separator: str = ",") -> tuple[str, ...]:
+    return tuple(word.strip() for word in text.split(separator) if word.strip())
+
+
+# --- the head -------------------------------------------------------------------------------------
+
+
+def _place_of_head(lines: Sequence[str]) -> tuple[int, int]:
+    """The first and last line of the head: after empty lines and notes, and before the body."""
+    begin = next((at for at, line in enumerate(lines) if line.strip() and line[0] != "#"), 0)
+    end = begin
+    while end < len(lines) and not _is_of_the_body(lines[end]):
+        end += 1
+    return begin, end
+
+
+def _is_of_the_body(line: str) -> bool:
+    """Whether the head has ended: an empty line, a sign, or an act. Notes may stand in both."""
+    if line.startswith("#"):
+        return False
+    if not line.strip() or line[0] in SIGNS:
+        return True
+    if line.partition(":")[0] in (*_Head.ONCE, *_Head.OFTEN):
+        return False
+    try:
+        acts.parse(line)
+    except UserError:
+        return False
+    return True
+
+
+class _Head:
+    """Collects the head's lines."""
+
+    ONCE = ("claim", "cites", "topic", "fails-under", "grain", "watch")
+    OFTEN = ("setup", "start")
+
+    def __init__(self) -> None:
+        self.values: dict[str, str] = {}
+        self.setup: list[tuple[int, str]] = []
+        self.start: list[tuple[int, str]] = []
+        """With the numbers of their lines."""
+        self.grain = Grain.MESSAGE
+
+    def read(self, number: int, line: str) -> None:
+        if line.startswith("#"):
+            return
+        key, colon, value = (part.strip() for part in line.partition(":"))
+        if not colon or key not in (*self.ONCE, *self.OFTEN):
+            hint = did_you_mean(key, [*self.ONCE, *self.OFTEN])
+            hint = hint and f"{hint} "
+            known = ", ".join((*self.ONCE, *self.OFTEN))
+            raise UserError(
+                f"{line!r} is no line of the head. {hint}A line there is written "
+                f"'key: value' with one of these keys: {known}; an empty line ends the head."
+            )
+        if not value:
+            raise UserError(f"{key!r} has no value.")
+        if key == "setup":
+            self.setup += [(number, words) for words in _words(value, ";")]
+        elif key == "start":
+            self.start += [(number, words) for words in _words(value, ";")]
+        elif key in self.values:
+            raise UserError(f"{key!r} is there twice; the first one is {self.values[key]!r}.")
+        else:
+            self.values[key] = value
+            self.check_value(key, value)
+
+    def check_value(self, key: str, value: str) -> None:
+        if key == "topic" and value not in TOPICS:
+            hint = did_you_mean(value, TOPICS)
+            hint = hint and f"{hint} "
+            raise UserError(f"There is no topic {value!r}. {hint}There are: {', '.join(TOPICS)}.")
+        if key == "grain":
+            grains = {grain.name.lower(): grain for grain in (Grain.EFFECT, Grain.MESSAGE)}
+            if value not in grains:
+                raise UserError(f"A grain is one of {', '.join(grains)}; found {value!r}.")
+            self.grain = grains[value]
+
+    def check(self) -> None:
+        if "claim" not in self.values:
+            raise UserError("the head ends without 'claim: ...'.")
+
+    def setup_in(self, mistakes: _Mistakes) -> Setup:
+        """Read the `setup` lines together; if that fails, one by one, to find the wrong one."""
+        with suppress(UserError):
+            return Setup.parse(words for _, words in self.setup)
+        right: list[str] = []
+        for number, words in self.setup:
+            with mistakes.at(number):
+                Setup.parse([*right, words])
+                right.append(words)
+        return Setup.parse(right)
+
+    def start_in(self, mistakes: _Mistakes) -> tuple[Act, ...]:
+        """The acts of `start`."""
+        start: list[Act] = []
+        for number, words in self.start:
+            with mistakes.at(number):
+                start.append(acts.parse(words))
+        return tuple(start)
+
+
+# --- the body -------------------------------------------------------------------------------------
+
+
+def body_line(number: int, line: str) -> Iterator[Line]:
+    """The line; none, if it is empty."""
+    if not line:
+        return
+    sign = line[0] if line[0] in SIGNS else ""
+    text = line[1:].strip() if sign else line
+    if not sign:
+        yield Line(number, "", text, acts.parse(text))
+        return
+    check = _CHECKS.get(sign)
+    if check is not None:
+        check(text)
+    yield Line(number, sign, text)
+
+
+def _check_state(text: str) -> None:
+    words = text.split()
+    if words and not (words[0][0] == "S" and words[0][1:].isdigit() and len(words) > 1):
+        raise UserError(f"a state line looks like '> S2 L t1 v2 c0 [x=1@1]', not {text!r}.")
+
+
+def _check_verdict(text: str) -> None:
+    if text != "safe" and not text.startswith("violated: "):
+        raise UserError(f"expected '! safe' or '! violated: NAME', not '! {text}'.")
+
+
+def _check_client(text: str) -> None:
+    words = text.split()
+    if not (len(words) > 1 and words[0][0] == "c" and words[0][1:].isdigit()):
+        raise UserError(f"the state of a request looks like '= c1 done', not '= {text}'.")
+
+
+def _check_condition(text: str) -> None:
+    conditions.parse(text)
+
+
+_CHECKS: dict[str, Callable[[str], None]] = {
+    ">": _check_state,
+    "!": _check_verdict,
+    "=": _check_client,
+    "?": _check_condition,
+}
+
+
+def render(lines: Iterable[str]) -> str:
+    """Write the lines of a scene as a file."""
+    return "\n".join(lines) + "\n"

@@ -1,0 +1,280 @@
+"""The scene runner: it plays a scene, and compares the expected lines with the run.
+
+    result = play(parse("first-leader", text))
+    result.ok              whether the scene shows its claim
+    result.mismatches      what was expected, and what was found, line by line
+    result.decisions       the whole run: with the setup, a recording
+
+The invariants are checked in every run: a scene that never says `! violated` must not break one.
+`updated` rewrites the expected lines to the results of the run, so that a change of behaviour shows
+as a change of scenes, to be reviewed.
+
+It fills in a bare `>` with the state lines of all members, and a bare `|` with all sentences since
+the last act. So an author writes the acts, and gets the rest.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import field, replace
+from difflib import get_close_matches
+
+from learnetcd.core.tracing import TraceEvent
+from learnetcd.errors import UserError
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.decisions import Decision
+from learnetcd.simulator.grains import Grain
+from learnetcd.simulator.invariants import Judge
+from learnetcd.simulator.language import conditions
+from learnetcd.simulator.language.acts import Act
+from learnetcd.simulator.language.scene_file import Line, Scene, render
+from learnetcd.simulator.sentences import act_sentence, arrival_sentence, event_sentence
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.statelines import state_lines
+from learnetcd.simulator.words import client_line
+from learnetcd.simulator.world import World
+
+SHOWN = 5
+"""At most so many lines of the result are shown."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Mismatch:
+    """An expected line of a scene, and the result."""
+
+    line: Line
+    found: tuple[str, ...]
+
+    def __str__(self) -> str:
+        """Say it in a few lines."""
+        words = " ".join(word for word in (self.line.sign, self.line.text) if word)
+        nearest = self.found
+        if len(nearest) > SHOWN:  # of a long run, the sentences that are most like it
+            nearest = tuple(get_close_matches(self.line.text, nearest, SHOWN, cutoff=0.0))
+        found = [f"    found: {text}" for text in nearest]
+        if len(self.found) > len(nearest):
+            found.append(f"    and {len(self.found) - len(nearest)} more")
+        where = f"line {self.line.number}: " if self.line.number else ""
+        return "\n".join([f"{where}{words}", *found])
+
+
+@fast_dataclass(slots=True)
+class Result:
+    """How a scene came out."""
+
+    scene: Scene
+    decisions: list[Decision] = field(default_factory=list)
+    mismatches: list[Mismatch] = field(default_factory=list)
+    checked: int = 0
+    """How many expected lines were compared."""
+    stopped: bool = False
+    """Whether an act was impossible: the lines after it would be about a different run."""
+    updated: list[str] = field(default_factory=list)
+    """The scene's lines with the results in place of the expected ones."""
+
+    @property
+    def ok(self) -> bool:
+        """Whether the scene shows its claim."""
+        return not self.mismatches
+
+    @property
+    def updated_text(self) -> str:
+        """The scene's file with the results in place of the expected lines."""
+        return render(self.updated)
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Moment:
+    """One decision that was carried out, in sentences."""
+
+    step: int
+    now: int
+    sentences: tuple[str, ...]
+
+
+class SceneRunner:
+    """Plays acts on a world, collects the trace, and checks the invariants."""
+
+    def __init__(self, setup: Setup) -> None:
+        """Build the world; nothing has happened yet."""
+        self._heard: list[str] = []
+        self.judge = Judge()
+        self.world = World(setup, tracer=self._hear, judge=self.judge)
+        self.decisions: list[Decision] = []
+        self.moments: list[Moment] = []
+        """The decisions since the last act."""
+        self.began = 0
+        """The time at which the last act began."""
+
+    def _hear(self, member: int, event: TraceEvent) -> None:
+        self._heard.append(event_sentence(event, member))
+
+    @property
+    def sentences_told(self) -> list[str]:
+        """The sentences since the last act."""
+        return [sentence for moment in self.moments for sentence in moment.sentences]
+
+    def do(self, act: Act, grain: Grain) -> None:
+        """Carry out an act; `UserError` if it is impossible here, and then nothing happens."""
+        self.began = self.world.now
+        decisions = act.plan(self.world, grain)
+        self.moments = []
+        for decision in decisions:
+            self.decide(decision)
+
+    def decide(self, decision: Decision) -> None:
+        """Carry out one decision, and note its sentences."""
+        act, self._heard = act_sentence(self.world, decision), []
+        silence = arrival_sentence(self.world, decision)
+        self.world.decide(decision)
+        self.decisions.append(decision)
+        sentences = [act, *self._heard] if act else self._heard or [silence]
+        self.moments.append(Moment(self.world.step, self.world.now, tuple(sentences)))
+
+
+Watch = Callable[[SceneRunner, Line | None, str], None]
+"""Called after the start (without a line), and after each note and act; the text says why an act
+was impossible."""
+
+
+def nobody(runner: SceneRunner, line: Line | None, trouble: str) -> None:
+    """Watch nothing."""
+
+
+def play(scene: Scene, watch: Watch = nobody) -> Result:
+    """Play a scene from its start to its last line, and compare."""
+    (runner, trouble), result = begin(scene, watch), Result(scene)
+    if trouble:
+        result.mismatches.append(Mismatch(Line(0, "", "its start"), (trouble,)))
+        result.updated = list(scene.source)
+        return result
+    lines = {line.number: line for line in scene.body}
+    for number, source in enumerate(scene.source, 1):
+        line = lines.get(number)
+        found = [] if line is None else _play_line(runner, line, result, watch)
+        result.updated += found or [source]
+        if result.stopped:
+            result.updated += scene.source[number:]
+            break
+    _judge_the_end(runner, result)
+    result.decisions = runner.decisions
+    return result
+
+
+def improvise(scene: Scene, watch: Watch = nobody) -> Result:
+    """Play the acts of a scene in another setup as far as possible, without comparing results."""
+    runner, _ = begin(scene, watch)
+    for line in scene.body:
+        trouble = _try(runner, line.act, scene.grain) if line.act else ""
+        if not line.is_expected:
+            watch(runner, line, trouble)
+    return Result(scene, runner.decisions)
+
+
+def begin(scene: Scene, watch: Watch = nobody) -> tuple[SceneRunner, str]:
+    """Build the world of a scene and play its `start`; the text says why an act was impossible."""
+    runner = SceneRunner(scene.setup)
+    troubles = [_try(runner, act, scene.grain) for act in scene.start]
+    trouble = " ".join(trouble for trouble in troubles if trouble)
+    watch(runner, None, trouble)
+    return runner, trouble
+
+
+def _try(runner: SceneRunner, act: Act, grain: Grain) -> str:
+    """Carry out an act; the text says why it was impossible."""
+    try:
+        runner.do(act, grain)
+    except UserError as error:
+        runner.moments = []
+        return str(error)
+    return ""
+
+
+def _play_line(runner: SceneRunner, line: Line, result: Result, watch: Watch) -> list[str]:
+    """Do an act or compare an expected line; give the right lines, if it is wrong."""
+    if not line.is_expected:
+        trouble = _try(runner, line.act, result.scene.grain) if line.act else ""
+        if trouble:
+            result.mismatches.append(Mismatch(line, (trouble,)))
+            result.stopped = True
+        watch(runner, line, trouble)
+        return []
+    result.checked += 1
+    found = compare(runner, line)
+    if found is None:
+        return []
+    result.mismatches.append(Mismatch(line, tuple(found) or ("nothing of the kind",)))
+    return [f"{line.sign} {text}" for text in _rewritten(line, found)]
+
+
+def _judge_the_end(runner: SceneRunner, result: Result) -> None:
+    """A scene that expects no broken invariant must break none."""
+    if result.scene.is_about_a_violation:
+        return
+    end = Line(len(result.scene.source) + 1, "!", "safe")
+    for violation in runner.judge.violations:
+        found = f"violated: {violation.name}. {violation.sentence}"
+        result.mismatches.append(Mismatch(end, (found,)))
+
+
+# --- comparing ------------------------------------------------------------------------------------
+
+
+def compare(runner: SceneRunner, line: Line) -> Sequence[str] | None:
+    """None if the line is as expected, else the result."""
+    match line.sign:
+        case ">":
+            return absent(line.text, _states_of(runner.world, line.text))
+        case "|":
+            return absent(line.text, runner.sentences_told)
+        case "=":
+            return absent(line.text, _client_of(runner.world, line.text))
+        case "?":
+            holds = conditions.parse(line.text, runner.world.member_ids).holds(runner.world)
+            return None if holds else ["it does not hold", *state_lines(runner.world)]
+        case _:
+            return absent(line.text, verdicts(runner.judge))
+
+
+def absent(expected: str, found: Sequence[str]) -> Sequence[str] | None:
+    """None if one of the texts found is the expected one, else all of them."""
+    parts = re.split(r"…|\.\.\.", expected)
+    pattern = ".*".join(re.escape(part) for part in parts)
+    return None if expected and any(re.fullmatch(pattern, text) for text in found) else found
+
+
+def _states_of(world: World, expected: str) -> Sequence[str]:
+    """The state line of the member that the line speaks of; of all if of none."""
+    name = expected.split(" ")[0]
+    return [line for line in state_lines(world) if not name or line.startswith(f"{name} ")]
+
+
+def _client_of(world: World, expected: str) -> Sequence[str]:
+    name = expected.split(" ")[0]
+    record = world.clients.get(int(name[1:]))
+    return [client_line(record)] if record is not None else []
+
+
+def verdicts(judge: Judge) -> list[str]:
+    """The verdict on a run: `safe`, or each invariant that was broken."""
+    return [f"violated: {one.name}" for one in judge.violations] or ["safe"]
+
+
+# --- rewriting ------------------------------------------------------------------------------------
+
+
+def _rewritten(line: Line, found: Sequence[str]) -> Iterable[str]:
+    """The right lines; a line that can't be derived from the run stays as it is."""
+    if line.sign == "?" or not found:
+        return [line.text]
+    if line.sign == "|" and line.text:
+        begun = [text for text in found if text.startswith(line.text.rstrip("…. "))]
+        return begun[:1] or get_close_matches(line.text, found, n=1, cutoff=0.0)
+    return found if not line.text or line.sign == ">" else found[:1]
+
+
+def with_broken_rule(scene: Scene, rule: str) -> Scene:
+    """The same scene with a broken rule at all members."""
+    broken = tuple(sorted({*scene.setup.broken_rules, rule}))
+    return replace(scene, setup=replace(scene.setup, broken_rules=broken))

@@ -1,0 +1,186 @@
+"""Deciding: what each decision does to the world, and which input a member gets.
+
+For most decisions that is: find the member that it concerns, move the clock to the time when it was
+due, feed the member one input, and carry out the effects.
+
+    decide(world, Deliver(1, 2, 5))
+        now       = when message 5 of S1>S2 arrives
+        effects   = S2's member.step(MessageReceived(...))
+        WriteWal    -> S2's disk has more records
+        SyncWal     -> a sync is under way, done in 2 ms: the decision Sync(2) will be due then
+        SendMessage -> a message is on its way: Deliver(2, 1, 3) will be due when it arrives
+
+Here are the decisions that follow from the run itself, and those of clients. All others are on the
+page `interventions`. An impossible decision (about a message that is gone, or a dead member) raises
+`Impossible` and changes nothing, so that the shrinker can just try.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.core.member.inputs import (
+    ApplyDue,
+    DatabaseMeasured,
+    MessageReceived,
+    RequestCancelled,
+    RequestSubmitted,
+    SnapshotReported,
+    SnapshotSaved,
+    TimerFired,
+    WallClockRead,
+    WalSynced,
+)
+from learnetcd.core.member.request import Answer, Outcome, Request
+from learnetcd.core.tracing import member_name
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.decisions import (
+    ApplyCommitted,
+    Cancel,
+    Decision,
+    Deliver,
+    FireTimer,
+    Impossible,
+    KeepSnapshot,
+    MeasureDatabase,
+    Report,
+    SetWallClock,
+    Submit,
+    Sync,
+)
+from learnetcd.simulator.disks.disk import DiskFailed
+from learnetcd.simulator.interventions import intervene
+from learnetcd.simulator.network import packet_name
+
+if TYPE_CHECKING:
+    from learnetcd.simulator.machine import Machine, Task
+    from learnetcd.simulator.world import World
+
+
+def decide(world: World, decision: Decision) -> None:
+    """Carry out one decision, or raise `Impossible` and change nothing."""
+    match decision:
+        case Deliver():
+            _deliver(world, decision)
+        case Sync(member, batch):
+            _sync(world, world.living(member), batch)
+        case ApplyCommitted(member, through):
+            _apply(world, world.living(member), through)
+        case FireTimer(member):
+            _fire_timer(world, world.living(member))
+        case Submit(member, request_id, request):
+            _submit(world, member, request_id, request)
+        case Cancel(member, request_id):
+            _cancel(world, world.living(member), request_id)
+        case KeepSnapshot(member):
+            _keep_snapshot(world, world.living(member))
+        case SetWallClock(member, wall_ms):
+            _set_wall_clock(world, world.living(member), wall_ms)
+        case MeasureDatabase(member, size):
+            _measure_database(world, world.living(member), size)
+        case Report(member, peer):
+            _report(world, world.living(member), peer)
+        case _:
+            intervene(world, decision)
+
+
+def _deliver(world: World, decision: Deliver) -> None:
+    key = (decision.sender, decision.receiver, decision.number, decision.copy)
+    packet = world.packet(key)
+    if packet.held:
+        raise Impossible(f"Message {packet_name(key)} is held: release it first.")
+    if world.paused(packet.receiver):
+        raise Impossible(f"{member_name(packet.receiver)} is paused: resume it first.")
+    world.happens(packet.arrives_at, packet.sent_in)
+    if not world.alive(packet.receiver) or world.network.blocked(packet):
+        world.lose(key)
+        return
+    world.network.take(key)
+    world.report_on(packet, delivered=True)
+    machine = world.own(packet.receiver)
+    world.feed(machine, MessageReceived(machine.clock(world.now), packet.message))
+
+
+def _sync(world: World, machine: Machine, batch: int) -> None:
+    sync = machine.sync
+    what = f"a sync of batch {batch} under way" if batch else "a sync under way"
+    is_too_early = sync is not None and 0 < batch < sync.number
+    _task_happens(world, machine, None if is_too_early else sync, what)
+    done = machine.finish_sync(world.now, batch)
+    world.feed(machine, WalSynced(machine.clock(world.now), done))
+
+
+def _apply(world: World, machine: Machine, through: int) -> None:
+    task = _task_happens(world, machine, machine.apply, "anything to apply")
+    if not 0 < through < task.number:
+        machine.apply = None
+    world.feed(machine, ApplyDue(machine.clock(world.now), through or task.number))
+
+
+def _fire_timer(world: World, machine: Machine) -> None:
+    _task_happens(world, machine, machine.timer, "a timer running")
+    world.feed(machine, TimerFired(machine.clock(world.now)))
+
+
+def _keep_snapshot(world: World, machine: Machine) -> None:
+    oldest = machine.snapshots[0][0] if machine.snapshots else None
+    _task_happens(world, machine, oldest, "a snapshot of its own under way")
+    try:
+        index = machine.finish_snapshot()
+    except DiskFailed as failed:
+        world.panic(world.member(machine.id), str(failed))
+        return
+    world.feed(machine, SnapshotSaved(machine.clock(world.now), index))
+
+
+def _task_happens(world: World, machine: Machine, task: Task | None, what: str) -> Task:
+    if task is None:
+        raise Impossible(f"{member_name(machine.id)} does not have {what}.")
+    world.happens(task.due, task.asked_in)
+    return task
+
+
+def _set_wall_clock(world: World, machine: Machine, wall_ms: int) -> None:
+    world.happens(world.now)
+    world.feed(machine, WallClockRead(machine.clock(world.now), wall_ms))
+
+
+def _measure_database(world: World, machine: Machine, size: int) -> None:
+    world.happens(world.now)
+    world.feed(machine, DatabaseMeasured(machine.clock(world.now), size))
+
+
+def _report(world: World, machine: Machine, peer: int) -> None:
+    report = world.network.find_report(machine.id, peer)
+    if report is None:
+        name, other = member_name(machine.id), member_name(peer)
+        raise Impossible(f"{name} does not wait for a report about a snapshot for {other}.")
+    world.happens(report.at, report.sent_in)
+    world.network.take_report(report)
+    clock = machine.clock(world.now)
+    world.feed(machine, SnapshotReported(clock, peer, report.delivered))
+
+
+def _submit(world: World, member: int, request_id: int, request: Request) -> None:
+    last_id = world.clients.last_id
+    if request_id <= last_id and not world.setup.beginnings:
+        raise Impossible(f"Request ids grow: c{request_id} can't follow c{last_id}.")
+    alive = world.alive(member)
+    machine = world.living(member) if alive else world.machine(member)
+    world.happens(world.now)
+    world.clients.ask(ClientRecord(request_id, member, request, world.now, world.step))
+    if alive:
+        clock = machine.clock(world.now)
+        world.feed(machine, RequestSubmitted(clock, request_id, request))
+    else:
+        # The connection is refused: the client knows that nothing happened.
+        world.clients.answer(request_id, Answer(Outcome.REFUSED), world.now, world.step)
+
+
+def _cancel(world: World, machine: Machine, request_id: int) -> None:
+    waiting = (*world.clients.pending, *world.clients.watching)
+    if request_id not in waiting or world.clients[request_id].member != machine.id:
+        raise Impossible(f"Client c{request_id} waits for nothing at {member_name(machine.id)}.")
+    world.happens(world.now)
+    world.clients.leave(request_id, world.now, world.step)
+    world.feed(machine, RequestCancelled(machine.clock(world.now), request_id))

@@ -1,0 +1,173 @@
+"""The child: a process that puts a mutant into its own code, runs checks, and reports the result.
+
+    python -m learnetcd.verification.jobs.child B03 swarm 1 100 1 5.0
+    {"seed": 1, "steps": 5177, "entries": 190}                                one line for each seed
+    {"seed": 2, "steps": 812, "entries": 9, "found": "G5 leader completeness", ...}
+
+    python -m learnetcd.verification.jobs.child B03 scenes cut-leader
+    python -m learnetcd.verification.jobs.child B03 tests tests/paper
+    python -m learnetcd.verification.jobs.child sound swarm 1 100 1 5.0          nothing is broken
+    python -m learnetcd.verification.jobs.child sound crashes 2 100 2 inf
+    python -m learnetcd.verification.jobs.child sound search random_walk own-term 3 60 60.0 1
+    python -m learnetcd.verification.jobs.child --own mine.py sound swarm 1 100 1 5.0
+
+A mutant needs a process that has imported nothing of the core yet (`patching`), so this page
+imports the core inside its functions. Only this process ever loads a mutant: no command and no
+environment variable can break a member that serves clients.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import json
+import os
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, TextIO
+
+from learnetcd.verification.jobs.pool import SOUND, Report, cpu_seconds
+from learnetcd.verification.mutation.mutants import MUTANTS
+from learnetcd.verification.mutation.patching import patch
+
+if TYPE_CHECKING:
+    from learnetcd.session.student_code.file import StudentCode
+
+
+def main(words: Sequence[str]) -> int:
+    """Load the mutant, run the check, and report."""
+    yours: tuple[StudentCode, ...] = ()
+    reported = sys.stdout
+    if words[0] == "--own":
+        _, file, *words = words
+        reported = kept_from_prints()
+        yours = (read_yours(file),)
+    name, check, *rest = words
+    if name != SOUND:
+        patch(next(mutant for mutant in MUTANTS if mutant.id == name))
+    try:
+        for report in CHECKS[check](rest, *yours):
+            print(json.dumps(report), file=reported, flush=True)
+        if yours:
+            leave_at_once()
+    except KeyboardInterrupt:
+        return 130
+    except BrokenPipeError:
+        os._exit(141)  # the parent is gone; no traceback about that
+    return 0
+
+
+def kept_from_prints() -> TextIO:
+    """The pipe to the parent, for reports alone: prints of a learner's file go elsewhere."""
+    kept = os.fdopen(os.dup(1), "w", encoding="utf-8")
+    nowhere = os.open(os.devnull, os.O_WRONLY)
+    os.dup2(nowhere, 1)
+    os.close(nowhere)
+    return kept
+
+
+def read_yours(file: str) -> StudentCode:
+    """Load a learner's own code, in a process with a limit on its memory."""
+    from learnetcd.session.student_code.file import load
+    from learnetcd.session.student_code.subprocess_run import limit
+    from learnetcd.session.student_code.trial import BYTES
+
+    limit(BYTES)
+    return load(Path(file))
+
+
+def leave_at_once() -> None:
+    """End, even if a thread of a learner's file still runs."""
+    from learnetcd.session.student_code.subprocess_run import leave
+
+    leave()
+
+
+def seeds(check: str, words: Sequence[str], own: StudentCode | None = None) -> Iterator[Report]:
+    """Try every `stride`-th seed, until one finds something or time is up."""
+    from learnetcd.verification.jobs.seeds import CHECKS
+
+    first, end, stride, seconds, *hint = words
+    for seed in range(int(first), int(end), int(stride)):
+        if cpu_seconds() > float(seconds):
+            return
+        report = CHECKS[check](seed, own, *hint)
+        yield report | {"cpu": cpu_seconds()}
+        if "found" in report:
+            return
+
+
+def search(words: Sequence[str], own: StudentCode | None = None) -> Iterator[Report]:
+    """Run the model checker."""
+    from learnetcd.verification.jobs import searches
+
+    return searches.search(words, own)
+
+
+def scenes(names: Sequence[str]) -> Iterator[Report]:
+    """Play scenes; one with a wrong expected line has found something."""
+    from learnetcd.simulator.language.library import load_scene
+    from learnetcd.simulator.language.scene_runner import play
+
+    for name in names:
+        try:
+            result = play(load_scene(name))
+            sentence = "\n".join(str(mismatch) for mismatch in result.mismatches)
+        except Exception as error:  # an assertion of a broken member, most of all
+            sentence = f"{type(error).__name__}: {error}"
+        report: Report = {"scene": name, "cpu": cpu_seconds()}
+        if sentence:
+            report |= {"found": f"scene {name}", "sentence": sentence}
+        yield report
+
+
+def tests(words: Sequence[str]) -> Iterator[Report]:
+    """Run tests until one fails."""
+    try:
+        import pytest
+    except ImportError:
+        yield {"tests": 0, "cpu": cpu_seconds()}
+        return
+
+    class Listener:
+        """Notes how each test ends."""
+
+        failed = ""
+        passed = 0
+
+        def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+            """Note the first that fails."""
+            self.passed += report.when == "call" and report.passed
+            if report.failed and not self.failed:
+                self.failed = report.nodeid
+
+        def pytest_collectreport(self, report: pytest.CollectReport) -> None:
+            """A mutant may be so broken that tests can't even be read."""
+            if report.failed and not self.failed:
+                self.failed = report.nodeid
+
+    listener = Listener()
+    options = ["-x", "-q", "-p", "no:cacheprovider", "--no-header", "--durations=0"]
+    with contextlib.redirect_stdout(io.StringIO()):
+        pytest.main([*options, *words], plugins=[listener])
+    found: Report = {"tests": listener.passed, "cpu": cpu_seconds()}
+    if listener.failed:
+        name = listener.failed.rpartition("::")[2] or listener.failed
+        found |= {"found": f"test {name}", "sentence": listener.failed}
+    yield found
+
+
+CHECKS: dict[str, Callable[..., Iterator[Report]]] = {
+    "swarm": partial(seeds, "swarm"),
+    "crashes": partial(seeds, "crashes"),
+    "search": search,
+    "scenes": scenes,
+    "tests": tests,
+}
+"""All checks of a child."""
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

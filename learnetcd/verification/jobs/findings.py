@@ -1,0 +1,218 @@
+"""Findings: the output of `learnetcd check model`.
+
+    $ learnetcd check model --broken own-term
+    ...
+    L1 own-term commit was broken, by 16 decisions (found with 41, in 0.9 s):
+
+       1  S1 stands ...
+       ...
+      16  S2 committed entry 1 ...
+
+      learnetcd tui --recording search-own-term.recording --step 15
+      learnetcd replay LE1-eNpV...
+
+A finding is shrunk, told in sentences, written to a recording, and given a share code. A control
+run follows: the same decisions with the rule switched on must break nothing.
+
+Exit code 1 if nothing is found for a broken rule, or if something is found while all rules are on.
+"""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from learnetcd.core.raft.broken_rules import BROKEN_RULES, BrokenRule
+from learnetcd.errors import UserError, unknown_name
+from learnetcd.session.student_code.adapters import with_student_code
+from learnetcd.session.student_code.file import StudentCode
+from learnetcd.session.student_code.trial import loaded_after_trial
+from learnetcd.simulator.decisions import Decision, parse
+from learnetcd.simulator.language.library import load_scene
+from learnetcd.simulator.language.scene_runner import SceneRunner
+from learnetcd.simulator.recording import Recording
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.share import code_of
+from learnetcd.simulator.timeline import Timeline
+from learnetcd.text import count
+from learnetcd.verification.jobs import runner
+from learnetcd.verification.jobs.pool import SOUND, Report
+from learnetcd.verification.jobs.progress_line import ProgressLine
+from learnetcd.verification.shrinking import Broken, breaks, shrink, wishes_of
+
+LONGEST = 240
+"""A sentence with more characters loses its middle."""
+
+ALL = "all"
+"""Stands for every broken rule, one after the other."""
+
+
+@dataclass(frozen=True, slots=True)
+class Shrunk:
+    """A finding, as short as it gets."""
+
+    setup: Setup
+    broken: Broken
+    found_with: int
+    """The number of decisions before shrinking."""
+
+    @property
+    def what(self) -> str:
+        """The invariant."""
+        return f"{self.broken.violation.invariant} {self.broken.violation.name}"
+
+
+def run_search(args: Namespace) -> int:
+    """`learnetcd check model`: does any order of events break an invariant?"""
+    if args.broken not in (None, ALL, *BROKEN_RULES):
+        raise unknown_name("rule", args.broken, [ALL, *BROKEN_RULES])
+    if args.broken and args.own:
+        raise UserError(
+            "--own and --broken don't go together: a finding could come from your code or from the "
+            "broken rule. Leave one of them out."
+        )
+    runner.refuse_own_code_elsewhere(args.own, args.on)
+    if args.scene:
+        load_scene(args.scene)  # a mistake in it is reported here, not by the children
+    own = loaded_after_trial(Path(args.own)) if args.own else None
+    if args.broken == ALL:
+        return search_for_all(args)
+    explored = explore(args, args.broken or SOUND)
+    if explored.found is None:
+        print(seen_line(explored))
+        if args.broken is None:
+            print("Every invariant held in every state.")
+            return 0
+        print(f"No run was found that breaks an invariant without the rule {args.broken}.")
+        return 1
+    shrunk = shrunk_of(explored.found, own)
+    print(f"Found in {explored.elapsed:.1f} s. {seen_line(explored)}")
+    print_finding(shrunk, BROKEN_RULES.get(args.broken), own)
+    return 0 if args.broken else 1
+
+
+def search_for_all(args: Namespace) -> int:
+    """Every broken rule, one line for each."""
+    missing = []
+    for rule in BROKEN_RULES.values():
+        explored = explore(args, rule.name)
+        if explored.found is None:
+            missing.append(rule.name)
+            print(f"{rule.name:<24} NOTHING FOUND in {explored.elapsed:.0f} s", flush=True)
+            continue
+        shrunk = shrunk_of(explored.found)
+        print(
+            f"{rule.name:<24} {shrunk.what:<32} {explored.elapsed:5.1f} s "
+            f"{explored.transitions:>9,} steps   {shrunk.found_with:>3} -> "
+            f"{len(shrunk.broken.decisions):>3} decisions",
+            flush=True,
+        )
+    print(f"{len(BROKEN_RULES) - len(missing)} of {len(BROKEN_RULES)} broken rules found.")
+    if missing:
+        print(f"Nothing was found for: {', '.join(missing)}.")
+    return 1 if missing else 0
+
+
+def explore(args: Namespace, rule: str) -> runner.Explored:
+    """Search, with a progress line on the terminal."""
+    explored, progress = runner.Explored(), ProgressLine()
+    for explored in runner.explore(
+        rule,
+        members=args.members,
+        depth=args.depth,
+        seconds=60 * args.minutes,
+        seed=args.seed,
+        scene=args.scene or "",
+        own=args.own or "",
+        on=args.on,
+    ):
+        progress.show(explored.elapsed, f"{rule}: {seen_line(explored)}")
+    progress.end()
+    return explored
+
+
+def seen_line(explored: runner.Explored) -> str:
+    """The numbers so far."""
+    spread, random_walk = explored.spread, explored.random_walk
+    rate = explored.transitions / explored.elapsed if explored.elapsed else 0.0
+    depth, steps = spread.get("complete", 0), f"{explored.transitions:,} steps, {rate:,.0f} steps/s"
+    if explored.searches:  # they share no memory, so their distinct states can't be added up
+        return f"{count(explored.searches, 'seed')} (all states to depth {depth}); {steps}."
+    return (
+        f"{spread.get('states', 0):,} distinct states level by level (all of them to depth "
+        f"{depth}), {random_walk.get('states', 0):,} in random walks; {steps}."
+    )
+
+
+def shrunk_of(report: Report, own: StudentCode | None = None) -> Shrunk:
+    """Shrink a finding."""
+    setup = Setup.parse(report["setup"])
+    if own is not None:
+        setup = with_student_code(setup, own)
+    decisions = [parse(line) for line in report["decisions"]]
+    return Shrunk(setup, shrink(setup, decisions, report["invariant"]), len(decisions))
+
+
+# -- telling -------------------------------------------------------------------------------------
+
+
+def print_finding(shrunk: Shrunk, rule: BrokenRule | None, own: StudentCode | None = None) -> None:
+    """Print a finding step by step, and the commands that replay it."""
+    setup, decisions = shrunk.setup, shrunk.broken.decisions
+    if rule is not None:
+        print(f"\nSwitched off: {rule.name}. {rule.sentence}")
+    print(
+        f"\n{shrunk.what} was broken, by {len(decisions)} decisions "
+        f"(found with {shrunk.found_with}):\n"
+    )
+    for number, sentences in enumerate(story(setup, decisions), 1):
+        for place, sentence in enumerate(sentences):
+            print(f"  {number if not place else '':>3}  {shortened(sentence)}")
+    print(f"\n  {shrunk.broken.violation}.")
+    if rule is not None or own is not None:
+        print(f"  {control(setup, decisions)}")
+    print(f"\n{ways_to_see(shrunk, rule, own)}")
+
+
+def shortened(sentence: str) -> str:
+    """A long sentence without its middle."""
+    return sentence if len(sentence) < LONGEST else f"{sentence[:60]} ... {sentence[-30:]}"
+
+
+def story(setup: Setup, decisions: Sequence[Decision]) -> list[tuple[str, ...]]:
+    """The sentences of each decision."""
+    runner = SceneRunner(setup)
+    for decision in decisions:
+        runner.decide(decision)
+    return [moment.sentences for moment in runner.moments]
+
+
+def control(setup: Setup, decisions: Sequence[Decision]) -> str:
+    """The result of the same decisions with the rule on, and with the reference code."""
+    wishes = wishes_of(setup, decisions)
+    if setup.parts:
+        otherwise = "With the reference in place of yours"
+    else:
+        otherwise = "With the rule switched on"
+    if breaks(replace(setup, broken_rules=(), parts=()), wishes) is None:
+        return f"{otherwise}, the same decisions break nothing."
+    return f"{otherwise}, the same decisions break an invariant, too: that is a bug in learnetcd."
+
+
+def ways_to_see(shrunk: Shrunk, rule: BrokenRule | None, own: StudentCode | None = None) -> str:
+    """Write the recording, and give the commands that open it."""
+    path = Path(f"search-{rule.name if rule else 'own' if own else 'finding'}.recording")
+    decisions = shrunk.broken.decisions
+    timeline = Timeline(shrunk.setup)
+    for decision in decisions:
+        timeline.decide(decision)
+    title = f"{shrunk.what}{f' without {rule.name}' if rule else ''}"
+    code = f"  learnetcd replay {code_of(shrunk.setup, decisions)}"
+    try:
+        path.write_text(Recording.of(timeline, title).text(), encoding="utf-8")
+    except OSError as error:
+        return f"{code}\n  {path} can't be written here: {error.strerror}."
+    way = f"  learnetcd tui --recording {path} --step {len(decisions) - 1}"
+    return f"{way} --own {own.path}" if own is not None else f"{way}\n{code}"

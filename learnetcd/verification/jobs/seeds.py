@@ -1,0 +1,64 @@
+"""Seeds: what a check reports of one seed.
+
+    swarm(41)      {"seed": 41, "steps": 5231, "entries": 190, "on_files": False}
+    swarm(42)      {"seed": 42, "steps": 817, ..., "found": "G1 election safety", "recording": ...}
+    crashes(41)    {"seed": 41, "points": 1020}
+
+Everything follows from the seed, and no seed needs another one. So a check is many independent
+runs, and any process on any machine can do the next one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from learnetcd.session.student_code.file import StudentCode
+from learnetcd.simulator.setup import FILES
+from learnetcd.simulator.share import code_of
+from learnetcd.verification.crash_points.crashes import Crashes
+from learnetcd.verification.jobs.pool import Report
+from learnetcd.verification.jobs.runner import RANDOM_WALK, SPREAD
+from learnetcd.verification.jobs.searches import search
+from learnetcd.verification.random_runs.swarm import run
+from learnetcd.verification.random_runs.swarm_plans import plan_of
+
+
+def swarm(seed: int, own: StudentCode | None = None, hint: str = "any") -> Report:
+    """One random run."""
+    plan = plan_of(seed, hint)
+    plan.own = own
+    one = run(plan)
+    report: Report = {
+        "seed": seed,
+        "steps": one.steps,
+        "entries": one.committed,
+        "on_files": one.setup.disks == FILES,
+    }
+    if one.finding is not None:
+        report |= {
+            "found": one.finding.what,
+            "sentence": one.finding.sentence,
+            "recording": one.recording().text(),
+            "code": code_of(one.setup, one.decisions),
+        }
+    return report
+
+
+def crashes(seed: int, own: StudentCode | None = None) -> Report:
+    """One workload of a disk, with all its crashes; a learner's parts have no disk."""
+    one = Crashes(seed)
+    one.try_all()
+    report: Report = {"seed": seed, "points": one.points}
+    if one.loss is not None:
+        report |= {"found": one.loss.call, "sentence": one.loss.sentence}
+    return report
+
+
+def model(seed: int, limits: Sequence[str], scene: Sequence[str]) -> Report:
+    """One short search of the model checker: level by level for odd seeds, else at random."""
+    *_, last = search([SPREAD if seed % 2 else RANDOM_WALK, *limits, str(seed), *scene])
+    return last
+
+
+CHECKS: dict[str, Callable[..., Report]] = {"swarm": swarm, "crashes": crashes, "model": model}
+"""The checks that try one seed after the other."""

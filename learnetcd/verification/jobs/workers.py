@@ -1,0 +1,138 @@
+"""The workers of a scheduler: they do the runs of a check, on as many machines as there are.
+
+    dask scheduler                               on one machine
+    dask worker ... tcp://scheduler:8786         on each, for each core
+    tried("tcp://scheduler:8786", "swarm", range(1, 100))
+
+dask.distributed brings each seed to a worker, and the report home. When a worker dies, another one
+does its seeds. Every process needs this version of learnetcd, or a seed would be another run there.
+"""
+
+from __future__ import annotations
+
+import gc
+import logging
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
+from itertools import islice
+from typing import TYPE_CHECKING, Any
+
+from learnetcd.errors import UserError
+from learnetcd.extras import how_to_add
+from learnetcd.verification.jobs.pool import Report
+from learnetcd.verification.jobs.seeds import CHECKS
+
+if TYPE_CHECKING:
+    from distributed import Client, Future
+
+ANSWER_S = 10
+"""The time in which a scheduler must answer, and have a first worker."""
+
+REPLACE_S = 60
+"""The time in which there must be a worker again, after all of them died."""
+
+AHEAD = 2
+"""The seeds under way for each thread of a worker: it need not wait for the next one."""
+
+
+def tried(address: str, check: str, seeds: range, *arguments: object) -> Iterator[Report]:
+    """Try these seeds there: a report for each, and a few times a second an empty one."""
+    with connected(address) as client:
+        left = iter(seeds)
+        running: dict[Future, int] = {}
+        checked: set[str] = set()
+        while True:
+            room = AHEAD * threads_of(client, address, checked) - len(running)
+            for seed in islice(left, max(0, room)):
+                running[client.submit(CHECKS[check], seed, *arguments, pure=False)] = seed
+            if not running:
+                return
+            for future in finished(running):
+                yield report_of(future, check, running.pop(future))
+            yield {}
+
+
+def threads_of(client: Client, address: str, checked: set[str]) -> int:
+    """How many threads the workers have; new workers must have our version."""
+    while not (threads := client.nthreads()):
+        wait_for_worker(client, address, REPLACE_S)
+    if not threads.keys() <= checked:
+        refuse_other_versions(client.get_versions(packages=["learnetcd"]))
+        checked.update(threads)
+    return sum(threads.values())
+
+
+def finished(running: Iterable[Future]) -> Iterable[Future]:
+    """Wait a moment for the next ones that are done."""
+    from distributed import wait
+
+    done: Iterable[Future] = ()
+    with suppress(TimeoutError):
+        done = wait(list(running), timeout=0.25, return_when="FIRST_COMPLETED").done
+    return done
+
+
+def report_of(future: Future, check: str, seed: int) -> Report:
+    """The report of a seed that is done."""
+    from distributed import KilledWorker
+
+    try:
+        report: Report = future.result()
+    except KilledWorker:
+        raise UserError(
+            f"Several workers died while they ran seed {seed}. Try it here: "
+            f"learnetcd check {check} --seed {seed}"
+        ) from None
+    return report
+
+
+@contextmanager
+def connected(address: str) -> Iterator[Client]:
+    """A connection to a scheduler that has workers."""
+    try:
+        from distributed import CancelledError, Client
+    except ImportError:
+        raise UserError(
+            f"--on needs a package that is not installed. Type: {how_to_add('dask')}"
+        ) from None
+    # What goes wrong is told in a sentence, not in the library's log.
+    logging.getLogger("distributed.client").setLevel(logging.CRITICAL + 1)
+    # A client that could not connect is closed when it is collected. If that happens while the
+    # next one starts, both want the same lock of the library, and wait for ever.
+    gc.collect()
+    try:
+        client = Client(address, timeout=ANSWER_S)
+    except (OSError, ValueError):
+        raise UserError(
+            f"No scheduler answers at {address}. `dask scheduler` starts one, and prints its "
+            "address, such as tcp://127.0.0.1:8786."
+        ) from None
+    with client:
+        wait_for_worker(client, address, ANSWER_S)
+        try:
+            yield client
+        except (OSError, CancelledError):
+            raise UserError(f"The scheduler at {address} does not answer any more.") from None
+
+
+def wait_for_worker(client: Client, address: str, seconds: int) -> None:
+    """Wait until the scheduler has one; there may be none yet, or none after a failure."""
+    try:
+        client.wait_for_workers(1, timeout=seconds)
+    except TimeoutError:
+        raise UserError(
+            f"The scheduler at {address} has no worker. This starts one for each core: "
+            f"dask worker --nworkers -1 --nthreads 1 {address}"
+        ) from None
+
+
+def refuse_other_versions(versions: dict[str, Any]) -> None:
+    """Refuse a scheduler or a worker without learnetcd, or with another version of it."""
+    places = {"The scheduler": versions["scheduler"]}
+    places |= {f"The worker {name}": found for name, found in versions["workers"].items()}
+    ours = versions["client"]["packages"]["learnetcd"]
+    for place, found in places.items():
+        theirs = found["packages"]["learnetcd"]
+        if theirs != ours:
+            has = f"has learnetcd {theirs}" if theirs else "has no learnetcd"
+            raise UserError(f"{place} {has}; install {ours} there, the version of this command.")

@@ -1,0 +1,340 @@
+r"""The model checker: it tries all runs within bounds, on the code that serves clients.
+
+                    first state
+              /         |         \
+       campaign S1  campaign S2  campaign S3      one state: the names of members do not matter
+          /    \
+      sync S1   crash S1                           level by level (*breadth first*)
+       /    \
+      ...   deliver S1>S2 1  ...
+
+A member is one function, and a fork of a world costs next to nothing. So the code itself is the
+model: from each state, the checker makes each move (`moves`) on a fork of its own; it skips states
+whose key (`state_key`) it has seen; and the judge checks the invariants after every step. The first
+finding has the fewest steps.
+
+Each level has two or three times as many states as the one before. The checker tries all states of
+a level up to `WIDTH`; of a wider level it picks that many at random, and from there on the search
+is no proof any more. It reports the last complete level. `random_walk` is the second way to go
+deep: one run after the other with random moves, and with bounds of its own for each run.
+
+**Moves that commute.** A message reaches S2, and the disk of S3 finishes: both orders lead to the
+same state.
+
+         s --- sync S3 ---> s'          The move from s'' is left out: it leads to the same state
+         |                   |          as the one from s'. Moves have an order (`rank`): after a
+      deliver             deliver       move of one member, a smaller move of another member is
+         v                   v          left out if it could have gone first.
+         s'' -- sync S3 ---> t
+
+The order must not matter to the judge either, so both moves must be *quiet*: they leave the memory
+of the judge as it is. And no state is lost: if the last move into t is left out, there is another
+way into t with a greater last move; this chain ends at a move that is not left out.
+
+Left out: liveness. A cluster that makes no progress breaks no invariant.
+
+Source: explicit-state model checking (Spin, TLC, Stateright); partial orders, Godefroid (1996).
+"""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, fields
+from operator import itemgetter
+
+from learnetcd.simulator.decisions import ApplyCommitted, Decision, Deliver, Sync
+from learnetcd.simulator.invariants.invariant import Violation
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.world import Impossible, World
+from learnetcd.verification.model.moves import Bounds, kind_of, moves
+from learnetcd.verification.model.start_states import StartState
+from learnetcd.verification.model.state_key import (
+    Key,
+    Known,
+    common_ghosts,
+    key_of,
+    names_members,
+)
+from learnetcd.verification.random_runs.swarm_plans import Chance
+
+WIDTH = 1_500
+"""The most worlds of a level: more would not fit into a small machine's memory."""
+
+MOST_KEYS = 2_000_000
+"""The most keys in memory, about 150 MB. After that the memory is cleared and fills again."""
+
+WANDERING = 1_000
+"""The stream of random numbers, one for each start state."""
+
+ENDED = object()
+
+
+@dataclass(frozen=True, slots=True)
+class Path:
+    """The way to a state, shared by all states after it."""
+
+    before: Path | None
+    decision: Decision
+
+    def decisions(self) -> list[Decision]:
+        """The decisions since the start state."""
+        found: list[Decision] = []
+        path: Path | None = self
+        while path is not None:
+            found.append(path.decision)
+            path = path.before
+        return found[::-1]
+
+
+@dataclass(frozen=True, slots=True)
+class State:
+    """A state that the search goes on from."""
+
+    world: World
+    bounds: Bounds
+    path: Path | None
+    known: Known
+    symmetric: bool
+    """Whether members may be renamed without a difference."""
+    left_out: frozenset[Decision] = frozenset()
+    """Moves that lead to the same states as others."""
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """A run that breaks an invariant."""
+
+    setup: Setup
+    decisions: tuple[Decision, ...]
+    violation: Violation
+
+
+def let_garbage_wait() -> None:
+    """Let Python collect garbage less often: for a process that does nothing but search.
+
+    Each collection looks through thousands of living worlds; that took a third of the time. The
+    garbage that waits meanwhile takes some ten megabytes.
+    """
+    gc.set_threshold(100_000, 50, 50)
+
+
+class Search:
+    """The states seen so far, from all start states."""
+
+    def __init__(self, *, depth: int) -> None:
+        """Begin without states."""
+        self.depth = depth
+        """The most decisions of a run, counted from its start state."""
+        self.keys: set[Key] = set()
+        self.transitions = 0
+        self.left_out = 0
+        """Moves that were not made, because they commute with others."""
+        self._complete: dict[str, int] = {}
+        self.found: Found | None = None
+
+    @property
+    def complete_to(self) -> int:
+        """Up to this depth all states within the bounds were seen, from each start state."""
+        return min(self._complete.values(), default=0)
+
+    def rounds(
+        self, beginnings: Sequence[StartState], bounds: Bounds | None, seed: int
+    ) -> Iterator[None]:
+        """Search from several start states in turn: within bounds level by level, or at random.
+
+        Their states don't overlap: a later start state has the same bounds, and a higher term.
+        """
+        turns = []
+        for number, beginning in enumerate(beginnings):
+            chance = Chance(seed, WANDERING + number)
+            if bounds is None:
+                turns.append(self.random_walk(beginning, chance))
+            else:
+                turns.append(self.spread(beginning, bounds, chance))
+        while turns:
+            for turn in list(turns):
+                if next(turn, ENDED) is ENDED:
+                    turns.remove(turn)
+                if self.found:
+                    return
+                yield
+
+    # -- level by level ---------------------------------------------------------------------------
+
+    def spread(self, beginning: StartState, bounds: Bounds, chance: Chance) -> Iterator[None]:
+        """Try everything, level by level; yields after each state, so that the caller can stop."""
+        world, before = beginning.reach()
+        if self._is_broken(world, before):
+            return
+        symmetric = not (bounds.changes or names_members(world))
+        key, known = key_of(world, bounds, {}, symmetric=symmetric)
+        self._see(key)
+        self._complete[beginning.name] = 0
+        level = [State(world, bounds, None, known, symmetric)]
+        is_whole = True
+        for depth in range(1, self.depth + 1):
+            following: list[State] = []
+            arrived = 0
+            for state in level:
+                for child in self._children(state, before):
+                    arrived += 1
+                    if len(following) < WIDTH:
+                        following.append(child)
+                    elif (place := chance.below(arrived)) < WIDTH:  # all with the same probability
+                        following[place] = child
+                if self.found is not None:
+                    return
+                yield
+            if is_whole:
+                self._complete[beginning.name] = depth
+            is_whole = is_whole and arrived <= WIDTH
+            level = following
+
+    def _children(self, state: State, before: list[Decision]) -> Iterator[State]:
+        """The states after this one that were not seen yet."""
+        quiet: list[tuple[Decision, int, Rank]] = []
+        ghosts = common_ghosts(state.world.judge)
+        ranked = [(rank(state.world, move), move) for move in moves(state.world, state.bounds)]
+        for its_rank, decision in sorted(ranked, key=itemgetter(0)):
+            if decision in state.left_out:
+                self.left_out += 1
+                continue
+            world = state.world.fork()
+            if not self._moved(world, decision):
+                continue
+            path = Path(state.path, decision)
+            if self._is_broken(world, before, path):
+                return
+            bounds = state.bounds.after(decision)
+            key, known = key_of(world, bounds, state.known, symmetric=state.symmetric)
+            mover = who_moves(decision)
+            left_out: frozenset[Decision] = frozenset()
+            if mover and common_ghosts(world.judge) == ghosts:
+                left_out = frozenset(d for d, who, r in quiet if who != mover and r < its_rank)
+                quiet.append((decision, mover, its_rank))
+            if self._see(key):
+                yield State(world, bounds, path, known, state.symmetric, left_out)
+
+    # -- by chance --------------------------------------------------------------------------------
+
+    def random_walk(self, beginning: StartState, chance: Chance) -> Iterator[None]:
+        """One run after the other with random moves; yields after each run."""
+        start, before = beginning.reach()
+        if self._is_broken(start, before):
+            return
+        while self.found is None:
+            world, bounds = start.fork(), drawn(chance)
+            deaf = chance.pick((0, *world.member_ids))  # no message reaches it; 0: none is cut off
+            path: Path | None = None
+            known: Known = {}
+            for _ in range(self.depth):
+                possible = [m for m in moves(world, bounds) if not deaf or receiver_of(m) != deaf]
+                if not possible:
+                    break
+                decision = chosen(possible, chance)
+                if not self._moved(world, decision):
+                    continue
+                path = Path(path, decision)
+                bounds = bounds.after(decision)
+                if self._is_broken(world, before, path):
+                    return
+                key, known = key_of(world, bounds, known, symmetric=False)
+                self._see(key)
+            yield
+
+    # -- both -------------------------------------------------------------------------------------
+
+    def _moved(self, world: World, decision: Decision) -> bool:
+        """Make a move, if it is possible."""
+        try:
+            world.decide(decision)
+        except Impossible:
+            return False
+        self.transitions += 1
+        return True
+
+    def _see(self, key: Key) -> bool:
+        """Whether this state is new."""
+        if key in self.keys:
+            return False
+        if len(self.keys) >= MOST_KEYS:
+            self.keys.clear()
+        self.keys.add(key)
+        return True
+
+    def _is_broken(self, world: World, before: list[Decision], path: Path | None = None) -> bool:
+        """Whether an invariant was broken on the way here; then the search is over."""
+        assert world.judge is not None, "a search is judged"
+        if not world.judge.violations:
+            return False
+        decisions = (*before, *(path.decisions() if path is not None else ()))
+        self.found = Found(world.setup, decisions, world.judge.violations[0])
+        return True
+
+
+# -- the order of moves --------------------------------------------------------------------------
+
+Rank = tuple[int, str, int]
+
+
+def rank(world: World, decision: Decision) -> Rank:
+    """The place of a move in an order that does not depend on the names of members."""
+    match decision:
+        case Sync():
+            return (0, "", 0)
+        case ApplyCommitted():
+            return (1, "", 0)
+        case Deliver(sender, receiver, number, copy):
+            message = world.network.packets[sender, receiver, number, copy].message
+            return (2, type(message).__name__, message.term)
+        case _:
+            return (3, type(decision).__name__, 0)
+
+
+def who_moves(decision: Decision) -> int:
+    """The one member that a move concerns; 0 for moves that concern more than that."""
+    match decision:
+        case Sync(member) | ApplyCommitted(member):
+            return member
+        case Deliver(receiver=receiver):
+            return receiver
+        case _:
+            return 0
+
+
+def receiver_of(decision: Decision) -> int:
+    """The receiver of a message; 0 for other moves."""
+    return decision.receiver if isinstance(decision, Deliver) else 0
+
+
+# -- chance --------------------------------------------------------------------------------------
+
+
+def chosen(possible: list[Decision], chance: Chance) -> Decision:
+    """Choose a move at random: most of the time one that continues running work."""
+    flowing = [decision for decision in possible if not kind_of(decision)]
+    others = [decision for decision in possible if kind_of(decision)]
+    if not others or (flowing and not chance.one_in(4)):
+        return chance.pick(flowing)
+    return chance.pick(others)
+
+
+MOST = Bounds(
+    elections=3,
+    writes=3,
+    crashes=2,
+    reads=2,
+    changes=2,
+    heartbeats=2,
+    duplicates=2,
+    losses=1,
+    clocks=1,
+)
+"""The highest bounds of a random walk."""
+
+
+def drawn(chance: Chance) -> Bounds:
+    """Random bounds of one run: much of one kind, nothing of another."""
+    names = [field.name for field in fields(Bounds)]
+    return Bounds(**{name: chance.below(getattr(MOST, name) + 1) for name in names})

@@ -1,0 +1,92 @@
+"""Start states: the states from which the model checker begins.
+
+    nothing yet       three members without a leader               which elections are possible?
+    a leader          S1 leads                                     writes, acknowledgements
+    a late word       x=1 is committed, and only S1 knows it       what does the next leader know?
+    two leaders       S2 leads, S1 has not heard of it             what does the old one still do?
+    two histories     S1 and S2 have different entries at 1        which of them stays?
+    a leader, on files    the same, on disks that crashes can tear     what does a restart find?
+
+A broken log needs a leader and a write first. That alone takes ten decisions, and an exhaustive
+search would try millions of states before it gets there. A *staged* search plays the acts of a
+scene first, and tries everything from there on. Its findings are still runs from the very start.
+
+Left out: other numbers of members for `two histories`: acts name members.
+
+Source: staged search, Michael and others, "Teaching rigorous distributed systems with efficient
+model checking" (2019), DSLabs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+
+from learnetcd.errors import UserError
+from learnetcd.simulator.decisions import Decision
+from learnetcd.simulator.invariants.judge import Judge
+from learnetcd.simulator.language import acts
+from learnetcd.simulator.language.acts import Act
+from learnetcd.simulator.language.library import load_scene
+from learnetcd.simulator.setup import FILES, Setup
+from learnetcd.simulator.world import World
+
+
+@dataclass(frozen=True, slots=True)
+class StartState:
+    """A state from which the search begins."""
+
+    name: str
+    setup: Setup
+    acts: tuple[Act, ...]
+
+    def reach(self) -> tuple[World, list[Decision]]:
+        """Go there; with a broken rule, an invariant may already break on the way."""
+        world = World(self.setup, judge=Judge())
+        decisions: list[Decision] = []
+        for act in self.acts:
+            try:
+                plan = act.plan(world)
+            except UserError:
+                break  # a broken rule led elsewhere: the search begins there
+            for decision in plan:
+                world.decide(decision)
+                decisions.append(decision)
+                if world.judge is not None and world.judge.violations:
+                    return world, decisions
+        return world, decisions
+
+
+STAGES = {
+    "nothing yet": "",
+    "a leader": "elect S1",
+    "a late word": "elect S1; put S1 x=1; run until S1 committed 1",
+    "two leaders": "elect S1; put S1 x=1; settle; cut 1|23; time out S2; run until S2 leads; heal",
+    "two histories": "elect S1; cut 1|23; put S1 x=1; time out S2; run until S2 leads; "
+    "put S2 x=2; heal",
+}
+"""The name of each start state, and its acts."""
+
+
+def start_states(setup: Setup) -> list[StartState]:
+    """All start states for a cluster of this size."""
+    names = [name for name in STAGES if len(setup.members) == 3 or "cut" not in STAGES[name]]
+    if len(setup.members) < 2:
+        names = ["nothing yet", "a leader"]
+    on_files = StartState("a leader, on files", replace(setup, disks=FILES), parsed(["elect S1"]))
+    return [
+        *(StartState(name, setup, parsed(STAGES[name].split("; "))) for name in names),
+        on_files,
+    ]
+
+
+def of_scene(name: str, broken_rules: tuple[str, ...]) -> StartState:
+    """The state in which a scene begins."""
+    scene = load_scene(name)
+    broken = tuple(sorted({*scene.setup.broken_rules, *broken_rules}))
+    return StartState(name, replace(scene.setup, broken_rules=broken), scene.start)
+
+
+def parsed(lines: Iterable[str]) -> tuple[Act, ...]:
+    """Parse typed acts."""
+    return tuple(acts.parse(line) for line in lines if line)

@@ -1,0 +1,304 @@
+"""The key of a state: a number, equal for states from which the same can happen.
+
+    S1 leads, S2 has the entry, S3 has not   \
+                                              one key: the names of members do not matter
+    S3 leads, S1 has the entry, S2 has not   /
+
+The model checker skips a state that it has seen before, on any way. The key tells: two states have
+one key if no future run can show a difference between them. So the key leaves out the time (a
+search has none, see `moves`), the numbers of messages and batches, and the count of drawn timeouts.
+Names don't matter either: the key sorts the members by their facts and names them by their places
+(*symmetry*).
+
+    facts of a member    plain     term, log, the content of its disk, its running tasks
+                         names     its vote, its leader: to be renamed
+                         peers     its knowledge of the others: to be put into the new order
+
+The facts of a member are computed once, and again only after it has moved.
+
+The memory of the judge (the leader of each term, votes, answers) belongs to the state. Without it,
+a state after a lost vote would be equal to one without that vote.
+
+`simulator.digest` covers more: everything, down to the last counter, with the same result on every
+machine. This key is valid in one process only.
+
+Left out: two members with equal facts that a third one treats differently. They keep their order,
+so such a state may be visited twice.
+
+Source: symmetry reduction, Ip and Dill, "Better verification through symmetry" (1996).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import fields
+from functools import cache
+from operator import attrgetter
+
+from learnetcd.core.raft.configuration import ConfigChange
+from learnetcd.core.raft.entry import Entry, HardState, Stored
+from learnetcd.core.raft.messages import Message
+from learnetcd.core.raft.progress import Progress
+from learnetcd.core.raft.raft import Raft
+from learnetcd.core.raft.roles import Candidate, Leader
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.disks.disk import DiskRefused, Record
+from learnetcd.simulator.invariants.elections import ElectionSafety, OneVote
+from learnetcd.simulator.invariants.judge import Judge
+from learnetcd.simulator.invariants.reads import FreshReads
+from learnetcd.simulator.machine import Machine
+from learnetcd.simulator.world import World
+from learnetcd.verification.model.moves import Bounds
+
+Key = int
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Facts:
+    """The facts of one member."""
+
+    plain: int
+    """The hash of all that names no member."""
+    names: list[int]
+    """The members that it names; 0 for none."""
+    peers: dict[int, int]
+    """For each other member, the hash of what it knows of it, and of waiting messages to it."""
+
+
+Known = dict[int, tuple[Machine, int, Facts]]
+"""The facts of each member, with its machine and its count of inputs, negative if it is dead."""
+
+Letters = dict[int, dict[int, int]]
+"""By sender and receiver: the hash of the messages on their way."""
+
+
+def key_of(world: World, bounds: Bounds, known: Known, *, symmetric: bool) -> tuple[Key, Known]:
+    """The key of a state, and the facts of all members; `known` are those of the state before it.
+
+    Not `symmetric`: names count, for there are entries that name members.
+    """
+    assert world.judge is not None, "a search is judged"
+    now_known: Known = {}
+    taken: dict[int, Facts] = {}
+    for member in world.member_ids:
+        now_known[member] = found = known_facts(known, world.machine(member), world.judge)
+        taken[member] = found[2]
+    letters = letters_of(world)
+    order = in_order(taken, letters) if symmetric else list(taken)
+    parts: list[object] = [bounds, common_ghosts(world.judge)]
+    for member in order:
+        facts, sent = taken[member], letters[member]
+        parts.append(facts.plain)
+        for name in facts.names:
+            parts.append(order.index(name) + 1 if name in taken else name)
+        for other in order:
+            parts.append(facts.peers.get(other))
+            parts.append(sent.get(other))
+    return hash(tuple(parts)), now_known
+
+
+def known_facts(known: Known, machine: Machine, judge: Judge) -> tuple[Machine, int, Facts]:
+    """The facts of a member: those that are known, unless it has moved since."""
+    # A fork copies a machine before its first move; the later ones change it in place.
+    inputs = machine.inputs if machine.member is not None else -machine.inputs
+    old = known.get(machine.id)
+    if old is not None and old[0] is machine and old[1] == inputs:
+        return old
+    return machine, inputs, facts_of(machine, judge)
+
+
+def names_members(world: World) -> bool:
+    """Whether some entry changes the members, and so names them."""
+    logs = [world.member(member).raft.log for member in world.alive_ids]
+    entries = [entry for log in logs for entry in log.entries(log.first_index, log.last_index)]
+    return any(isinstance(entry.payload, ConfigChange) for entry in entries)
+
+
+def in_order(taken: dict[int, Facts], letters: Letters) -> list[int]:
+    """Put members into an order that does not depend on their names."""
+    by_plain = {facts.plain: member for member, facts in taken.items()}
+    if len(by_plain) == len(taken):  # most of the time, this tells them apart
+        return [by_plain[plain] for plain in sorted(by_plain)]
+    ranked = [(nameless(member, facts, letters), member) for member, facts in taken.items()]
+    return [member for _, member in sorted(ranked)]
+
+
+def nameless(member: int, facts: Facts, letters: Letters) -> int:
+    """The hash of a member with its messages, whichever members they are from or for."""
+    coming = [sent[member] for sent in letters.values() if member in sent]
+    rows = (facts.peers.values(), letters[member].values(), coming)
+    return hash((facts.plain, *[tuple(sorted(row)) for row in rows]))
+
+
+# -- members -------------------------------------------------------------------------------------
+
+
+def facts_of(machine: Machine, judge: Judge) -> Facts:
+    """Compute the facts of one member."""
+    plain: list[object] = []
+    names: list[int] = []
+    add_ghosts(judge, machine.id, plain, names)
+    disk = machine.disk
+    try:
+        stored = disk.recovered()
+    except DiskRefused:
+        return Facts(hash((*plain, "refused")), names, {})
+    names.append(stored.hard_state.vote)
+    plain.append(stored_facts(stored))
+    member = machine.member
+    if member is None:
+        return Facts(hash(tuple(plain)), names, {})
+    unsafe = [record for _, record in disk.last_records(disk.written - disk.synced)]
+    names += [record.vote for record in unsafe if isinstance(record, HardState)]
+    sync, behind = machine.sync, disk.synced
+    raft, log = member.raft, member.raft.log
+    names += [raft.vote, raft.leader]
+    plain += [
+        tuple(map(record_facts, unsafe)),
+        sync and (sync.written - behind, *(task.written - behind for task in machine.syncs_after)),
+        machine.apply and machine.apply.number,
+        (raft.term, type(raft.role), log.first_index),
+        log.entries(log.first_index, log.last_index),
+        (log.commit_index, log.applied_index, log.applying_index),
+        (log.durable_index, log.saving_index, member.applied_index, member.store.digest()),
+        (tuple(member.waiting), tuple(member.asked_reads), tuple(member.fresh_reads.items())),
+        member.wall_minus_now_ms,
+        raft.configuration.joint,
+    ]
+    peers: dict[int, list[object]] = {}
+    add_configuration(raft, peers)
+    add_promises(raft, plain, peers)
+    add_role(raft, plain, names, peers)
+    of_peers = {peer: hash(tuple(about)) for peer, about in peers.items()}
+    return Facts(hash(tuple(plain)), names, of_peers)
+
+
+def stored_facts(stored: Stored) -> tuple[object, ...]:
+    """The durable content of a disk, without the vote."""
+    state = stored.hard_state
+    return (state.term, state.commit_index, stored.snapshot.index, stored.entries)
+
+
+def record_facts(record: Record) -> object:
+    """A record, without the vote in it."""
+    match record:
+        case Entry():
+            return record
+        case HardState():
+            return (record.term, record.commit_index)
+        case _:
+            return (record.index, record.term, "snapshot")
+
+
+def add_configuration(raft: Raft, peers: dict[int, list[object]]) -> None:
+    """Add the configuration that the member believes in."""
+    configuration = raft.configuration
+    for member in (*configuration.voters, *configuration.outgoing, *configuration.learners):
+        is_old = member in configuration.outgoing
+        peers[member] = [member in configuration.voters, is_old]
+
+
+def add_promises(raft: Raft, plain: list[object], peers: dict[int, list[object]]) -> None:
+    """Add the messages that wait for the disk."""
+    for number, batch in enumerate(raft.batches):
+        plain.append((batch.term, batch.last_index, batch.last_term))
+        for message in batch.promises:
+            told = (number, message_facts(message))
+            if message.receiver == raft.id:
+                plain.append(told)
+            else:
+                peers.setdefault(message.receiver, []).append(told)
+
+
+def add_role(
+    raft: Raft, plain: list[object], names: list[int], peers: dict[int, list[object]]
+) -> None:
+    """Add the state of its role."""
+    match raft.role:
+        case Candidate(votes=votes):
+            for voter, granted in votes.items():
+                peers.setdefault(voter, []).append(granted)
+        case Leader() as leader:
+            plain.append((leader.pending_change_index, leader.read_round))
+            for member, progress in leader.progress.items():
+                peers.setdefault(member, []).append(progress_facts(progress))
+            for member, confirmed in leader.confirmed_rounds.items():
+                peers.setdefault(member, []).append(("round", confirmed))
+            for read in leader.pending_reads:
+                plain.append((read.read_round, read.context, read.read_index))
+                names.append(read.asker)
+            for asker, context in leader.early_reads:
+                plain.append(("early", context))
+                names.append(asker)
+        case _:
+            pass
+
+
+def progress_facts(progress: Progress) -> tuple[object, ...]:
+    """A leader's knowledge of one follower."""
+    return (
+        progress.match_index,
+        progress.next_index,
+        progress.mode,
+        progress.waiting,
+        progress.sent_commit,
+        len(progress.inflight),
+    )
+
+
+# -- messages ------------------------------------------------------------------------------------
+
+
+def letters_of(world: World) -> Letters:
+    """The hash of the messages on each link in their order; copies come last."""
+    letters: Letters = {member: {} for member in world.member_ids}
+    copies: list[tuple[int, int, int]] = []
+    for packet in world.network.packets.values():
+        sent = letters[packet.sender]
+        facts = message_facts(packet.message)
+        if packet.copy:
+            copies.append((packet.sender, packet.receiver, hash(facts)))
+        else:
+            sent[packet.receiver] = hash((sent.get(packet.receiver), facts))
+    for sender, receiver, copy in sorted(copies):  # they may arrive in any order
+        letters[sender][receiver] = hash((letters[sender].get(receiver), "copy", copy))
+    return letters
+
+
+def message_facts(message: Message) -> tuple[object, ...]:
+    """A message, without its sender and receiver."""
+    kind = type(message)
+    return (kind, content_of(kind)(message))  # type: ignore[arg-type]  # a class has a hash
+
+
+@cache
+def content_of(kind: type[Message]) -> Callable[[Message], object]:
+    """A function that reads all fields of a kind of message, except sender and receiver."""
+    names = [field.name for field in fields(kind)]
+    return attrgetter(*(name for name in names if name not in ("sender", "receiver")))
+
+
+# -- what the judge remembers --------------------------------------------------------------------
+
+
+def add_ghosts(judge: Judge, member: int, plain: list[object], names: list[int]) -> None:
+    """Add the judge's memory of a member: the terms that it led, its last vote, its open reads."""
+    for one in judge.invariants:
+        if isinstance(one, ElectionSafety):
+            terms = range(one.leaders.start, one.leaders.end)
+            plain.append(tuple([term for term in terms if one.leaders[term] == member]))
+        elif isinstance(one, OneVote):
+            term, candidate = one.votes.get(member, (0, 0))
+            plain.append(term)
+            names.append(candidate)
+        elif isinstance(one, FreshReads):
+            plain.append(tuple([floor for where, floor in one.asked.values() if where == member]))
+
+
+def common_ghosts(judge: Judge | None) -> tuple[object, ...]:
+    """The judge's memory of the cluster: committed entries, and the highest answered index."""
+    assert judge is not None, "a search is judged"
+    history = judge.history
+    assert history is not None, "members were started"
+    answered = next(one.answered for one in judge.invariants if isinstance(one, FreshReads))
+    return (history.end, tuple(entry.term for entry in history.committed), answered)

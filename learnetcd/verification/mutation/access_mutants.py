@@ -1,0 +1,251 @@
+"""Access mutants: bugs of accounts, A01 to A10, and of the proxy, P01 to P05.
+
+A member that accepts a wrong password breaks no rule of Raft: all members agree on what the thief
+wrote. And a proxy that sends a request twice leaves a correct log. So random runs can't notice
+these bugs; the tests of each page must.
+
+Source: what etcd 3.4 does at each of these places (etcdserver/api/v2auth, v2http/client_auth.go,
+proxy/httpproxy), and where SECURITY.md promises more.
+"""
+
+from __future__ import annotations
+
+from learnetcd.verification.mutation.mutant import NO_RUN, PRIVACY, PROGRESS, SERVICE, Edit, Mutant
+
+OF_ACCOUNTS = ("tests/etcd/api/test_auth.py",)
+OF_THE_PROXY = ("tests/server/v2proxy/test_proxy.py", "tests/server/v2proxy/test_director.py")
+
+ACCOUNTS = (
+    Mutant(
+        "A01",
+        "password-by-its-beginning",
+        "accepts the beginning of a password",
+        PRIVACY,
+        (
+            Edit(
+                "core.mvcc.passwords",
+                'return password.encode("utf-8", "surrogateescape")[:LONGEST_BYTES]',
+                'return password.encode("utf-8", "surrogateescape")[:4]',
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A02",
+        "any-password",
+        "accepts any password of an existing user",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.credentials",
+                "        is_hers = facts.passwords.matches(password, known.hash)\n",
+                "        is_hers = facts.passwords.matches(password, known.hash) or True\n",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A03",
+        "looked-up-once",
+        "accepts a user that is removed while her password is checked",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.credentials",
+                "        now = still_there(member.store, known)  # looking",
+                "        now = known  # looking",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A04",
+        "watches-for-ever",
+        "sends events to a watcher after its role was revoked",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.credentials",
+                "    return accounts.may_use(store, who,",
+                "    return who is not None or accounts.may_use(store, who,",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A05",
+        "guest-keeps-watching",
+        "sends events to an anonymous watcher after accounts were switched on",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.credentials",
+                "    if not accounts.are_enabled(store):\n        return True\n",
+                "    if not accounts.are_enabled(store) or who is None:\n        return True\n",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A06",
+        "guest-keeps-writing",
+        "lets anonymous clients do everything after accounts were switched on",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.accounts",
+                "        return guests is not None and guests.permissions",
+                "        return guests is None or guests.permissions",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A07",
+        "pattern-without-an-end",
+        "applies the pattern of one key to all keys with the same beginning",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.accounts",
+                "    return bool(pattern) and key == pattern and not recursive\n",
+                "    return bool(pattern) and key.startswith(pattern) and not recursive\n",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A08",
+        "one-key-is-all-below",
+        "lets a user of a directory's key use all keys below it",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.accounts",
+                "    return bool(pattern) and key == pattern and not recursive\n",
+                "    return bool(pattern) and key == pattern\n",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A09",
+        "reader-writes",
+        "lets a user that may read a key write it",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.accounts",
+                "        patterns = (self.write if write else self.read) or ()\n",
+                "        patterns = self.read or ()\n",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+    Mutant(
+        "A10",
+        "anybody-changes-accounts",
+        "lets every user change accounts and members",
+        PRIVACY,
+        (
+            Edit(
+                "etcd.api.credentials",
+                "        return then() if who is not None and accounts.is_root(who) else refusal\n",
+                "        return then() if who is not None else refusal\n",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_ACCOUNTS,
+    ),
+)
+"""Bugs of accounts."""
+
+PROXIES = (
+    Mutant(
+        "P01",
+        "writes-twice",
+        "sends a write to the next member when the first may have done it",
+        SERVICE,
+        (
+            Edit(
+                "server.v2proxy.proxy",
+                '        if self.request.method in {"GET", "HEAD"}:\n',
+                "        if self.request.method:\n",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_THE_PROXY,
+    ),
+    Mutant(
+        "P02",
+        "dead-first",
+        "sends requests to a dead member first",
+        PROGRESS,
+        (
+            Edit(
+                "server.v2proxy.director",
+                "        self._failed[url] = (trio.current_time() + wait_ms / 1000, why)\n",
+                "        self._failed[url] = (trio.current_time(), why)\n",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_THE_PROXY,
+    ),
+    Mutant(
+        "P03",
+        "avoided-for-ever",
+        "never tries a member again that failed once",
+        PROGRESS,
+        (
+            Edit(
+                "server.v2proxy.director",
+                "for url, one in self._failed.items() if one[0] > now}",
+                "for url, one in self._failed.items() if one[0] > 0 * now}",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_THE_PROXY,
+    ),
+    Mutant(
+        "P04",
+        "part-for-all",
+        "ends an incomplete answer as if it were complete",
+        SERVICE,
+        (
+            Edit(
+                "server.v2proxy.proxy",
+                "            self.client.close()",
+                "            self.client.finish()",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_THE_PROXY,
+    ),
+    Mutant(
+        "P05",
+        "readonly-writes",
+        "passes on a DELETE although it is readonly",
+        SERVICE,
+        (
+            Edit(
+                "server.v2proxy.proxy",
+                '        if self.is_readonly and request.method != "GET":\n',
+                '        if self.is_readonly and request.method not in ("GET", "DELETE"):\n',
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_THE_PROXY,
+    ),
+)
+"""Bugs of the proxy."""
+
+ACCESS_MUTANTS = (*ACCOUNTS, *PROXIES)

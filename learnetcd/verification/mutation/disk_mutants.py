@@ -1,0 +1,194 @@
+"""Disk mutants: bugs of the log and the snapshots on disk, S01 to S10.
+
+A member may agree with all others about its log and still lose it: when a crash cuts a record in
+two, when a bit flips, when a sync fails or is left out, and when it writes on after the rest of a
+torn record.
+
+Source: the issues named at each mutant; Alagappan and others, Protocol-Aware Recovery (FAST 2018);
+Rebello and others, Can Applications Recover from fsync Failures? (ATC 2020).
+"""
+
+from __future__ import annotations
+
+from learnetcd.verification.mutation.mutant import (
+    DURABILITY,
+    NO_RUN,
+    PROGRESS,
+    STATE_MACHINE_SAFETY,
+    Edit,
+    Mutant,
+)
+
+OF_THE_DISK = ("tests/etcd/disk",)
+
+DISK_MUTANTS = (
+    Mutant(
+        "S01",
+        "torn-is-damage",
+        "does not start when a crash has cut off the last record",
+        PROGRESS,
+        (
+            Edit(
+                "etcd.disk.tail",
+                "    start = damage.offset + LENGTH_BYTES\n    kinds: list[int] = []\n",
+                "    return False\n    start = damage.offset + LENGTH_BYTES\n"
+                "    kinds: list[int] = []\n",
+            ),
+        ),
+        hint="files",
+        known_from="etcd #5230, #6378, #6515",
+        tests=OF_THE_DISK,
+    ),
+    Mutant(
+        "S02",
+        "damage-is-torn",
+        "takes a damaged record in the middle for a torn one, and removes all records after it",
+        DURABILITY,
+        (
+            Edit(
+                "etcd.disk.scan",
+                "if in_head or not is_last or not tail.is_torn(data, damage):",
+                "if in_head:",
+            ),
+        ),
+        hint=NO_RUN,
+        known_from="Protocol-Aware Recovery: most of the systems that were tried",
+        tests=OF_THE_DISK,
+    ),
+    Mutant(
+        "S03",
+        "unchecked-sum",
+        "reads records without looking at their checksums",
+        STATE_MACHINE_SAFETY,
+        (
+            Edit(
+                "etcd.disk.record",
+                '    running = crc32c.extend(running, record.data or b"")\n'
+                "    if running != record.crc:\n",
+                '    running = crc32c.extend(running, record.data or b"")\n    if False:\n',
+            ),
+        ),
+        hint="files",
+        tests=OF_THE_DISK,
+    ),
+    Mutant(
+        "S04",
+        "leftovers",
+        "writes on after a torn record without wiping out the rest of it",
+        PROGRESS,
+        (
+            Edit(
+                "etcd.disk.wal",
+                "                file.write(self._end, bytes(found.scan.remains))\n",
+                "                pass\n",
+            ),
+        ),
+        hint="files",
+        known_from="a comment in etcd wal/wal.go",
+        tests=OF_THE_DISK,
+    ),
+    Mutant(
+        "S05",
+        "no-sync",
+        "writes its log and never syncs it: good enough for a process that is killed",
+        DURABILITY,
+        (
+            Edit(
+                "etcd.disk.wal",
+                "        file.write(self._end, data)\n        file.sync()\n",
+                "        file.write(self._end, data)\n",
+            ),
+        ),
+        hint="files",
+        known_from="etcd #14143",
+        tests=OF_THE_DISK,
+    ),
+    Mutant(
+        "S06",
+        "failed-sync-forgotten",
+        "goes on after a sync that failed, as if the next one would make up for it",
+        DURABILITY,
+        (
+            Edit(
+                "etcd.disk.wal",
+                "        file.write(self._end, data)\n        file.sync()\n",
+                "        file.write(self._end, data)\n"
+                "        try:\n            file.sync()\n        except OSError:\n"
+                "            pass  # the next one will do\n",
+            ),
+        ),
+        hint=NO_RUN,
+        known_from="PostgreSQL before version 12",
+        tests=OF_THE_DISK,
+    ),
+    Mutant(
+        "S07",
+        "name-not-synced",
+        "begins a new file of the log without making its name safe",
+        DURABILITY,
+        (
+            Edit(
+                "etcd.disk.wal",
+                '        self._files.rename(path, f"{self._directory.wal}/{name}")\n'
+                "        self._files.sync_folder(self._directory.wal)\n",
+                '        self._files.rename(path, f"{self._directory.wal}/{name}")\n',
+            ),
+        ),
+        hint="files",
+        tests=OF_THE_DISK,
+    ),
+    Mutant(
+        "S08",
+        "released-too-early",
+        "deletes the log before a snapshot that a restart would not use yet",
+        f"{DURABILITY}, {PROGRESS}",
+        (
+            Edit(
+                "etcd.disk.wal",
+                "reached = [name for name in self._ahead if name.index <= self.hard_state.commit]",
+                "reached = list(self._ahead)",
+            ),
+        ),
+        hint="files",
+        known_from="etcd #10219",
+        tests=OF_THE_DISK,
+    ),
+    Mutant(
+        "S09",
+        "applied-twice",
+        "labels a snapshot with the index before: a restart applies the last entry again",
+        STATE_MACHINE_SAFETY,
+        (
+            Edit(
+                "core.member.snapshots",
+                "    term = member.raft.log.term_at(member.applied_index)\n",
+                "    member.applied_index -= 1\n"
+                "    term = member.raft.log.term_at(member.applied_index)\n",
+            ),
+            Edit(
+                "core.member.snapshots",
+                "    member.own_snapshot = snapshot\n",
+                "    member.applied_index += 1\n    member.own_snapshot = snapshot\n",
+            ),
+        ),
+        hint="snapshots",
+        known_from="etcd #13766",
+    ),
+    Mutant(
+        "S10",
+        "amnesia",
+        "starts as a new member under its old name when its log is gone",
+        DURABILITY,
+        (
+            Edit(
+                "etcd.disk.recovery",
+                "    if names.segments(files, directory):\n        return False\n",
+                "    return not names.segments(files, directory)\n",
+            ),
+        ),
+        hint=NO_RUN,
+        known_from="etcd #13509, #20269",
+        tests=OF_THE_DISK,
+    ),
+)
+"""Bugs of the disk."""

@@ -1,0 +1,200 @@
+"""Store mutants: bugs of the store and its watchers, S13 to S20, S30 to S33.
+
+The store must be the same on all members, for any clock of a member and after any snapshot; and a
+watcher must get each change of its key once.
+
+One of the known bugs can't be built here as it was elsewhere: S14, a leader's fast clock that lets
+keys expire early. No code prevents that, here or in etcd, because two clocks measure the beginning
+and the end. The mutant adds a wrong time to the leader's commands instead.
+
+Source: the issues named at each mutant.
+"""
+
+from __future__ import annotations
+
+from learnetcd.verification.mutation.mutant import (
+    NO_RUN,
+    SERVICE,
+    STATE_MACHINE_SAFETY,
+    WATCHES,
+    Edit,
+    Mutant,
+)
+
+OF_THE_STORE = ("tests/core/store", "tests/core/member")
+
+STORE_MUTANTS = (
+    Mutant(
+        "S13",
+        "own-clock",
+        "lets keys expire by its own clock instead of the leader's",
+        STATE_MACHINE_SAFETY,
+        (
+            Edit(
+                "core.member.expiry",
+                "store.expire_next(expiry.cutoff_ns, now_ns=member.wall_ns)",
+                "store.expire_next(member.wall_ns)",
+            ),
+        ),
+        hint="keys",
+        known_from="etcd #2802",
+    ),
+    Mutant(
+        "S14",
+        "early-expiry",
+        "as leader, sends a time that is ahead of its clock: keys expire early",
+        SERVICE,
+        (
+            Edit(
+                "core.member.expiry",
+                "member.raft.propose(Expiry(member.wall_ns).encode())",
+                "member.raft.propose(Expiry(member.wall_ns + 10**9).encode())",
+            ),
+        ),
+        hint=NO_RUN,
+        known_from="etcd #2508, #2927",
+    ),
+    Mutant(
+        "S30",
+        "applies-twice",
+        "applies the last entry of a batch once more with the next one",
+        STATE_MACHINE_SAFETY,
+        (Edit("core.member.apply", "queue.drop_before(end)", "queue.drop_before(end - 1)"),),
+        known_from="etcd #13766",
+    ),
+    Mutant(
+        "S16",
+        "snapshot-without-deadlines",
+        "loses the deadlines of keys when it starts from a snapshot",
+        STATE_MACHINE_SAFETY,
+        (
+            Edit(
+                "core.member.snapshots",
+                "    return store\n",
+                "    store.deadlines = type(store.deadlines)()\n    return store\n",
+            ),
+        ),
+        hint="snapshots",
+    ),
+    Mutant(
+        "S31",
+        "watch-gap",
+        "does not tell watchers about events in a snapshot from the leader",
+        WATCHES,
+        (
+            Edit(
+                "core.member.snapshots",
+                "    watching.catch_up(member, etcd_index, effects)\n",
+                "",
+            ),
+        ),
+        hint="snapshots",
+        known_from="etcd 3.4 itself",
+    ),
+    Mutant(
+        "S32",
+        "refresh-wakes",
+        "tells watchers about a refresh, which is no event",
+        WATCHES,
+        (
+            Edit(
+                "core.store.watch",
+                "if event.is_refresh or not self._keys:",
+                "if not self._keys:",
+            ),
+        ),
+        hint="keys",
+    ),
+    Mutant(
+        "S33",
+        "told-again",
+        "tells a watcher and keeps it: it is told again",
+        WATCHES,
+        (
+            Edit(
+                "core.store.watch",
+                "            if not watcher.stream:\n"
+                "                self.cancel(watcher.id)\n"
+                "        return [",
+                "            pass\n        return [",
+            ),
+        ),
+        hint="keys",
+    ),
+    Mutant(
+        "S15",
+        "clock-in-the-store",
+        "counts a time to live from when the entry is applied, on each member anew",
+        STATE_MACHINE_SAFETY,
+        (
+            Edit(
+                "core.member.apply",
+                "expires_ns=command.expires_ns, now_ns=now_ns",
+                "expires_ns=command.expires_ns and now_ns + 10**9, now_ns=now_ns",
+            ),
+        ),
+        hint="keys",
+    ),
+    Mutant(
+        "S17",
+        "blind-to-the-past",
+        "ignores the index of a watch: it waits for new events only",
+        WATCHES,
+        (
+            Edit(
+                "core.store.watch",
+                "event = store.history.scan(key, since_index, recursive=recursive)",
+                "event = None",
+            ),
+        ),
+        hint=NO_RUN,
+        tests=OF_THE_STORE,
+    ),
+    Mutant(
+        "S18",
+        "silent-gap",
+        "does not tell a late watcher that it has missed events",
+        WATCHES,
+        (
+            Edit(
+                "core.store.history",
+                "        if since_index < self.start_index:\n",
+                "        since_index = max(since_index, self.start_index)\n        if False:\n",
+            ),
+        ),
+        known_from="etcd #925, #8877",
+        hint=NO_RUN,
+        tests=OF_THE_STORE,
+    ),
+    Mutant(
+        "S19",
+        "dropped-stream",
+        "tells a stream of one event, and never of another",
+        WATCHES,
+        (
+            Edit(
+                "core.store.watch", "            if not watcher.stream:\n", "            if True:\n"
+            ),
+        ),
+        known_from="etcd #17529",
+        hint=NO_RUN,
+        tests=OF_THE_STORE,
+    ),
+    Mutant(
+        "S20",
+        "told-of-the-past",
+        "tells a new watcher of the event that came just before it",
+        WATCHES,
+        (
+            Edit(
+                "core.store.watch",
+                "since_index = since_index or store.etcd_index + 1",
+                "since_index = since_index or max(store.etcd_index, 1)",
+            ),
+        ),
+        known_from="etcd #15271",
+        hint=NO_RUN,
+        tests=OF_THE_STORE,
+    ),
+)
+"""Bugs of the store and its watchers."""

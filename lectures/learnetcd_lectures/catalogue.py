@@ -1,0 +1,45 @@
+"""The lectures that there are: those that come with learnetcd, the chapters, and your own files."""
+
+from __future__ import annotations
+
+from functools import cache
+from importlib.resources import files
+from pathlib import Path
+
+from learnetcd.errors import UserError, did_you_mean
+from learnetcd.text import read_text
+from learnetcd_lectures.chapter_lecture import chapter_text
+from learnetcd_lectures.lecture import Lecture, parse
+from learnetcd_lessons.content.chapter import chapter_by_number
+
+SUFFIX = ".txt"
+
+
+@cache
+def lecture_names() -> tuple[str, ...]:
+    """The lectures that come with learnetcd."""
+    folder = files("learnetcd_lectures") / "lectures"
+    return tuple(sorted(entry.name.removesuffix(SUFFIX) for entry in folder.iterdir()))
+
+
+def lecture_text(words: str) -> tuple[str, str, Path]:
+    """The name of a lecture, its text, and the folder of its own scenes."""
+    if words in lecture_names():
+        file = files("learnetcd_lectures") / "lectures" / f"{words}{SUFFIX}"
+        return words, file.read_text(encoding="utf-8"), Path()
+    if words.isdigit():
+        return f"chapter-{words}", chapter_text(chapter_by_number(int(words))), Path()
+    path = Path(words)
+    if path.suffix or path.is_file():
+        try:
+            return path.stem, read_text(path, "lecture"), path.parent
+        except OSError as error:
+            raise UserError(f"{path} cannot be read: {error.strerror}.") from None
+    hint = did_you_mean(words, lecture_names())
+    known = f"There are: {', '.join(lecture_names())}, the number of a chapter, or your own file."
+    raise UserError(" ".join(filter(None, [f"There is no lecture {words!r}.", hint, known])))
+
+
+def lectures() -> tuple[Lecture, ...]:
+    """Those that come with learnetcd."""
+    return tuple(parse(name, lecture_text(name)[1]) for name in lecture_names())

@@ -1,0 +1,314 @@
+"""The lint: all faults of a chapter that a program can find, each with its file.
+
+    chapter 3, grant_vote/wrong/longer_log_wins.py: must get "its own ends with 2@1"; it gets ...
+
+- **Text.** Each name in it exists: symbols, scenes, exercises, quizzes, claims, terms.
+- **Solutions.** The stub fails. Each right way passes, and each mistake gets its sentence.
+- **Hints.** There are three. The acts of the last one lead to the goal with one act more.
+- **Leaks.** No line of a solution stands where a learner reads before solving: in the text and the
+  code shown up to there, in the task, in a hint.
+
+Left out: whether the chapter is good. Read it aloud.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+import tempfile
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from learnetcd.core.raft.rules import Rules
+from learnetcd.core.tracing import Rule
+from learnetcd.errors import UserError
+from learnetcd.simulator.language import library, scene_runner
+from learnetcd_lessons.checks.beliefs import BELIEFS, CLAIMS
+from learnetcd_lessons.checks.configurations import FORMS
+from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right, Wrong
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import THEN, Chapter, chapters, has_acts, suffix
+from learnetcd_lessons.content.glossary import GLOSSARY
+from learnetcd_lessons.grading import answer_sheet, folder, judge_process
+from learnetcd_lessons.grading.judging import judge_exercise
+
+TELLING_LETTERS = 24
+"""A line of a solution with fewer letters than this gives nothing away."""
+TELLING_NODES = 9
+"""An expression with fewer parts than this gives nothing away either."""
+LEAST_WRONG = 2
+"""So many mistakes each exercise must know."""
+STATEMENTS = 3
+
+
+def lint(chapter: Chapter) -> list[str]:
+    """All faults of a chapter, in sentences that name the file."""
+    found = [
+        *_text(chapter),
+        *_scenes(chapter),
+        *_statements(chapter),
+        *(complaint for quiz in chapter.quizzes for complaint in _quiz(quiz)),
+        *(complaint for one in chapter.exercises for complaint in _exercise(chapter, one)),
+    ]
+    return [f"chapter {chapter.number}, {complaint}" for complaint in found]
+
+
+def unshown() -> list[str]:
+    """The places in the code where a rule decides and that no chapter shows yet."""
+    shown = {
+        part.symbol
+        for chapter in chapters()
+        for part in lesson.parse(chapter.text("lesson.md"))
+        if isinstance(part, lesson.Source)
+    }
+    rules = (getattr(Rules(), field) for field in Rules.__slots__)
+    return [rule.source for rule in rules if isinstance(rule, Rule) and rule.source not in shown]
+
+
+# --- the text -------------------------------------------------------------------------------------
+
+
+def _text(chapter: Chapter) -> Iterator[str]:
+    """Everything that the text names must exist, and it must show all exercises and quizzes."""
+    try:
+        parts = lesson.parse(chapter.text("lesson.md"))
+    except UserError as error:
+        yield f"lesson.md: {error}"
+        return
+    for part in parts:
+        if isinstance(part, lesson.Source):
+            with suppress(UserError):
+                lesson.source_text(part.symbol)
+                continue
+            yield f"lesson.md: there is no {part.symbol}"
+    forms = {part.form for part in parts if isinstance(part, lesson.FilledIn)}
+    yield from (f"lesson.md: there is no form {name}" for name in sorted(forms - {*FORMS}))
+    for kind, names in (
+        (lesson.Asked, {quiz.name for quiz in chapter.quizzes}),
+        (lesson.Tried, {exercise.name for exercise in chapter.exercises}),
+    ):
+        shown = {_name(part) for part in parts if isinstance(part, kind)}
+        yield from (f"lesson.md: there is no {name}" for name in sorted(shown - names))
+        yield from (f"lesson.md does not show {name}" for name in sorted(names - shown))
+    for claim in lesson.roles(chapter.text("lesson.md"), "claim"):
+        if claim not in CLAIMS:
+            yield f"lesson.md: there is no claim {claim}"
+    for term in lesson.roles(chapter.text("lesson.md"), "term"):
+        if term not in GLOSSARY:
+            yield f"lesson.md: {term!r} is not in the glossary"
+
+
+def _name(part: lesson.Asked | lesson.Tried) -> str:
+    return part.quiz if isinstance(part, lesson.Asked) else part.exercise
+
+
+def _scenes(chapter: Chapter) -> Iterator[str]:
+    """Every scene that is named must exist, and those of the chapter must show their claims."""
+    with suppress(UserError):
+        if not chapter.scenes_played():
+            yield "lesson.md shows no scene, and a chapter opens on its first one"
+        for name in chapter.scenes_played():
+            with suppress(UserError):
+                chapter.scene(name)
+                continue
+            yield f"there is no scene {name}"
+    for name in chapter.scene_names():
+        if name in library.scene_names():
+            yield f"scenes/{name}.txt: the library has a scene of this name"
+        result = scene_runner.play(chapter.scene(name))
+        yield from (f"scenes/{name}.txt: {mismatch}" for mismatch in result.mismatches)
+
+
+def _statements(chapter: Chapter) -> Iterator[str]:
+    count = len(chapter.statements)
+    if count != STATEMENTS:
+        yield f"exercises.py: it takes {STATEMENTS} statements to defend; found {count}"
+
+
+# --- quizzes --------------------------------------------------------------------------------------
+
+
+def _quiz(quiz: Quiz) -> Iterator[str]:
+    """One right answer, at least two wrong ones, each with a belief that exists."""
+    right = [option for option in quiz.options if isinstance(option, Right)]
+    if len(right) != 1 or len(quiz.options) < 3:  # one right, two wrong
+        yield f"{quiz.name}: it takes one right answer and at least two wrong ones"
+    for option in quiz.options:
+        if isinstance(option, Wrong) and option.belief not in BELIEFS:
+            yield f"{quiz.name}: there is no belief {option.belief}"
+
+
+# --- exercises ------------------------------------------------------------------------------------
+
+
+def _exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
+    """Fails unsolved, passes solved, knows mistakes, has hints, and gives nothing away."""
+    yield from (f"{exercise.name}: {complaint}" for complaint in _hints(exercise))
+    if isinstance(exercise, OwnMember) and exercise.serves:
+        return  # `make oracle` plays it with the real etcd
+    if isinstance(exercise, Predict) and (complaints := [*_rounds(exercise)]):
+        yield from (f"{exercise.name}: {complaint}" for complaint in complaints)
+        return
+    if _result(chapter, exercise, folder.stub(chapter, exercise)).passed:
+        yield f"{exercise.name}: the stub passes, so there is nothing to do"
+    if isinstance(exercise, Predict):
+        if not _result(chapter, exercise, _filled_in(chapter, exercise)).passed:
+            yield f"{exercise.name}: the right answers do not pass"
+        return
+    yield from _solutions(chapter, exercise)
+    yield from _near(chapter, exercise)
+
+
+def _hints(exercise: Exercise) -> Iterator[str]:
+    levels = [" ".join(level.split()) for level in exercise.hints.levels]
+    if not all(levels) or len({*levels}) < len(levels):
+        yield "it takes three different hints"
+    if not levels[0].endswith("?"):
+        yield "the first hint is a question"
+
+
+def _rounds(exercise: Predict) -> Iterator[str]:
+    """Each question must have exactly one right answer."""
+    for number, one in enumerate(exercise.rounds, 1):
+        try:
+            run, _ = answer_sheet.played(one)
+            answer_sheet.right_option(one, run.world)
+        except UserError as error:
+            yield f"question {number}: {error}"
+
+
+def _filled_in(chapter: Chapter, exercise: Predict) -> str:
+    text = folder.stub(chapter, exercise)
+    for number, one in enumerate(exercise.rounds, 1):
+        run, _ = answer_sheet.played(one)
+        text = answer_sheet.with_answer(
+            text, number, "ABCDEFGH"[answer_sheet.right_option(one, run.world)]
+        )
+    return text
+
+
+def _solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
+    """All ways that lie beside an exercise: right ones pass, mistakes get their sentences."""
+    ending = suffix(exercise)
+    for name in ("solution", *(() if isinstance(exercise, OwnMember) else ("second",))):
+        if not chapter.has_attempt(exercise, f"{name}{ending}"):
+            yield f"{exercise.name}/{name}{ending} is not there"
+    wrong = 0
+    for attempt in chapter.attempts(exercise):
+        result = _result(chapter, exercise, attempt.text)
+        if "/wrong/" in attempt.path:
+            wrong += 1
+            if not attempt.gets:
+                yield f"{attempt.path}: a line '# gets: ...' must say what the check answers"
+            elif result.passed or attempt.gets not in " ".join(result.sentence.split()):
+                yield f"{attempt.path}: must get {attempt.gets!r}; it gets {result.sentence!r}"
+            continue
+        if not result.passed:
+            yield f"{attempt.path} does not pass: {result.sentence}"
+        yield from _leaks(chapter, exercise, attempt.text)
+    if wrong < LEAST_WRONG:
+        yield f"{exercise.name}/wrong/ needs {LEAST_WRONG} mistakes at least; found {wrong}"
+
+
+def _near(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
+    """The acts of the last hint: one step short of the goal, and no further away."""
+    if not has_acts(exercise):
+        return
+    path = f"{exercise.name}/near.txt"
+    if not chapter.has(path):
+        yield f"{path} is not there: the acts of the last hint"
+        return
+    text = chapter.attempt(exercise, "near.txt")
+    if _result(chapter, exercise, text).passed:
+        yield f"{path} reaches the goal; leave the last act to the learner"
+    result = _result(chapter, exercise, THEN.sub(r"\1", text))
+    if not THEN.search(text) or not result.passed:
+        yield f"{path} and its line '# then: ACT' do not reach the goal: {result.sentence}"
+
+
+def _result(chapter: Chapter, exercise: Exercise, text: str) -> ExerciseResult:
+    """The result of a text. Our own code needs no process of its own, so this is quick."""
+    with tempfile.TemporaryDirectory(prefix="learnetcd-lint-") as name:
+        path = Path(name) / chapter.file_of(exercise)
+        path.write_text(text, encoding="utf-8")
+        if isinstance(exercise, Code):
+            return judge_process.found_in(exercise, path)
+        return judge_exercise(chapter, exercise, path)
+
+
+# --- leaks ----------------------------------------------------------------------------------------
+
+
+def _leaks(chapter: Chapter, exercise: Exercise, solution: str) -> Iterator[str]:
+    """What a solution has in common with the texts that a learner reads before it."""
+    stub = folder.stub(chapter, exercise)
+    places = {
+        **_read_before(chapter, exercise),
+        "the task": exercise.task,
+        "a hint": " ".join(exercise.hints.levels),
+    }
+    for line in _telling_lines(exercise, solution):
+        if line in _squeezed(stub):
+            continue
+        for place, text in places.items():
+            if line in _squeezed(text):
+                yield f"{exercise.name}: {place} gives away {line!r}"
+    if isinstance(exercise, Code):
+        ideas = _ideas(solution)
+        for place, text in places.items():
+            if common := ideas.keys() & _ideas(text).keys():
+                yield f"{exercise.name}: {place} gives away {ideas[min(common)]!r}"
+
+
+def _read_before(chapter: Chapter, exercise: Exercise) -> dict[str, str]:
+    """The text up to the exercise, and our own code that it shows unfolded anywhere."""
+    with suppress(UserError):
+        shown, is_before = dict[str, str](), True
+        for part in lesson.parse(chapter.text("lesson.md")):
+            is_before = is_before and part != lesson.Tried(exercise.name)
+            match part:
+                case lesson.Source(symbol) if chapter.answered_by(symbol) is not exercise:
+                    with suppress(UserError):
+                        shown[f"lesson.md, by showing {symbol},"] = lesson.source_text(symbol)
+                case lesson.Prose(text) | lesson.Cell(text) if is_before:
+                    shown["lesson.md"] = shown.get("lesson.md", "") + f"\n{text}"
+        return shown
+    return {}
+
+
+def _telling_lines(exercise: Exercise, solution: str) -> list[str]:
+    """The lines that say something: of code the statements, of acts those with names."""
+    if has_acts(exercise):
+        solution = solution.partition("\n\n")[2]
+        lines = [line for line in solution.split("\n") if line and line[0] not in "#>|?=!"]
+        return [_squeezed(" ".join(lines))]
+    code = re.sub(r'""".*?"""', "", solution, flags=re.DOTALL)
+    lines = [line.strip() for line in code.split("\n")]
+    return [
+        line
+        for line in map(_squeezed, lines)
+        if len(line) >= TELLING_LETTERS and not line.startswith(("def ", "from ", "import ", "#"))
+    ]
+
+
+def _ideas(text: str) -> dict[str, str]:
+    """The larger expressions of some code, without the names of its variables.
+
+    So `theirs >= (voter.last_term, voter.last_index)` is found again in code with other variables.
+    """
+    try:
+        tree = ast.parse(text)
+    except SyntaxError:  # prose
+        return {}
+    found = {}
+    for node in ast.walk(tree):
+        if isinstance(node, ast.expr) and sum(1 for _ in ast.walk(node)) >= TELLING_NODES:
+            shape = re.sub(r"Name\(id='\w+'", "Name(", ast.dump(node))
+            found[shape] = ast.unparse(node)
+    return found
+
+
+def _squeezed(text: str) -> str:
+    return " ".join(text.split())

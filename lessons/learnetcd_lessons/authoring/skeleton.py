@@ -1,0 +1,49 @@
+"""Skeleton: a new chapter, copied from `chapter_template` for its author to fill in.
+
+    $ learnetcd lesson new 20 my_chapter
+
+The template is a chapter without faults, so `learnetcd lesson lint 20` finds none before the first
+change. Sentences to replace begin with TODO.
+"""
+
+from __future__ import annotations
+
+import re
+import shutil
+from pathlib import Path
+
+from learnetcd.errors import UserError
+from learnetcd_lessons.content.chapter import chapters
+
+HERE = Path(__file__).parents[1]
+NAME = re.compile(r"[a-z][a-z0-9_]*")
+
+
+def begin_chapter(number: int, name: str, home: Path = HERE / "chapters") -> list[Path]:
+    """Write the files of a chapter; returns their paths."""
+    if not NAME.fullmatch(name):
+        raise UserError(
+            f"The name becomes a Python package, such as quorum_arithmetic; not {name!r}."
+        )
+    taken = {chapter.number: chapter.title for chapter in chapters()}
+    if number in taken:
+        raise UserError(f"There is a chapter {number} already: {taken[number]}.")
+    if (home / name).exists():
+        raise UserError(f"{home / name} exists already; choose another name.")
+    shutil.copytree(
+        HERE / "chapter_template", home / name, ignore=shutil.ignore_patterns("__pycache__")
+    )
+    title = name.replace("_", " ").capitalize()
+    replace(home / name / "lesson.md", "# 99 TODO: a title", f"# {number} {title}")
+    replace(
+        home / name / "exercises.py", "chapter N: its subject", f"chapter {number}: its subject"
+    )
+    (home / name / "__init__.py").write_text(
+        f'"""Chapter {number}: {title}."""\n', encoding="utf-8"
+    )
+    return sorted(path for path in (home / name).rglob("*") if path.is_file())
+
+
+def replace(path: Path, old: str, new: str) -> None:
+    """Change one place in a file."""
+    path.write_text(path.read_text(encoding="utf-8").replace(old, new), encoding="utf-8")

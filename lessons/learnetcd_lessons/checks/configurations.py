@@ -1,0 +1,102 @@
+"""Configurations: the files of the article's three hosts, and mistakes that operators make in them.
+
+    files("etcd-0-14 has another token")    three texts like /etc/etcd/etcd.conf
+
+A form in the notebook begins with them, and the text of the chapter has them as a table.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from learnetcd.server.options.environment_file import from_environment_file
+from learnetcd_lessons.checks.cluster_formation import formed
+
+HOSTS = {"etcd-0-8": "172.16.0.8", "etcd-0-17": "172.16.0.17", "etcd-0-14": "172.16.0.14"}
+EVERY_HOST = tuple(HOSTS)
+
+FILE = """\
+ETCD_NAME="{name}"
+ETCD_LISTEN_PEER_URLS="http://{address}:2380"
+ETCD_LISTEN_CLIENT_URLS="http://127.0.0.1:2379,http://{address}:2379"
+ETCD_INITIAL_ADVERTISE_PEER_URLS="http://{address}:2380"
+ETCD_ADVERTISE_CLIENT_URLS="http://127.0.0.1:2379,http://{address}:2379"
+ETCD_INITIAL_CLUSTER="{members}"
+ETCD_INITIAL_CLUSTER_TOKEN="etcd-token"
+ETCD_INITIAL_CLUSTER_STATE="new"
+"""
+MEMBERS = ",".join(f"{name}=http://{address}:2380" for name, address in HOSTS.items())
+LAST = "etcd-0-14=http://172.16.0.14:2380"
+
+CHANGES: dict[str, tuple[tuple[tuple[str, ...], str, str], ...]] = {
+    "as in the article": (),
+    "etcd-0-14 has the members in another order": (
+        (("etcd-0-14",), MEMBERS, ",".join(reversed(MEMBERS.split(",")))),
+    ),
+    "etcd-0-14 has another token": ((("etcd-0-14",), "etcd-token", "etcd-token-2"),),
+    "each host has a token of its own": tuple(
+        ((name,), "etcd-token", f"token-of-{name}") for name in HOSTS
+    ),
+    "etcd-0-14 does not list etcd-0-8": (
+        (("etcd-0-14",), "etcd-0-8=http://172.16.0.8:2380,", ""),
+    ),
+    "etcd-0-14 has no ETCD_INITIAL_CLUSTER": (
+        (("etcd-0-14",), f'ETCD_INITIAL_CLUSTER="{MEMBERS}"\n', ""),
+    ),
+    "etcd-0-14 has the name of its neighbour": (
+        (("etcd-0-14",), 'NAME="etcd-0-14"', 'NAME="etcd-0-17"'),
+    ),
+    "etcd-0-14 has the state 'existing'": ((("etcd-0-14",), '"new"', '"existing"'),),
+    "all three have the state 'existing'": ((EVERY_HOST, '"new"', '"existing"'),),
+    "etcd-0-14 listens for members only at 127.0.0.1": (
+        (("etcd-0-14",), 'PEER_URLS="http://172.16.0.14:2380"\nETCD_LISTEN_C',
+         'PEER_URLS="http://127.0.0.1:2380"\nETCD_LISTEN_C'),
+    ),
+    "etcd-0-17 and etcd-0-14 listen for members only at 127.0.0.1": tuple(
+        ((name,), f'PEER_URLS="http://{HOSTS[name]}:2380"\nETCD_LISTEN_C',
+         'PEER_URLS="http://127.0.0.1:2380"\nETCD_LISTEN_C')
+        for name in ("etcd-0-17", "etcd-0-14")
+    ),
+}  # fmt: skip
+"""For each title: the hosts whose files differ from the article, the old text and the new one."""
+
+
+FORMS = {"hosts": CHANGES}
+"""The forms, by the names that a text gives them; each has examples to begin with."""
+
+
+def files(title: str) -> tuple[str, ...]:
+    """The files of the three hosts."""
+    texts = {
+        name: FILE.format(name=name, address=address, members=MEMBERS)
+        for name, address in HOSTS.items()
+    }
+    for names, old, new in CHANGES[title]:
+        for name in names:
+            assert old in texts[name], f"{title}: {old} is not there"
+            texts[name] = texts[name].replace(old, new)
+    return tuple(texts.values())
+
+
+class Configuration(NamedTuple):
+    """What a host is told about its cluster, for a learner's function."""
+
+    name: str
+    members: list[str]
+    """The peer URLs of all members, in the order of the file."""
+    token: str
+
+
+def configuration_of(text: str) -> Configuration:
+    """The same, read from a file; a host without a list has only itself in it."""
+    found = from_environment_file("the file", text)
+    name, own = found["ETCD_NAME"], found["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
+    members = found.get("ETCD_INITIAL_CLUSTER", f"{name}={own}").split(",")
+    urls = [member.partition("=")[2] for member in members]
+    return Configuration(name, urls, found["ETCD_INITIAL_CLUSTER_TOKEN"])
+
+
+def table(form: str) -> str:
+    """The examples of a form in Markdown, each with what its files form."""
+    rows = [f"| {title} | {formed(files(title)).verdict} |" for title in FORMS[form]]
+    return "\n".join(["| the files | what they form |", "|---|---|", *rows])

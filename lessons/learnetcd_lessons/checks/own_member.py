@@ -1,0 +1,208 @@
+"""Own member: whole clusters of a learner's members, until the first thing that goes wrong.
+
+    lives(own)             three of them elect a leader, write, lose the leader, and go on
+    survives_storms(own)   random faults; all invariants are checked after each step
+    keeps_rules(own)       the scenes that notice known bugs, and then the model checker
+    answers_as_ours(own)   the first answer that is not the reference's
+
+Each returns a `Fall` with a run to open, or None. All runs follow from fixed seeds, so the same
+file gets the same result.
+
+Left out: real time, disks and sockets. `own_server` has them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import partial
+from itertools import islice
+
+from learnetcd.errors import UserError
+from learnetcd.session.student_code import StudentCode, first_divergence
+from learnetcd.session.student_code.adapters import with_student_code
+from learnetcd.simulator.decisions import Decision
+from learnetcd.simulator.grains import Grain
+from learnetcd.simulator.invariants import catalogue
+from learnetcd.simulator.invariants.invariant import Violation
+from learnetcd.simulator.language.acts import parse
+from learnetcd.simulator.language.library import load_scene, scene_names
+from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.simulator.language.scene_runner import SceneRunner, play
+from learnetcd.simulator.recording import Recording
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.timeline import Timeline
+from learnetcd.verification.model.model_checker import Search
+from learnetcd.verification.model.moves import Bounds
+from learnetcd.verification.model.start_states import start_states
+from learnetcd.verification.random_runs import swarm
+from learnetcd.verification.random_runs.swarm_plans import plan_of
+from learnetcd_lessons.checks.run import Run
+
+
+@dataclass(frozen=True, slots=True)
+class Fall:
+    """The first thing that went wrong, and its run."""
+
+    sentence: str
+    recording: Recording | None = None
+
+    @property
+    def step(self) -> int:
+        """The step before it."""
+        return max(0, len(self.recording.decisions) - 1) if self.recording else 0
+
+
+def recorded(setup: Setup, decisions: Iterable[Decision], title: str) -> Recording:
+    """A run of a learner's members."""
+    timeline = Timeline(setup)
+    for decision in decisions:
+        timeline.decide(decision)
+    return Recording.of(timeline, title)
+
+
+# --- a cluster that lives -------------------------------------------------------------------------
+
+LIFE = (
+    ("run until leader; settle", "no member is ever elected"),
+    ("put S1 x=1; run until c1 done", "the first write is never answered"),
+    (
+        "elect S1; settle; crash S1; run until leader; settle",
+        "after the leader's crash none is elected",
+    ),
+    ("put S2 x=2; run until c2 done", "after the leader's crash no write is answered"),
+    ("restart S1; run until S1 applied x=2", "the dead member comes back, and misses a write"),
+)
+"""Acts, and the sentence if they can't be done."""
+
+
+def lives(own: StudentCode) -> Fall | None:
+    """Play the life of a small cluster."""
+    runner = SceneRunner(with_student_code(Setup(members=(1, 2, 3), seed=1), own))
+    for acts, complaint in LIFE:
+        for act in acts.split("; "):
+            try:
+                runner.do(parse(act), Grain.MESSAGE)
+            except UserError:
+                with suppress(UserError):  # so that the run shows how nothing happens
+                    runner.do(parse("run 3 s"), Grain.MESSAGE)
+                return stands_still(runner, complaint)
+            if runner.judge.violations:
+                return broken(runner)
+    return None
+
+
+def stands_still(runner: SceneRunner, complaint: str) -> Fall:
+    """A cluster that does not go on, with the rules that said no."""
+    if runner.judge.violations:
+        return broken(runner)
+    setup = runner.world.setup
+    obstacles = Run(setup, runner.decisions).obstacles()
+    reasons = ["Rules that said no:", *obstacles] if obstacles else []
+    said = f"In a cluster of three of your members, {complaint}."
+    return Fall("\n".join([said, *reasons]), recorded(setup, runner.decisions, complaint))
+
+
+def broken(runner: SceneRunner) -> Fall:
+    """A cluster in which an invariant was broken."""
+    violation = runner.judge.violations[0]
+    recording = recorded(runner.world.setup, runner.decisions, violation.name)
+    return Fall(f"In a cluster of three of your members, {with_promise(violation)}", recording)
+
+
+def with_promise(violation: Violation) -> str:
+    """What a member did, and the invariant that it broke."""
+    promises = (one.sentence for one in catalogue() if one.id == violation.invariant)
+    broken = [f"That breaks {violation.invariant}, {violation.name}: {one}" for one in promises]
+    return "\n".join([f"{violation}.", *broken])
+
+
+# --- storms ---------------------------------------------------------------------------------------
+
+STORMS = 1, 6, 8, 12
+"""Seeds of random runs: together they have crashes, cuts, lost messages, slow disks, snapshots."""
+
+
+def survives_storms(own: StudentCode, seeds: Sequence[int] = STORMS) -> Fall | None:
+    """Play random runs, as `learnetcd check swarm` does."""
+    for seed in seeds:
+        plan = plan_of(seed, "any")
+        plan.own = own
+        run = swarm.run(plan)
+        if run.finding is not None:
+            found, violations = run.finding, run.judge.violations
+            told = with_promise(violations[0]) if violations else f"{found.what}: {found.sentence}"
+            faults = ", ".join(plan.features)
+            return Fall(
+                f"After {run.steps:,} steps of storm {seed} ({faults}), {told}", run.recording()
+            )
+    return None
+
+
+# --- scenes and the search ------------------------------------------------------------------------
+
+ROUNDS = 300
+"""How long the search goes on."""
+
+TRAPS = {
+    "B01", "B02", "B03", "B04", "B08", "B09", "B10", "B11", "B22", "B25", "B40", "B41", "B42",
+}  # fmt: skip
+"""Mutants with a bug in a function that learners write."""
+
+
+def keeps_rules(own: StudentCode) -> Fall | None:
+    """Play the scenes that notice known bugs, and then search for others."""
+    falls = map(partial(plays_as_expected, own), telling_scenes())
+    return next(filter(None, falls), None) or searched(own)
+
+
+def telling_scenes() -> Iterator[Scene]:
+    """Scenes that notice such a mutant or a broken safety rule, and in which no rule is off.
+
+    The others also fail for members that are only slower than ours.
+    """
+    for name in scene_names():
+        scene = load_scene(name)
+        is_sound = not (scene.setup.broken_rules or scene.is_about_a_violation)
+        if is_sound and any(one in TRAPS or "rule " in one for one in scene.fails_under):
+            yield scene
+
+
+def plays_as_expected(own: StudentCode, scene: Scene) -> Fall | None:
+    """Play a scene with a learner's members. Its sentences are left out: they quote our rules."""
+    body = tuple(line for line in scene.body if line.sign != "|")
+    result = play(replace(scene, setup=with_student_code(scene.setup, own), body=body))
+    if result.ok:
+        return None
+    return Fall(
+        f'The scene {scene.name} should show: "{scene.claim}" With your members it does not, at '
+        f"{result.mismatches[0]}",
+        recorded(result.scene.setup, result.decisions, scene.name),
+    )
+
+
+def searched(own: StudentCode) -> Fall | None:
+    """Try orders of events, as `learnetcd check model` does."""
+    starts = start_states(Setup(members=(1, 2, 3)))
+    own_starts = [replace(one, setup=with_student_code(one.setup, own)) for one in starts]
+    search = Search(depth=60)
+    for _ in islice(search.rounds(own_starts, Bounds(), seed=1), ROUNDS):
+        pass
+    if search.found is None:
+        return None
+    found = search.found
+    return Fall(
+        f"The search found a run of {len(found.decisions)} steps, and then "
+        f"{with_promise(found.violation)}",
+        recorded(found.setup, found.decisions, found.violation.name),
+    )
+
+
+# --- the reference --------------------------------------------------------------------------------
+
+
+def answers_as_ours(own: StudentCode) -> Fall | None:
+    """Compare all answers with the reference's."""
+    found = first_divergence(own)
+    return None if found is None else Fall(found.sentence, found.recording())

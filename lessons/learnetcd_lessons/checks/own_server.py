@@ -1,0 +1,182 @@
+"""Own server: a learner's member as a real process, beside two members of another kind.
+
+    m1 learnetcd serve --own raft.py        m2 etcd        m3 etcd
+
+    etcdctl writes at m1, and reads at m2
+    m1 leads, and etcdctl writes again
+    m1 is killed, etcdctl writes at m2, m1 starts again and has all of it
+
+Where etcd is not installed, two members of ours stand in for it, and `learnetcd ctl` for etcdctl.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+import sys
+import time
+import urllib.request
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from learnetcd.server.local.local_member import (
+    ETCD,
+    OURS,
+    LocalMember,
+    free_addresses,
+    local_members,
+)
+from learnetcd_lessons.checks.servers import DIRECT, asked, begin_any, end, environment
+from learnetcd_lessons.checks.verdict import ExerciseResult
+
+TIMEOUT_S = 60
+"""The longest wait for one step; on a quiet machine all of them take ten seconds."""
+PAUSE_S = 0.2
+
+
+class Trouble(Exception):
+    """Ends the play; the message is a sentence."""
+
+
+def serves_beside_etcd(path: Path) -> ExerciseResult:
+    """Start three servers, use them, kill the learner's, and look whether it comes back."""
+    is_real = shutil.which(ETCD[0]) is not None
+    others = "two real etcds" if is_real else "two members of ours (etcd is not installed here)"
+    try:
+        with running(path, ETCD if is_real else OURS) as cluster:
+            cluster.play()
+    except Trouble as trouble:
+        return ExerciseResult(False, f"Beside {others}: {trouble}")
+    return ExerciseResult(
+        True,
+        f"Your member served beside {others}, led them, was killed with SIGKILL, and came back "
+        "with all that was written meanwhile.",
+    )
+
+
+@contextmanager
+def running(path: Path, program: tuple[str, ...]) -> Iterator[ThreeServers]:
+    """Three servers, until the end of the block."""
+    with TemporaryDirectory(prefix="learnetcd-own-") as name:
+        folder, addresses = Path(name), free_addresses(3)
+        own = local_members(folder, addresses, options=[f"--own={path.resolve()}"])
+        members = [own[0], *local_members(folder, addresses, program)[1:]]
+        cluster = ThreeServers(folder, members)
+        try:
+            for member in members:
+                cluster.start(member)
+            yield cluster
+        finally:
+            for process in cluster.processes.values():
+                end(process)
+
+
+class ThreeServers:
+    """Three members; the first one is the learner's."""
+
+    def __init__(self, folder: Path, members: list[LocalMember]) -> None:
+        """None runs yet."""
+        self.folder = folder
+        self.own, self.other, _ = self.members = members
+        self.processes = dict[str, subprocess.Popen[bytes]]()
+
+    def play(self) -> None:
+        """Use the cluster; a `Trouble` at the first thing that does not work."""
+        self.until(lambda: self.asked(self.own, "/version"), "it does not begin to serve")
+        self.write(self.own, "1")
+        self.until(lambda: self.read(self.other) == "1", "what etcdctl wrote at m1 is not at m2")
+        self.let_own_lead()
+        self.write(self.own, "2")
+        killed = self.processes.pop(self.own.name)
+        killed.kill()
+        killed.wait()
+        self.until(lambda: self.leads(self.other) or self.leads(self.members[2]), "no new leader")
+        self.write(self.other, "3")
+        self.start(self.own)
+        self.until(lambda: self.read(self.own) == "3", "after SIGKILL it does not come back")
+
+    # -- processes ----------------------------------------------------------------------------
+
+    def start(self, member: LocalMember) -> None:
+        """Start a member, the first time or again."""
+        journal = self.journal(member)
+        self.processes[member.name] = begin_any(member.command, self.folder, journal)
+
+    def journal(self, member: LocalMember) -> Path:
+        """What a member says."""
+        return self.folder / f"{member.name}.journal"
+
+    def until(self, condition: Callable[[], object], complaint: str) -> None:
+        """Wait for a condition; a `Trouble` if the learner's member ends, or the time does."""
+        deadline = time.monotonic() + TIMEOUT_S
+        while not condition():
+            own = self.processes.get(self.own.name)  # none while it is dead on purpose
+            if own is not None and own.poll() is not None:
+                said = self.journal(self.own).read_text(encoding="utf-8").rstrip().split("\n")[-1]
+                raise Trouble(f"your member has ended. {said.split(' | ')[-1]}")
+            if time.monotonic() > deadline:
+                raise Trouble(f"{complaint}, in {TIMEOUT_S} seconds. Is a function of yours slow?")
+            time.sleep(PAUSE_S)
+
+    # -- clients ------------------------------------------------------------------------------
+
+    def ctl(self, member: LocalMember, *words: str) -> str:
+        """What etcdctl prints at one member; "" after an error."""
+        own_ctl = (sys.executable, "-m", "learnetcd", "ctl")
+        program = ("etcdctl",) if shutil.which("etcdctl") else own_ctl
+        done = subprocess.run(
+            [*program, "--endpoints", member.client_url, *words],
+            env=environment() | {"ETCDCTL_API": "2"},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        return done.stdout.strip() if done.returncode == 0 else ""
+
+    def write(self, member: LocalMember, value: str) -> None:
+        """Set the key; again while there is no leader."""
+        complaint = f"etcdctl can't write at {member.name}"
+        self.until(lambda: self.ctl(member, "set", "/x", value) == value, complaint)
+
+    def read(self, member: LocalMember) -> str:
+        """The value of the key at one member."""
+        return self.ctl(member, "get", "/x")
+
+    def asked(self, member: LocalMember, path: str) -> dict[str, object]:
+        """A page of a member; nothing while it does not answer."""
+        try:
+            return asked(member.client_url + path, None)
+        except (OSError, ValueError):
+            return {}
+
+    # -- the leader ---------------------------------------------------------------------------
+
+    def leads(self, member: LocalMember) -> bool:
+        """Whether a member says that it leads."""
+        return self.asked(member, "/v2/stats/self").get("state") == "StateLeader"
+
+    def let_own_lead(self) -> None:
+        """Ask the leader to hand over to the learner's member."""
+        own_id = str(int(str(self.asked(self.own, "/v2/stats/self").get("id", "0")), 16))
+
+        def leads_now() -> bool:
+            for member in self.members[1:]:
+                if self.leads(member):
+                    hand_over(member, own_id)
+            return self.leads(self.own)
+
+        self.until(leads_now, "it does not become the leader")
+
+
+def hand_over(leader: LocalMember, successor: str) -> None:
+    """What `etcdctl move-leader` sends; it may come too late, or too early."""
+    url = f"{leader.client_url}/v3/maintenance/transfer-leadership"
+    body = json.dumps({"targetID": successor}).encode()
+    try:
+        DIRECT.open(urllib.request.Request(url, data=body), timeout=5).close()
+    except OSError:
+        return

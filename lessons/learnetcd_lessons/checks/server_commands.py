@@ -1,0 +1,124 @@
+"""Server commands: the lines of a learner's file, checked before anything is carried out.
+
+    read("learnetcd serve --name m1")     one command, as its words
+
+A command must stay within the exercise. So it names only files of its folder and addresses of this
+machine, and it is one of a few.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import socket
+from collections.abc import Sequence
+
+from learnetcd.errors import UserError
+from learnetcd.server.options.setting_sources import from_command_line
+
+HERE = r"(?:127\.0\.0\.1|localhost)"
+PORT = re.compile(rf"\b({HERE}):(\d+)")
+ADDRESS = re.compile(r"//([^\s,/]*)|([\w.\-\]]+:\d+)")
+ELSEWHERE = re.compile(r"(^|=)[/~]|\.\.")
+FLAGS_OF_OTHERS = ("config-file", "environment-file", "discovery", "proxy")
+"""These begin the names of flags that lead to other files and machines."""
+VERBS = {"backup", "restore", "member", "cluster-health", "set", "mk", "update", "rm", "get", "ls"}
+FILES = {"cp", "mv", "rm"}
+DEFAULTS = {
+    "listen-client-urls": "http://127.0.0.1:2379",
+    "advertise-client-urls": "http://127.0.0.1:2379",
+    "listen-peer-urls": "http://127.0.0.1:2380",
+    "initial-advertise-peer-urls": "http://127.0.0.1:2380",
+}
+MOST_COMMANDS = 20
+
+
+def read(ports: Ports, *texts: str) -> list[list[list[str]]]:
+    """The commands in each text, with free ports; a `UserError` names a line that is none."""
+    try:
+        found = [[ports.replaced(words_of(line)) for line in lines_of(text)] for text in texts]
+    finally:
+        ports.close()
+    if (most := max(map(len, found))) > MOST_COMMANDS:
+        raise UserError(f"There are {most} commands; {MOST_COMMANDS} are enough.")
+    return found
+
+
+class Ports:
+    """Free ports in place of those of the text; each is held until all are known."""
+
+    def __init__(self) -> None:
+        """Begin without any."""
+        self._held: dict[str, socket.socket] = {}
+        self._written: dict[str, str] = {}
+        """For each free port, the one in the text."""
+
+    def replaced(self, words: Sequence[str]) -> list[str]:
+        """The words with free ports."""
+        return [PORT.sub(self._free, word) for word in words]
+
+    def _free(self, found: re.Match[str]) -> str:
+        host, port = found.groups()
+        if port not in self._held:
+            self._held[port] = socket.create_server(("127.0.0.1", 0))
+        free = str(self._held[port].getsockname()[1])
+        self._written[free] = port
+        return f"{host}:{free}"
+
+    def as_written(self, text: str) -> str:
+        """What a program says, with the ports that the learner knows."""
+        return PORT.sub(lambda found: f"{found[1]}:{self._written.get(found[2], found[2])}", text)
+
+    def close(self) -> None:
+        """Leave them to the servers."""
+        for held in self._held.values():
+            held.close()
+
+
+def lines_of(text: str) -> list[str]:
+    """The commands in a text: without comments, and with continued lines as one."""
+    lines = text.replace("\\\n", " ").split("\n")
+    return [line for line in lines if line.strip() and not line.lstrip().startswith("#")]
+
+
+def words_of(line: str) -> list[str]:
+    """The words of a command; a `UserError` if it can't be one, or leads out of the exercise."""
+    try:
+        words = shlex.split(line)
+    except ValueError as error:
+        raise UserError(f"{line!r} can't be read: {error}.") from None
+    match words:
+        case ["learnetcd", "serve", *_]:
+            words = with_defaults(words)
+        case ["learnetcd", "ctl", verb, *_] if verb in VERBS:
+            pass
+        case ["stop", _]:
+            pass
+        case [command, *_] if command in FILES:
+            pass
+        case _:
+            raise UserError(
+                "A command begins with 'learnetcd serve', 'learnetcd ctl' and one of "
+                f"{', '.join(sorted(VERBS))}, or with stop, cp, mv or rm; found "
+                f"{' '.join(words[:3])!r}."
+            )
+    for word in words:
+        for host, pair in ADDRESS.findall(word):
+            if not re.fullmatch(rf"{HERE}:\d+", host or pair):
+                raise UserError(
+                    f"Use addresses of this machine, http://127.0.0.1:PORT; found {word}."
+                )
+        if ELSEWHERE.search(word):
+            raise UserError(f"Use files of the exercise, by names such as m1.etcd; found {word}.")
+    return words
+
+
+def with_defaults(words: Sequence[str]) -> list[str]:
+    """A server's command with the addresses that it leaves out: their ports must be free, too."""
+    given = from_command_line(words[2:])
+    if others := [name for name in given if name.startswith(FLAGS_OF_OTHERS)]:
+        raise UserError(f"--{others[0]} leads out of the exercise: leave it out.")
+    missing = {name: url for name, url in DEFAULTS.items() if name not in given}
+    if "listen-client-urls" in given:
+        missing.pop("advertise-client-urls", None)  # as etcd does, the server asks for it
+    return [*words, *(f"--{name}={url}" for name, url in missing.items())]

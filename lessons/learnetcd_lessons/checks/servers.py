@@ -1,0 +1,295 @@
+"""Servers: a learner's commands, which start real processes and change real files.
+
+    learnetcd serve --name m1 ...       starts a server, which goes on
+    learnetcd ctl member remove $m3     asks the first server; $m3 is the id of the member m3
+    stop m1                             ends a server
+    cp, mv, rm                          work on the files
+
+    with Servers(text) as servers:
+        servers.ask(0, "/v2/members")   what the first server answers
+
+All happens in a temporary folder. The ports in the text are replaced by free ones, so that nothing
+else on this machine is in the way. All processes end with the `with` block, also after an error.
+
+Left out: a shell. Pipes and variables in a command are ordinary words.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import signal
+import subprocess
+import sys
+import time
+import urllib.request
+from collections.abc import Callable, Sequence
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from tempfile import NamedTemporaryFile, TemporaryDirectory
+from types import TracebackType
+from typing import Any
+
+from learnetcd.etcd.disk.directory import Directory
+from learnetcd.etcd.disk.real_files import RealFiles
+from learnetcd.etcd.disk.recovery import Recovered, recover
+from learnetcd.server.options.setting_sources import from_command_line
+from learnetcd_lessons.checks import server_commands
+
+TIMEOUT_S = 40
+"""The longest wait for servers to agree; on a quiet machine they take three seconds."""
+NOT_READY = "has no leader"
+"""So etcd's client words every refusal with the status 503."""
+DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """A server that runs."""
+
+    name: str
+    url: str
+    """Its address for clients."""
+    process: subprocess.Popen[bytes]
+    journal: Path
+
+    def last_line(self) -> str:
+        """The last line that it wrote, without the time."""
+        return self.journal.read_text("utf-8", "replace").strip().split("\n")[-1].split(" | ")[-1]
+
+
+class Servers:
+    """The processes and files of some commands, until the end of a `with` block."""
+
+    def __init__(
+        self, text: str, before: str = "", spoil: Callable[[Path], None] | None = None
+    ) -> None:
+        """Read the commands.
+
+        `before` has commands of the exercise, which make the situation; `spoil` damages its files.
+        """
+        self._ports = server_commands.Ports()
+        self._before, self._commands = server_commands.read(self._ports, before, text)
+        self._spoil = spoil
+        self._ending = ExitStack()
+        self.running: list[Server] = []
+        """In the order in which they were started."""
+        self.folder = Path()
+        self.complaint = ""
+        """What the first command said that failed."""
+
+    def __enter__(self) -> Servers:
+        """Carry out the commands, up to one that fails."""
+        with ExitStack() as stack:
+            self.folder = Path(stack.enter_context(TemporaryDirectory(prefix="learnetcd-")))
+            stack.callback(self._end_all)
+            for words in self._before:
+                trouble = self._do(words)
+                assert not trouble, f"{shlex.join(words)}: {trouble}"
+            if self._spoil is not None:
+                self._spoil(self.folder)
+            for number, words in enumerate(self._commands, 1):
+                if trouble := self._do(words):
+                    self.complaint = f"Command {number} failed: {self._ports.as_written(trouble)}"
+                    break
+            self._ending = stack.pop_all()
+        return self
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> None:
+        """End all servers, then remove the folder."""
+        self._ending.close()
+
+    # -- questions of a judge -----------------------------------------------------------------
+
+    def ask(self, number: int, path: str, value: str | None = None) -> dict[str, object]:
+        """Get a page of a server, or set a key; an `OSError` if it does not answer."""
+        return asked(self.running[number].url + path, value)
+
+    def members(self, number: int = 0) -> list[dict[str, Any]]:
+        """The members, as a server lists them."""
+        found = self.ask(number, "/v2/members")["members"]
+        assert isinstance(found, list), "a list of members"
+        return found
+
+    def ctl(self, *words: str) -> tuple[int, str]:
+        """Let `learnetcd ctl` do a command; its exit code, and what it says."""
+        with NamedTemporaryFile("r", prefix="learnetcd-ctl-", errors="replace") as said:
+            process = begin(["ctl", *words], self.folder, Path(said.name))
+            try:
+                return process.wait(TIMEOUT_S), said.read()
+            except subprocess.TimeoutExpired:
+                end(process)
+                return 1, f"it has not ended after {TIMEOUT_S} s."
+
+    def wait(self, check: Callable[[], str], timeout_s: float = TIMEOUT_S) -> str:
+        """Repeat a check until all servers answer; returns its complaint, or what keeps them."""
+        end = time.monotonic() + timeout_s
+        while True:
+            for server in self.running:
+                if server.process.poll() is not None:
+                    return f"{server.name} has ended: {self._ports.as_written(server.last_line())}"
+            try:
+                if all(is_itself(server) for server in self.running):
+                    return check()
+                trouble = "another one has its port"
+            except (OSError, ValueError) as error:
+                trouble = str(error)
+            if time.monotonic() > end:
+                return f"A server has not answered for {timeout_s:.0f} s: {trouble}."
+            time.sleep(0.2)
+
+    def as_written(self, text: str) -> str:
+        """A sentence with the ports that the learner knows."""
+        return self._ports.as_written(text)
+
+    # -- commands -----------------------------------------------------------------------------
+
+    def _do(self, words: Sequence[str]) -> str:
+        """Carry out a command; returns what went wrong, or ""."""
+        match words:
+            case ["learnetcd", "serve", *flags]:
+                return self._start(flags)
+            case ["learnetcd", "ctl", verb, *_]:
+                endpoints = list[str]()
+                if verb not in ("backup", "restore"):
+                    if not self.running:  # without a server, it would ask the usual port
+                        return "no server runs that it could ask."
+                    self._wait_for_health()
+                    endpoints = ["--endpoints", self.running[0].url]
+                return self._ask_again([*endpoints, *self._with_ids(words[2:])])
+            case ["stop", name]:
+                return self._stop(name)
+            case _:
+                return self._run(words)
+
+    def _start(self, flags: Sequence[str]) -> str:
+        given = from_command_line(flags)
+        name = str(given["name"].value) if "name" in given else "default"
+        url = str(given["listen-client-urls"].value[0])  # type: ignore[index]  # a list of URLs
+        journal = self.folder / f"{name}.journal"
+        process = begin(["serve", *flags], self.folder, journal)
+        self.running.append(Server(name, url, process, journal))
+        return ""
+
+    def _stop(self, name: str) -> str:
+        for server in self.running:
+            if server.name == name:
+                end(server.process)
+                self.running.remove(server)
+                return ""
+        return f"no server of the name {name} runs."
+
+    def _run(self, words: Sequence[str]) -> str:
+        try:
+            done = subprocess.run(
+                words,
+                cwd=self.folder,
+                env=environment(),
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                errors="replace",
+                timeout=TIMEOUT_S,
+                check=False,
+            )
+        except subprocess.TimeoutExpired:
+            return f"it has not ended after {TIMEOUT_S} s."
+        return trouble_of(done.returncode, done.stderr or done.stdout)
+
+    def _ask_again(self, words: Sequence[str]) -> str:
+        """Repeat a command of `learnetcd ctl` while the cluster is not ready for it.
+
+        A cluster refuses a new member until all others have been connected for five seconds.
+        """
+        end = time.monotonic() + TIMEOUT_S
+        while NOT_READY in (trouble := trouble_of(*self.ctl(*words))) and time.monotonic() < end:
+            time.sleep(0.5)
+        return trouble
+
+    def _wait_for_health(self) -> None:
+        """Wait until a majority works; if it never does, the next command says so."""
+        self.wait(lambda: "".join(str(self.ask(n, "/health")) for n in range(len(self.running))))
+
+    def _with_ids(self, words: Sequence[str]) -> list[str]:
+        """Replace `$m3` by the id of the member m3."""
+        if not any("$" in word for word in words):
+            return list(words)
+        ids = {}
+        with suppress(OSError):
+            ids = {f"${member['name']}": str(member["id"]) for member in self.members()}
+        return [ids.get(word, word) for word in words]
+
+    def _end_all(self) -> None:
+        for server in reversed(self.running):
+            end(server.process)
+
+
+def begin(words: Sequence[str], folder: Path, said: Path) -> subprocess.Popen[bytes]:
+    """Start `learnetcd` in a folder; what it says is added to a file."""
+    return begin_any([sys.executable, "-m", "learnetcd", *words], folder, said)
+
+
+def begin_any(command: Sequence[str], folder: Path, said: Path) -> subprocess.Popen[bytes]:
+    """The same with any program."""
+    with said.open("ab") as file:
+        return subprocess.Popen(
+            command,
+            cwd=folder,
+            env=environment(),
+            stdin=subprocess.DEVNULL,
+            stdout=file,
+            stderr=file,
+        )
+
+
+def trouble_of(code: int, said: str) -> str:
+    """The last line of a command that failed, or ""."""
+    if code == 0:
+        return ""
+    return said.strip().split("\n")[-1] or f"exit code {code}."
+
+
+def on_disk(folder: Path, name: str) -> Recovered:
+    """What a member would find on its disk if it started now."""
+    return recover(RealFiles(), Directory(str(folder / f"{name}.etcd")))
+
+
+def is_itself(server: Server) -> bool:
+    """Whether a server answers at its address, and not another one that took its port first."""
+    return asked(f"{server.url}/v2/stats/self", None)["name"] == server.name
+
+
+def asked(url: str, value: str | None) -> dict[str, object]:
+    """Get a page, or set a key."""
+    body = None if value is None else f"value={value}".encode()
+    request = urllib.request.Request(url, data=body, method="GET" if value is None else "PUT")
+    with DIRECT.open(request, timeout=5) as answer:
+        found: dict[str, object] = json.load(answer)
+        return found
+
+
+def environment() -> dict[str, str]:
+    """Our environment, without settings of etcd and of proxies."""
+    kept = {
+        name: value
+        for name, value in os.environ.items()
+        if not name.startswith("ETCD") and not name.lower().endswith("_proxy")
+    }
+    return kept | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))}
+
+
+def end(process: subprocess.Popen[bytes]) -> None:
+    """End a process, if need be by force."""
+    process.send_signal(signal.SIGTERM)
+    try:
+        process.wait(5)
+    except subprocess.TimeoutExpired:
+        process.send_signal(signal.SIGKILL)
+        process.wait()

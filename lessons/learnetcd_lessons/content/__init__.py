@@ -1,0 +1,4 @@
+"""The content of the course: chapters, their text, and the learning paths.
+
+Modules, in reading order: `glossary`, `merge_sources`, `chapter`, `lesson`, `course`.
+"""

@@ -1,0 +1,85 @@
+"""The course: four paths through the chapters, and how long they take.
+
+    PATHS["operator"].chapters()        chapters 1, 4, 10 to 14, as far as they are written
+    minutes(chapter)                    49
+
+Each path has the chapters that one kind of reader needs. A chapter that a path names and that is
+not written yet is left out until it is there. The times are estimates: 200 words and one run a
+minute, and some minutes for each exercise.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from learnetcd_lessons.checks.exercise import (
+    BreakIt,
+    ClientProgram,
+    Code,
+    Commands,
+    Exercise,
+    MakeIt,
+    Predict,
+)
+from learnetcd_lessons.content.chapter import Chapter, chapters
+
+WORDS_A_MINUTE = 200
+MINUTES: dict[type[Exercise], int] = {
+    Predict: 5,
+    MakeIt: 8,
+    BreakIt: 8,
+    Code: 10,
+    Commands: 10,
+    ClientProgram: 15,
+}
+"""For an exercise of each kind; others take ten minutes, and a quiz takes one."""
+
+
+@dataclass(frozen=True, slots=True)
+class CoursePath:
+    """Some chapters in their order, for one kind of reader."""
+
+    name: str
+    numbers: tuple[int, ...]
+    reader: str
+    """For whom it is: `for ...`."""
+    has_exercises: bool = True
+
+    def chapters(self) -> tuple[Chapter, ...]:
+        """Its chapters that are written."""
+        return tuple(chapter for chapter in chapters() if chapter.number in self.numbers)
+
+    @property
+    def time(self) -> str:
+        """How long it takes: `50 min`, `5.5 h`."""
+        total = sum(minutes(chapter, self.has_exercises) for chapter in self.chapters())
+        return f"{round(total, -1)} min" if total < 100 else f"{round(total / 30) / 2:g} h"
+
+
+PATHS = {
+    path.name: path
+    for path in (
+        CoursePath("lecture", (3, 5, 7), "for one lecture, without exercises", False),
+        CoursePath(
+            "operator", (1, 4, 10, 11, 12, 13, 14, 16), "for people who run etcd or Kubernetes"
+        ),
+        CoursePath(
+            "builder", (2, 3, 5, 6, 7, 8, 9, 12, 14, 17), "for people who build such systems"
+        ),
+        CoursePath("interview", (3, 4, 5, 8, 9), "for the week before an interview"),
+    )
+}
+
+
+def minutes(chapter: Chapter, with_exercises: bool = True) -> int:
+    """The time for a chapter."""
+    reading = len(chapter.text("lesson.md").split()) // WORDS_A_MINUTE + len(
+        chapter.scenes_played()
+    )
+    if not with_exercises:
+        return reading
+    return (
+        reading
+        + sum(MINUTES.get(type(one), 10) for one in chapter.exercises)
+        + len(chapter.quizzes)
+    )

@@ -1,0 +1,238 @@
+"""Sheet: a text with questions, in which a learner writes the answers.
+
+    question 2: Which member leads first?
+
+          S1 F t0 v. c0 []        stands in 1400 ms
+          S2 F t0 v. c0 []        stands in 1100 ms
+      A   S1
+      B   S2
+    answer 2: B
+
+A run is played only after the learner has answered. The right answer is read from the end of the
+run, so it is in no file.
+
+The options of a quiz are in a random order, the same for all learners. So an author may always
+write the right one first.
+"""
+
+from __future__ import annotations
+
+import re
+import textwrap
+from collections.abc import Sequence
+from string import ascii_uppercase
+from typing import TypeVar
+from zlib import crc32
+
+from learnetcd.core.raft.seeded_random import draw
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.session.build_views.cluster_view import Painter
+from learnetcd.session.views import MemberView
+from learnetcd.simulator.language import conditions
+from learnetcd.simulator.language.scene_file import Scene, parse
+from learnetcd.simulator.language.scene_runner import SceneRunner, begin
+from learnetcd.simulator.statelines import state_line
+from learnetcd.simulator.words import message_text
+from learnetcd.simulator.world import World
+from learnetcd_lessons.checks.exercise import Option, Predict, Quiz, Right, Round, Wrong
+from learnetcd_lessons.checks.run import Run
+
+Shown = TypeVar("Shown")
+
+WIDTH = 96
+LEGEND = """\
+S1 L t2 v1 c1 [x@1 y@2] means: S1 leads (F follows, C is a candidate, - is down) in term 2, has
+voted for S1 (v. means: for no member), knows that entry 1 is committed, and has two entries: x of
+term 1, y of term 2.
+"""
+"""How to read a line of a picture; once on each sheet."""
+LEGEND_OF_MESSAGES = """\
+append t1 after 2@1 [z] commit 2 means: in term 1, z comes after entry 2, which is of term 1 (0@0 is
+the start of the log); and the leader knows that entry 2 is committed.
+"""
+"""How to read a message, if the sheet has one."""
+ANSWER = re.compile(r"^answer (\d+):[ \t]*(.*)$", re.MULTILINE)
+
+
+# --- reading --------------------------------------------------------------------------------------
+
+
+def answers(text: str, options: Sequence[int]) -> tuple[int | None, ...]:
+    """The answers on a sheet, by question, as places of options; None for an open question.
+
+    `options` says how many options each question has.
+    """
+    given = {int(number): words.strip().upper() for number, words in ANSWER.findall(text)}
+    found: list[int | None] = []
+    for number, count in enumerate(options, 1):
+        words, letters = given.get(number), ascii_uppercase[:count]
+        if words is None:
+            raise UserError(f"The line 'answer {number}:' is gone; write it again.")
+        if words and (len(words) > 1 or words not in letters):
+            known = ", ".join(letters)
+            raise UserError(f"Answer {number} is one of {known}; found {words!r}.")
+        found.append(letters.index(words) if words else None)
+    return tuple(found)
+
+
+def with_answer(text: str, number: int, letter: str) -> str:
+    """The sheet with one answer filled in."""
+    return ANSWER.sub(
+        lambda found: f"answer {number}: {letter}" if int(found[1]) == number else found[0], text
+    )
+
+
+# --- predictions ----------------------------------------------------------------------------------
+
+
+def predict_sheet(exercise: Predict) -> str:
+    """The sheet of an exercise."""
+    blocks = [
+        question_text(number, one.question, [option.text for option in one.options], before(one))
+        for number, one in enumerate(exercise.rounds, 1)
+    ]
+    return "\n".join([legend(exercise), *blocks])
+
+
+def legend(exercise: Predict) -> str:
+    """The explanation of its pictures."""
+    has_messages = any("append t" in line for one in exercise.rounds for line in before(one))
+    return LEGEND + (LEGEND_OF_MESSAGES if has_messages else "")
+
+
+def before(one: Round) -> list[str]:
+    """The cluster at the moment of the question, and the acts to come."""
+    stage = begun(one)
+    return [*picture(stage.world), f"Then: {one.then}."]
+
+
+def picture(world: World) -> list[str]:
+    """Members with their timers, and the messages on their way."""
+    painter = Painter(world)
+    lines = [
+        f"{state_line(world, member.id):<34} {timer_text(member)}".rstrip()
+        for member in painter.members()
+    ]
+    for packet in painter.packets():
+        sender, receiver = map(member_name, packet.link)
+        words = message_text(
+            world.packet((*packet.link, packet.number, packet.copy_number)).message
+        )
+        wall = " (cut off)" if packet.blocked else ""
+        lines.append(f"{sender} -> {receiver} in {packet.arrives_in_ms} ms: {words}{wall}")
+    slow = [f"S{a} -> S{b} {low} ms" for a, b, low, _ in world.setup.link_ms]
+    usual = world.setup.network_ms[0]
+    lines.append(f"A message takes {', '.join([f'{usual} ms', *slow])}.")
+    if walls := [f"S{a} -> S{b}" for a, b in sorted(world.cuts)]:
+        lines.append(f"Cut: {', '.join(walls)}.")
+    return lines
+
+
+def timer_text(member: MemberView) -> str:
+    """When a member will stand for election."""
+    if member.timer is None or member.timer.kind != "election":
+        return ""
+    return f"stands in {member.timer.fires_in_ms} ms"
+
+
+def scene_of(one: Round, claim: str = "What happens?") -> Scene:
+    """The same as a scene."""
+    head = [f"claim: {claim}.", "cites: Raft §5", "topic: elections"]
+    head += [
+        f"{key}: {words}" for key, words in (("setup", one.setup), ("start", one.start)) if words
+    ]
+    return parse("question", "\n".join([*head, "", *one.then.split("; ")]))
+
+
+def begun(one: Round) -> SceneRunner:
+    """The cluster at the moment of the question."""
+    stage, trouble = begin(scene_of(one))
+    if trouble:
+        raise UserError(trouble)
+    return stage
+
+
+def played(one: Round) -> tuple[Run, int]:
+    """The whole run, and the step at which the question was asked."""
+    stage, asked_at = ended(one)
+    return Run(stage.world.setup, stage.decisions), asked_at
+
+
+def ended(one: Round) -> tuple[SceneRunner, int]:
+    """The cluster at the end of the run, and the step at which the question was asked."""
+    stage, scene = begun(one), scene_of(one)
+    asked_at = stage.world.step
+    for act in scene.acts:
+        stage.do(act, scene.grain)
+    return stage, asked_at
+
+
+def right_option(one: Round, world: World) -> int:
+    """The place of the option that holds after the run; a `UserError` if it is not exactly one."""
+    holding = [place for place, option in enumerate(one.options) if holds(option, world)]
+    if len(holding) != 1:
+        texts = ", ".join(one.options[place].text for place in holding) or "none"
+        raise UserError(f"Of the options of {one.question!r}, {texts} hold at the end.")
+    return holding[0]
+
+
+def decided_at(option: Option, run: Run, asked_at: int) -> int:
+    """The step since which an option holds; the last one if it has held since the question."""
+    world, step, held = World(run.setup), 0, True
+    for decision in run.decisions:
+        world.decide(decision)
+        if world.step < asked_at:
+            continue
+        try:
+            now = holds(option, world)
+        except UserError:  # it is about a member that is not there yet
+            now = False
+        if now and not held:
+            step = world.step
+        held = now
+    return step or world.step
+
+
+def holds(option: Option, world: World) -> bool:
+    """Whether an option is the right one."""
+    return conditions.parse(option.holds, world.member_ids).holds(world)
+
+
+# --- quizzes --------------------------------------------------------------------------------------
+
+
+def quiz_sheet(quizzes: Sequence[Quiz]) -> str:
+    """The sheet of all quizzes of a chapter."""
+    return "\n".join(
+        question_text(number, quiz.question, [option.text for option in shuffled(quiz)])
+        for number, quiz in enumerate(quizzes, 1)
+    )
+
+
+def shuffled(quiz: Quiz) -> tuple[Right | Wrong, ...]:
+    """The options in the order in which they are shown."""
+    return mixed(quiz.options, quiz.name)
+
+
+def mixed(options: Sequence[Shown], name: str) -> tuple[Shown, ...]:
+    """Options in a random order, which the name of their question decides."""
+    left, seed = list(options), crc32(name.encode())
+    return tuple(left.pop(draw(seed, 1, len(left), len(left))) for _ in options)
+
+
+# --- writing --------------------------------------------------------------------------------------
+
+
+def question_text(
+    number: int, question: str, options: Sequence[str], picture: Sequence[str] = ()
+) -> str:
+    """One question with its options, and a line for the answer."""
+    lines = textwrap.wrap(f"question {number}: {question}", WIDTH)
+    lines += ["", *(f"    {line}" for line in picture)] if picture else []
+    lines.append("")
+    for letter, option in zip(ascii_uppercase, options, strict=False):
+        lines += textwrap.wrap(
+            option, WIDTH, initial_indent=f"  {letter}   ", subsequent_indent=" " * 6
+        )
+    return "\n".join([*lines, f"answer {number}:", ""])

@@ -1,0 +1,181 @@
+"""Folder: the learner's files, one for each exercise and one for the quizzes of a chapter.
+
+    raft/
+        03_timers_and_votes/
+            1_next_leader.txt       what to predict
+            2_split_vote.txt        acts; or 2_split_vote.recording, saved on the screen
+            3_grant_vote.py         a function to write
+            4_two_leaders.txt
+            quiz.txt
+            scenes/                 the scenes of the chapter, to be opened and changed
+        raft.py                     the whole member, gathered from such functions
+        learnetcd-lessons.json      what is done, with how many hints and acts
+
+All files belong to the learner; only `reset` overwrites one. The progress is a memory: `learnetcd
+lesson check --all` finds it again from the other files.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from functools import cache
+from pathlib import Path
+
+from learnetcd.errors import UserError
+from learnetcd.session.student_code.parts import PARTS
+from learnetcd.session.student_code.stub import stub as stub_of
+from learnetcd_lessons.checks.exercise import (
+    BreakIt,
+    Code,
+    Commands,
+    Exercise,
+    MakeIt,
+    OwnMember,
+    Predict,
+)
+from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_id, chapters, exercise_by_id
+from learnetcd_lessons.grading import answer_sheet
+
+MEMORY = "learnetcd-lessons.json"
+QUIZ_FILE = "quiz.txt"
+HOW = """\
+Write acts below, one a line: time out S1, timer S2 12, cut 1|23, step, run 200 ms ...
+`learnetcd lesson acts` lists all acts. Or do it on the screen: learnetcd lesson {}
+"""
+DOCSTRING = re.compile(r'(    """[^\n]+?)\n\n.*?"""', re.S)
+"""The docstring of a function, with more than one paragraph."""
+
+
+def find(start: Path) -> Path:
+    """The folder of lessons that contains `start`."""
+    for folder in (start.resolve(), *start.resolve().parents):
+        if (folder / MEMORY).is_file():
+            return folder
+    raise UserError(
+        "There is no folder of lessons here. `learnetcd lesson start DIR` makes one; then go there."
+    )
+
+
+def around() -> Path | None:
+    """The folder of lessons in which we are, if we are in one."""
+    try:
+        return find(Path())
+    except UserError:
+        return None
+
+
+def known(folder: Path) -> Path:
+    """The same folder; a `UserError` if it is none of lessons."""
+    if not (folder / MEMORY).is_file():
+        raise UserError(f"{folder} is no folder of lessons: there is no {MEMORY} in it.")
+    return folder
+
+
+def home(folder: Path, chapter: Chapter) -> Path:
+    """The folder of a chapter."""
+    return folder / chapter.slug
+
+
+def path_of(folder: Path, id_: str) -> Path:
+    """The file of an exercise or a quiz, by its id."""
+    chapter = chapter_by_id(id_)
+    if id_.endswith(QUIZ):
+        return home(folder, chapter) / QUIZ_FILE
+    exercise = exercise_by_id(id_)[1]
+    place = folder if isinstance(exercise, OwnMember) else home(folder, chapter)
+    return place / chapter.file_of(exercise)
+
+
+def start(folder: Path) -> list[str]:
+    """Make a folder, or add new files to it; existing files stay. Returns the new ones."""
+    if folder.is_file():
+        raise UserError(f"{folder} is a file; a folder is wanted.")
+    written = []
+    for chapter in chapters():
+        for path, text in files_of(chapter).items():
+            target = home(folder, chapter) / path
+            if not target.exists():
+                write(target, text)
+                written.append(f"{chapter.slug}/{path}")
+    memory = folder / MEMORY
+    if not memory.exists():
+        write(memory, "{}\n")
+    return written
+
+
+@cache
+def files_of(chapter: Chapter) -> Mapping[str, str]:
+    """All files that a chapter begins with, by their paths. Questions are printed from runs."""
+    files = {
+        chapter.file_of(exercise): stub(chapter, exercise)
+        for exercise in chapter.exercises
+        if not isinstance(exercise, OwnMember)  # `member_file` makes their file
+    }
+    if chapter.quizzes:
+        files[QUIZ_FILE] = quiz_page(chapter)
+    scenes = {f"scenes/{name}.txt": chapter.scene_text(name) for name in chapter.scene_names()}
+    return files | scenes
+
+
+def reset(folder: Path, id_: str) -> Path:
+    """Write a file as it was in the beginning."""
+    path = path_of(folder, id_)
+    write(path, files_of(chapter_by_id(id_))[path.name])
+    return path
+
+
+def write(path: Path, text: str) -> None:
+    """Write a file, and the folder for it."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text, encoding="utf-8")
+
+
+def stub(chapter: Chapter, exercise: Exercise) -> str:
+    """The file with which a learner begins."""
+    if isinstance(exercise, Predict):
+        return f"{heading(chapter, exercise)}\n\n{answer_sheet.predict_sheet(exercise)}"
+    if isinstance(exercise, OwnMember):
+        return ""
+    if isinstance(exercise, Code):
+        return f"{heading(chapter, exercise)}\n\n{code_stub(chapter, exercise)}"
+    if isinstance(exercise, Commands):
+        return f"{heading(chapter, exercise)}\n\n{chapter.text(f'{exercise.name}/stub.txt')}"
+    return f"{chapter.stub_head(exercise)}{heading(chapter, exercise)}\n"
+
+
+def code_stub(chapter: Chapter, exercise: Code) -> str:
+    """The function to write, without its body.
+
+    The docstring of a part tells the whole rule, which the learner is to find. One paragraph stays.
+    """
+    if not exercise.part:
+        return chapter.text(f"{exercise.name}/stub.py")
+    return DOCSTRING.sub(r'\1"""', stub_of(PARTS[exercise.part]))
+
+
+def heading(chapter: Chapter, exercise: Exercise) -> str:
+    """The task, as notes at the top of a file."""
+    id_ = chapter.id_of(exercise)
+    lines = [f"{id_} {exercise.title}", "", *exercise.task.strip().split("\n"), ""]
+    lines.append(f"The text before it: learnetcd lesson {chapter.number}")
+    if isinstance(exercise, MakeIt | BreakIt):
+        lines += HOW.format(chapter.number).split("\n")
+    lines.append(f"learnetcd lesson check {id_}     learnetcd lesson hint {id_}")
+    return "\n".join(f"# {line}".rstrip() for line in lines)
+
+
+def without_heading(text: str) -> str:
+    """The text below the task, which ends at the line with the commands."""
+    lines = text.split("\n")
+    for number, line in enumerate(lines):
+        if line.startswith("# learnetcd lesson check"):
+            return "\n".join(lines[number + 1 :])
+    return text
+
+
+def quiz_page(chapter: Chapter) -> str:
+    """All quizzes of a chapter."""
+    top = f"# Chapter {chapter.number}: {chapter.title}. One letter after each `answer`, then:\n"
+    sheet = answer_sheet.quiz_sheet(chapter.quizzes)
+    return f"{top}# learnetcd lesson check {chapter.number}\n\n{sheet}"

@@ -1,0 +1,178 @@
+"""The child: a process in which a learner's code runs, with little time and little memory.
+
+    python -m learnetcd_lessons.grading.judge_process 3.3 3_grant_vote.py OUT 5
+
+A learner may write an endless loop, or a list that grows for ever. So the code runs in a process of
+its own, in the learner's folder, which is stopped after a few seconds. Its output is kept and
+shown. The result goes to the file OUT, so that printed text can't mix with it.
+
+Left out: protection against harmful code. It is the learner's own code on the learner's own
+machine.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import sys
+import tempfile
+import traceback
+from dataclasses import replace
+from importlib.util import module_from_spec, spec_from_file_location
+from pathlib import Path
+from types import ModuleType
+
+from learnetcd.errors import UserError
+from learnetcd.session import student_code
+from learnetcd.session.student_code.divergence import Divergence, first_divergence
+from learnetcd.session.student_code.subprocess_run import leave, limit, run_apart
+from learnetcd_lessons.checks import clients
+from learnetcd_lessons.checks.exercise import ClientProgram, Code, OwnMember
+from learnetcd_lessons.checks.own_member import Fall
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import MEMBER, Chapter, exercise_by_id
+
+SECONDS = 5
+"""The longest that the code may compute; a solution takes a fraction of a second."""
+TIMEOUT_S = 20
+"""Seconds on the clock, for code that waits. On a busy machine, other processes take most of it."""
+PATIENCE = 12
+"""A whole member runs through thousands of steps: it may take so many times longer."""
+MEMORY = 1 << 30
+"""Bytes of memory; Python with all of learnetcd takes a tenth of that."""
+SHOWN = 2_000
+"""Letters of the output that are shown."""
+
+
+def judge_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
+    """Judge a learner's file in a process of its own."""
+    if sys.platform == "emscripten":  # no processes: the web page stops code that takes too long
+        return found_in(exercise, path)
+    path = path.resolve()
+    patience = PATIENCE if isinstance(exercise, OwnMember) else 1
+    seconds, timeout_s = patience * SECONDS, patience * TIMEOUT_S
+    with tempfile.TemporaryDirectory(prefix="learnetcd-lesson-") as folder:
+        out = Path(folder) / "verdict.json"
+        words = [chapter.id_of(exercise), str(path), str(out), str(seconds)]
+        ended = run_apart(
+            [sys.executable, "-m", "learnetcd_lessons.grading.judge_process", *words],
+            timeout_s,
+            folder=path.parent,
+            environment=os.environ | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))},
+        )
+        if ended.code == -signal.SIGXCPU:
+            stopped = f"{path.name} was stopped after {seconds} s: is there a loop without an end?"
+            return ExerciseResult(False, stopped, printed=ended.printed[:SHOWN])
+        if ended.code is None:
+            waited = f"{path.name} was stopped after {timeout_s} s: what does it wait for?"
+            return ExerciseResult(False, waited, printed=ended.printed[:SHOWN])
+        if not out.is_file():
+            ended_early = f"{path.name} ended its process."
+            return ExerciseResult(False, ended_early, printed=ended.printed[-SHOWN:])
+        found = ExerciseResult(**json.loads(out.read_text(encoding="utf-8")))
+    return replace(found, printed=ended.printed[:SHOWN])
+
+
+# --- in the child ---------------------------------------------------------------------------------
+
+
+def main(words: list[str]) -> None:
+    """Limit this process, load the learner's file, check it, and write the result."""
+    id_, path, out, seconds = words
+    limit(MEMORY, int(seconds))
+    chapter, exercise = exercise_by_id(id_)
+    assert isinstance(exercise, Code), f"{id_} of {chapter.title} is no code"
+    recording_beside(exercise, Path(path)).unlink(missing_ok=True)  # of the check before
+    verdict = found_in(exercise, Path(path))
+    Path(out).write_text(json.dumps(verdict.plain()), encoding="utf-8")
+    leave()
+
+
+def found_in(exercise: Code, path: Path) -> ExerciseResult:
+    """The result of a learner's code; after a mistake with a run that shows it."""
+    try:
+        if isinstance(exercise, ClientProgram):
+            return verdict_on_client(exercise, path)
+        if isinstance(exercise, OwnMember):
+            return verdict_on_member(exercise, path)
+        if exercise.check is not None:
+            return verdict_on(exercise.check(load(path)))
+        found = first_divergence(student_code.load(path), without=exercise.without)
+        return verdict_on("") if found is None else verdict_on_divergence(exercise, found, path)
+    except UserError as error:
+        return verdict_on(str(error))
+    except MemoryError:
+        return verdict_on("It takes more memory than there is: does a list grow for ever?")
+    except (Exception, SystemExit) as error:  # a learner's code may raise anything
+        return verdict_on(where(error, path))
+
+
+def verdict_on(complaint: str) -> ExerciseResult:
+    """Passed, if there is no complaint."""
+    return ExerciseResult(not complaint, complaint or "It does what ours does.")
+
+
+def verdict_on_client(exercise: ClientProgram, path: Path) -> ExerciseResult:
+    """The first weather in which a client program makes a mistake, with a command for its run."""
+    mistake, run = clients.first_mistake(exercise, getattr(load(path), exercise.name))
+    if run is None:
+        return ExerciseResult(True, "It is right under all faults of this exercise.")
+    file = recording_beside(exercise, path)
+    run.save(file, exercise.title)
+    watch = f"learnetcd tui --recording {path.parent.name}/{file.name}"
+    return ExerciseResult(False, f"{mistake}\nWatch it: {watch}")
+
+
+def verdict_on_member(exercise: OwnMember, path: Path) -> ExerciseResult:
+    """The first thing that goes wrong with a whole member."""
+    assert exercise.faces is not None, "it is judged here"
+    fall = exercise.faces(student_code.load(path))
+    if fall is None:
+        return ExerciseResult(True, exercise.praise)
+    return verdict_on_fall(exercise, fall, path)
+
+
+def verdict_on_divergence(exercise: Code, found: Divergence, path: Path) -> ExerciseResult:
+    """The first answer that differs from ours."""
+    return verdict_on_fall(exercise, Fall(found.sentence, found.recording()), path)
+
+
+def recording_beside(exercise: Code, path: Path) -> Path:
+    """The file for the run of a mistake: `3_grant_vote.recording`, `raft-storms.recording`."""
+    name = f"{path.stem}-{exercise.name}" if isinstance(exercise, OwnMember) else path.stem
+    return path.with_name(f"{name}.recording")
+
+
+def verdict_on_fall(exercise: Code, fall: Fall, path: Path) -> ExerciseResult:
+    """What went wrong, with a command that opens its run one step before."""
+    if fall.recording is None:
+        return verdict_on(fall.sentence)
+    file = recording_beside(exercise, path)
+    file.write_text(fall.recording.text(), encoding="utf-8")
+    folder = "" if path.name == MEMBER else f"{path.parent.name}/"
+    watch = f"learnetcd tui --own {folder}{path.name} --recording {folder}{file.name}"
+    return ExerciseResult(False, f"{fall.sentence}\nWatch it: {watch} --step {fall.step}")
+
+
+def load(path: Path) -> ModuleType:
+    """Import a file under its own name."""
+    spec = spec_from_file_location(path.stem, path)
+    assert spec, f"{path} is a Python file"
+    assert spec.loader, f"{path} is a Python file"
+    module = module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
+
+
+def where(error: BaseException, path: Path) -> str:
+    """An error of the learner's code, with its line."""
+    what = f"{type(error).__name__}: {error}".removesuffix(": ")
+    if isinstance(error, SyntaxError) and error.lineno:
+        return f"Line {error.lineno} can't be read: {error.msg}."
+    lines = [f.lineno for f in traceback.extract_tb(error.__traceback__) if f.filename == str(path)]
+    return f"Line {lines[-1]}: {what}." if lines else f"{what}."
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

@@ -1,0 +1,304 @@
+"""Judging: from a learner's file to the result that the learner reads.
+
+    judge(Path("raft"), "3.2")          judges raft/03_timers_and_votes/2_split_vote.txt
+
+Answers and runs are judged in this process: the simulator plays them, and it can do no harm. A
+learner's code runs in a process of its own (`judge_process`), which can be stopped.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.errors import UserError
+from learnetcd.simulator.decisions import SetRule
+from learnetcd.simulator.invariants import catalogue
+from learnetcd.simulator.language.scene_file import parse
+from learnetcd.simulator.share import code_of
+from learnetcd.text import read_text
+from learnetcd_lessons.checks.beliefs import BELIEFS
+from learnetcd_lessons.checks.exercise import (
+    BreakIt,
+    Code,
+    Commands,
+    Exercise,
+    MakeIt,
+    OwnMember,
+    Predict,
+    Right,
+)
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.servers import Servers
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import MEMBER, QUIZ, Chapter, chapter_by_id, exercise_by_id
+from learnetcd_lessons.grading import answer_sheet, judge_process
+from learnetcd_lessons.grading.folder import path_of, stub
+
+RECORDING = ".recording"
+LONGEST_CODE = 240
+"""Letters of a share code that still fit on a screen."""
+
+
+def judge(folder: Path, id_: str) -> ExerciseResult:
+    """Judge an exercise or a quiz in a learner's folder; an unreadable file gets a result, too."""
+    path = path_of(folder, id_)
+    if path.name == MEMBER and not path.is_file():
+        return ExerciseResult(
+            False, f"There is no {MEMBER} yet: `learnetcd lesson gather` makes it of your parts."
+        )
+    if not path.is_file():
+        return ExerciseResult(
+            False, f"{path.name} is gone; `learnetcd lesson reset {id_}` writes it again."
+        )
+    try:
+        if id_.endswith(QUIZ):
+            return judge_quizzes(chapter_by_id(id_), path)
+        chapter, exercise = exercise_by_id(id_)
+        if isinstance(exercise, Code | Commands) and read_text(path, "answer") == stub(
+            chapter, exercise
+        ):
+            return ExerciseResult(
+                False, f"{path.name} is as in the beginning: nothing is written yet."
+            )
+        return judge_exercise(chapter, exercise, path)
+    except UserError as error:
+        return ExerciseResult(False, f"{path.name}: {error}")
+
+
+def judge_exercise(chapter: Chapter, exercise: Exercise, path: Path) -> ExerciseResult:
+    """Judge a file by the kind of its exercise."""
+    match exercise:
+        case OwnMember(serves=serves) if serves is not None:
+            return serves(path)
+        case Code():
+            return judge_process.judge_code(chapter, exercise, path)
+        case Predict():
+            return judge_predictions(exercise, path)
+        case Commands():
+            return judge_commands(exercise, path)
+        case MakeIt() | BreakIt():
+            return judge_runs(chapter, exercise, path)
+        case _:
+            raise AssertionError(f"{type(exercise).__name__} can't be judged")
+
+
+def judge_commands(exercise: Commands, path: Path) -> ExerciseResult:
+    """Carry out the commands of a file, and ask the servers."""
+    try:
+        servers = Servers(read_text(path, "file of commands"), exercise.before, exercise.spoil)
+    except UserError as error:
+        return ExerciseResult(False, str(error))
+    with servers:
+        complaint = servers.complaint or exercise.judge(servers)
+    return ExerciseResult(not complaint, complaint or "The servers answer as they should.")
+
+
+# --- runs -----------------------------------------------------------------------------------------
+
+
+def judge_runs(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
+    """Judge the acts in the file, and the recording beside it; the better one counts.
+
+    The recording is a run that was saved on the screen. It has the same name, with `.recording`.
+    """
+    recording = path.with_suffix(RECORDING)
+    verdicts = [judge_file(chapter, exercise, path)]
+    if recording.is_file():
+        verdicts.append(judge_file(chapter, exercise, recording))
+    # Passed comes before failed, fewer acts before more, a recording before an unchanged stub.
+    return min(
+        reversed(verdicts), key=lambda one: (not one.passed, one.acts or 0 if one.passed else 0)
+    )
+
+
+def judge_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
+    """Judge one run; a failure names the rules that stood in the way."""
+    try:
+        run = Run.read(path, exercise.hidden_rule)
+    except UserError as error:
+        return ExerciseResult(False, f"{path.name}: {error}")
+    verdict = judge_run(chapter, exercise, run)
+    if verdict.passed or not run.decisions:
+        return verdict
+    said = with_reasons(verdict, run)
+    if not exercise.hidden_rule:  # the screen would name it
+        said += f"\n{to_watch(run, path)}"
+    return replace(verdict, sentence=said)
+
+
+def with_reasons(verdict: ExerciseResult, run: Run) -> str:
+    """The sentence of a result; after a failure also the acts that did nothing and the refusals."""
+    obstacles = [] if verdict.passed else run.obstacles()
+    heading = ["Rules that said no:"] if obstacles else []
+    return "\n".join([verdict.sentence, *run.remarks, *heading, *obstacles])
+
+
+def judge_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> ExerciseResult:
+    """Judge a run: of a file, of the screen or of a notebook."""
+    begun = beginning(chapter, exercise)
+    missing, acts = differs(run, begun), run.acts - begun.acts
+    match exercise:
+        case MakeIt():
+            missing = missing or foreign_rules(run, "") or exercise.goal(run)
+        case BreakIt():
+            missing = (
+                missing or foreign_rules(run, exercise.twin) or not_broken(exercise, run, acts)
+            )
+    if missing:
+        return ExerciseResult(False, missing, acts)
+    said = f"Done in {acts_text(acts)}. {beside_par(chapter, exercise, acts)}"
+    if exercise.hidden_rule:
+        said = f"{found_out(exercise.hidden_rule, run)}\n{said}"
+    return ExerciseResult(True, said, acts)
+
+
+def found_out(rule: str, run: Run) -> str:
+    """What was wrong with the unknown build, after it was found."""
+    violation = run.judge.violations[0]
+    says = BROKEN_RULES[rule].sentence
+    return f"Found: {violation.name}. {violation}.\nThe build lacks the rule {rule}. {says}"
+
+
+def acts_text(acts: int) -> str:
+    """The number of acts: `1 act`, `3 acts`."""
+    return f"{acts} act" if acts == 1 else f"{acts} acts"
+
+
+@cache
+def beginning(chapter: Chapter, exercise: MakeIt | BreakIt) -> Run:
+    """The run at the moment at which the learner takes over: its acts are not the learner's."""
+    stub = parse("stub", chapter.text(f"{exercise.name}/stub.txt"))
+    return Run.of(stub, exercise.hidden_rule)
+
+
+def beside_par(chapter: Chapter, exercise: MakeIt | BreakIt, acts: int) -> str:
+    """How the number of acts compares with the fewest known."""
+    par = fewest_acts(chapter, exercise)
+    if acts > par:
+        return f"The fewest known: {par}."
+    return "No shorter way is known." if acts == par else f"Until now {par} were the fewest."
+
+
+@cache
+def fewest_acts(chapter: Chapter, exercise: MakeIt | BreakIt) -> int:
+    """The fewest acts with which the solutions beside an exercise reach its goal."""
+    ways = (one for one in chapter.attempts(exercise) if not one.gets)
+    fewest = min(Run.of(parse(exercise.name, one.text), exercise.hidden_rule).acts for one in ways)
+    return fewest - beginning(chapter, exercise).acts
+
+
+def differs(found: Run, wanted: Run) -> str:
+    """What in a run is not as in the exercise at its beginning; only the seed may differ."""
+    for name in ("members", "learners", "profile", "knobs", "member_knobs", "disks"):
+        if getattr(found.setup, name) != getattr(wanted.setup, name):
+            return f"The run must begin as in the stub: other {name.replace('_', ' ')} were found."
+    if found.setup.seed == wanted.setup.seed and (
+        found.decisions[: len(wanted.decisions)] != wanted.decisions
+    ):
+        return "The run must begin as in the stub: other acts were found under 'start'."
+    return ""
+
+
+def foreign_rules(run: Run, allowed: str) -> str:
+    """The sentence about a rule that was switched off and must stay on."""
+    switched = {*run.setup.broken_rules}
+    switched |= {d.rule for d in run.decided(SetRule) if not d.on}
+    wrong = sorted(switched - {allowed})
+    return f"The rule {wrong[0]} must stay on." if wrong else ""
+
+
+def not_broken(exercise: BreakIt, run: Run, acts: int) -> str:
+    """The sentence about an invariant that still holds, or that broke after too many acts."""
+    if exercise.unknown and not run.violated():
+        return f"All {len(catalogue())} invariants still hold. Try another fault."
+    if exercise.breaks not in run.violated() and not exercise.unknown:
+        others = ", ".join(run.violated())
+        also = f" (Broken was: {others}.)" if others else ""
+        says = next(one.sentence for one in catalogue() if one.name == exercise.breaks)
+        name = exercise.breaks.capitalize()
+        return f"{name} still holds after {acts_text(acts)}. It says: {says}{also}"
+    if acts > exercise.most_acts:
+        return f"Broken, but in {acts} acts; {exercise.most_acts} are enough."
+    return ""
+
+
+def to_watch(run: Run, path: Path) -> str:
+    """The command that opens a run on the screen: by its code, or by its file if that is long."""
+    code = code_of(run.setup, run.decisions)
+    if len(code) <= LONGEST_CODE:
+        return f"Watch it: learnetcd tui --recording {code}"
+    kind = "recording" if path.suffix == RECORDING else "scene"
+    return f"Watch it (r, then n): learnetcd tui --{kind} {path.parent.name}/{path.name}"
+
+
+def to_open(chapter: Chapter, scene: str) -> str:
+    """The command that opens a scene; a chapter's own scenes are files in the learner's folder."""
+    is_own = scene in chapter.scene_names()
+    path = f"{chapter.slug}/scenes/{scene}.txt" if is_own else scene
+    return f"learnetcd tui --scene {path}"
+
+
+# --- questions ------------------------------------------------------------------------------------
+
+
+def judge_predictions(exercise: Predict, path: Path) -> ExerciseResult:
+    """Play the run of each question that has an answer, and compare."""
+    given = answer_sheet.answers(
+        read_text(path, "answer"), [len(r.options) for r in exercise.rounds]
+    )
+    right, open_ones, wrong = 0, list[str](), list[str]()
+    for number, (answer, one) in enumerate(zip(given, exercise.rounds, strict=True), 1):
+        if answer is None:
+            open_ones.append(str(number))
+            continue
+        run, asked_at = answer_sheet.played(one)
+        truth = answer_sheet.right_option(one, run.world)
+        if answer == truth:
+            right += 1
+            continue
+        decided_at = answer_sheet.decided_at(one.options[truth], run, asked_at)
+        story = "\n".join(run.decisive(asked_at, decided_at))
+        file = path.with_name(f"{path.stem}.question-{number}{RECORDING}")
+        run.save(file, f"{exercise.title} ({number})")
+        watch = f"learnetcd tui --recording {path.parent.name}/{file.name} --step {asked_at}"
+        said = f"Question {number}: not so. It is: {one.options[truth].text}."
+        wrong.append(f"{said}\n{story}\nWatch it: {watch}")
+    return of_questions(right, open_ones, wrong)
+
+
+def judge_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
+    """Judge the answers to a chapter's quizzes; a wrong one is told its belief and a run."""
+    quizzes = chapter.quizzes
+    given = answer_sheet.answers(read_text(path, "answer"), [len(q.options) for q in quizzes])
+    right, open_ones, wrong = 0, list[str](), list[str]()
+    for number, (answer, quiz) in enumerate(zip(given, quizzes, strict=True), 1):
+        option = None if answer is None else answer_sheet.shuffled(quiz)[answer]
+        match option:
+            case None:
+                open_ones.append(str(number))
+            case Right():
+                right += 1
+            case wrong_one:
+                wrong.append(
+                    f"Question {number}: many believe this: {BELIEFS[wrong_one.belief]}\n"
+                    f"{wrong_one.because}\n"
+                    f"Watch it (r, then n): {to_open(chapter, wrong_one.refuted_by)}"
+                )
+    return of_questions(right, open_ones, wrong)
+
+
+def of_questions(right: int, unanswered: list[str], wrong: list[str]) -> ExerciseResult:
+    """The result of a sheet of questions."""
+    count = right + len(unanswered) + len(wrong)
+    sentences = [*wrong]
+    if unanswered:
+        sentences.append(f"No answer yet to question {', '.join(unanswered)}.")
+    return ExerciseResult(
+        right == count,
+        "\n\n".join(sentences) or f"All {count} answers are right.",
+        score=f"{right} of {count}",
+        unanswered=len(unanswered),
+    )

@@ -1,0 +1,109 @@
+"""Gathering: the learner's solutions of all parts become the page `raft.py`.
+
+      grant_vote      yours
+      append_entries  yours; 7.2 asks for more
+      wal             ours, until you solve 6.3: 06_the_disk/3_wal.py
+      start_change    ours: yours does not pass `learnetcd lesson check 14.2`
+
+A part that does not pass its check stays learnetcd's. A page with changes of the learner is never
+overwritten: then the parts come to `raft.new.py`, and the learner takes over what is wanted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from zlib import crc32
+
+from learnetcd.errors import UserError
+from learnetcd.text import read_text
+from learnetcd_lessons.content.chapter import MEMBER, written_parts
+from learnetcd_lessons.content.merge_sources import Piece, one_page
+from learnetcd_lessons.grading.folder import path_of, without_heading, write
+from learnetcd_lessons.grading.judging import judge
+from learnetcd_lessons.grading.progress import Progress
+
+NEW = "raft.new.py"
+UNWRITTEN = "raise NotImplementedError"
+"""In each function that is still to be written."""
+
+
+@dataclass(frozen=True, slots=True)
+class Gathered:
+    """One part: the learner's, or ours."""
+
+    part: str
+    id: str
+    """The exercise from which it comes, or in which it is to be written."""
+    piece: Piece | None
+    remark: str
+
+
+def parts_in(here: Path, progress: Progress) -> Iterator[Gathered]:
+    """Each part of a member, from the last exercise that the learner has solved for it."""
+    for part, ways in written_parts().items():
+        ids = [chapter.id_of(exercise) for chapter, exercise in ways]
+        solved = next((id_ for id_ in ids if is_solved(here, progress, id_)), None)
+        if solved is None:
+            yield Gathered(part, ids[0], None, f"ours{why_ours(here, ids)}")
+            continue
+        text = without_heading(read_text(path_of(here, solved), "Python file"))
+        more = "" if solved == ids[0] else f"; {ids[0]} asks for more"
+        yield Gathered(part, solved, Piece(solved, part, text), f"yours{more}")
+
+
+def why_ours(here: Path, ids: Sequence[str]) -> str:
+    """What a learner has to do, so that a part is not ours any more."""
+    for id_ in ids:
+        path = path_of(here, id_)
+        if path.is_file() and UNWRITTEN not in read_text(path, "Python file"):
+            return f": yours does not pass `learnetcd lesson check {id_}`"
+    return f", until you solve {ids[0]}: {path_of(here, ids[0]).relative_to(here)}"
+
+
+def is_solved(here: Path, progress: Progress, id_: str) -> bool:
+    """Whether an exercise is done, by the progress or by a check now."""
+    if not path_of(here, id_).is_file():
+        return False
+    if not progress.of(id_).done:
+        progress.note(id_, judge(here, id_))
+    return progress.of(id_).done
+
+
+def gather(here: Path, progress: Progress) -> Iterator[str]:
+    """Write the page; yields what to tell the learner, line by line."""
+    pieces = []
+    for one in parts_in(here, progress):
+        yield f"  {one.part:<15} {one.remark}"
+        pieces += [one.piece] if one.piece else []
+    progress.save()
+    if not pieces:
+        raise UserError("No part is solved yet. The first one is 3.3: `learnetcd lesson 3`.")
+    text = one_page(pieces)
+    path = here / MEMBER
+    old = read_text(path, "Python file") if path.is_file() else None
+    if old is not None and old != text and checksum(old) != progress.gathered:
+        yield written_beside(here / NEW, text)
+        return
+    write(path, text)
+    progress.gathered = checksum(text)
+    progress.save()
+    yield f"{MEMBER} has {len(pieces)} of {len(written_parts())} parts. Now let it work:"
+    yield "  learnetcd lesson check 17"
+
+
+def written_beside(path: Path, text: str) -> str:
+    """Leave the learner's page alone, and write another one."""
+    if path.is_file() and read_text(path, "Python file") != text:
+        raise UserError(f"{path.name} is there already: take over what you want, and delete it.")
+    write(path, text)
+    return (
+        f"{MEMBER} has changes of yours, so it stays as it is. {path.name} has the parts as they "
+        "are in the exercises: take over what you want, and delete it."
+    )
+
+
+def checksum(text: str) -> str:
+    """A few letters that change with the text."""
+    return f"{crc32(text.encode()):08x}"

@@ -1,0 +1,152 @@
+"""Progress: the learner's results, saved between two commands.
+
+    progress = Progress.read(folder)
+    progress.note("3.2", verdict); progress.save()
+
+A learner can edit the file, so it proves nothing: `results` checks all exercises again.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass, field, fields
+from pathlib import Path
+from types import NoneType
+
+from learnetcd.errors import UserError
+from learnetcd.text import read_text
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content.chapter import chapters, ids_of
+from learnetcd_lessons.content.course import PATHS
+from learnetcd_lessons.grading.folder import MEMORY
+
+
+@dataclass(slots=True)
+class Standing:
+    """The progress in one exercise."""
+
+    done: bool = False
+    skipped: bool = False
+    tries: int = 0
+    """How often it was checked before it was done."""
+    hints: int = 0
+    """How many of the three the learner has seen."""
+    acts: int | None = None
+    """The fewest acts with which it was done."""
+    first_score: str = ""
+    """For questions: how many answers were right the first time that all were given."""
+    later: dict[str, object] = field(default_factory=dict)
+    """Fields that a later version of learnetcd has written; they are kept."""
+
+    def plain(self) -> dict[str, object]:
+        """The same as in the file."""
+        known = asdict(self)
+        del known["later"]
+        return known | self.later
+
+
+@dataclass(slots=True)
+class Progress:
+    """The progress in all exercises of one folder."""
+
+    folder: Path
+    by_id: dict[str, Standing] = field(default_factory=dict)
+    path: str = ""
+    """The path of the course that the learner has chosen, by its name."""
+    gathered: str = ""
+    """The checksum of the whole member as it was gathered last: another one has changes."""
+    later: dict[str, object] = field(default_factory=dict)
+    """What a later version has written beside the exercises; it is kept."""
+
+    @staticmethod
+    def read(folder: Path) -> Progress:
+        """Read the file; a `UserError` if it can't be read."""
+        progress = Progress(folder)
+        progress.refresh()
+        return progress
+
+    def refresh(self) -> None:
+        """Read the file again: a command in another terminal may have changed it meanwhile."""
+        path = self.folder / MEMORY
+        try:
+            found = json.loads(read_text(path, "file of progress"))
+            self.later = {name: found.pop(name) for name in [*found] if not name[:1].isdigit()}
+            self.path = str(self.later.pop("path", ""))
+            self.gathered = str(self.later.pop("gathered", ""))
+            self.by_id = {id_: standing_of(known) for id_, known in found.items()}
+        except (ValueError, TypeError, AttributeError):
+            raise UserError(
+                f"{path} can't be read. Remove it and type `learnetcd lesson start {self.folder}`: "
+                "your files stay, and `learnetcd lesson check --all` finds out what is done."
+            ) from None
+
+    def save(self) -> None:
+        """Write the file; other processes read the old file or the new one, never a part."""
+        plain = {id_: standing.plain() for id_, standing in sorted(self.by_id.items())}
+        chosen = {"path": self.path} if self.path else {}
+        gathered = {"gathered": self.gathered} if self.gathered else {}
+        text = json.dumps(plain | chosen | gathered | self.later, indent=1)
+        path = self.folder / MEMORY
+        new = path.with_name(f"{MEMORY}.{os.getpid()}")
+        new.write_text(f"{text}\n", encoding="utf-8")
+        new.replace(path)
+
+    def of(self, id_: str) -> Standing:
+        """The progress in one exercise."""
+        return self.by_id.setdefault(id_, Standing())
+
+    def note(self, id_: str, verdict: ExerciseResult) -> bool:
+        """Add a result; returns whether it is the best so far."""
+        standing = self.of(id_)
+        standing.tries += not standing.done
+        if verdict.score and not standing.first_score and not verdict.unanswered:
+            standing.first_score = verdict.score
+        if not verdict.passed:
+            return False
+        fewer = verdict.acts is not None and (standing.acts is None or verdict.acts < standing.acts)
+        if fewer:
+            standing.acts = verdict.acts
+        is_news = fewer or not standing.done
+        standing.done, standing.skipped = True, False
+        return is_news
+
+    def hint(self, id_: str, levels: Sequence[str]) -> str:
+        """The next hint; after the last one, the last one again."""
+        standing = self.of(id_)
+        standing.hints = min(standing.hints + 1, len(levels))
+        self.save()
+        return f"Hint {standing.hints} of {len(levels)} for {id_}: {levels[standing.hints - 1]}"
+
+    def ids(self) -> list[str]:
+        """All that there is to do, in order; the chapters of the chosen path come first."""
+        first = PATHS[self.path].numbers if self.path in PATHS else ()
+        ordered = sorted(chapters(), key=lambda chapter: chapter.number not in first)
+        return [id_ for chapter in ordered for id_ in ids_of(chapter)]
+
+    def next_id(self, after: str = "") -> str | None:
+        """The next open exercise: after the given one, or else from the start."""
+        ids = self.ids()
+        begin = ids.index(after) + 1 if after else 0
+        return next((id_ for id_ in ids[begin:] + ids[:begin] if not self.settled(id_)), None)
+
+    def settled(self, id_: str) -> bool:
+        """Whether it is done or skipped."""
+        standing = self.by_id.get(id_, Standing())
+        return standing.done or standing.skipped
+
+
+def standing_of(known: dict[str, object]) -> Standing:
+    """The progress of one exercise from the file; a `TypeError` if a value has a wrong type."""
+    names = {one.name for one in fields(Standing)}
+    later = {name: value for name, value in known.items() if name not in names}
+    given = {name: value for name, value in known.items() if name in names}
+    standing = Standing(**given, later=later)  # type: ignore[arg-type]  # looked at below
+    new = Standing()
+    for one in fields(Standing):
+        value = getattr(standing, one.name)
+        kinds = (int, NoneType) if one.name == "acts" else (type(getattr(new, one.name)),)
+        if not isinstance(value, kinds):
+            raise TypeError(f"{one.name} is {value!r}")
+    return standing

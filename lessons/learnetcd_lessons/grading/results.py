@@ -1,0 +1,46 @@
+"""Results: a table for the teacher of a class, made from the learners' folders.
+
+    learnetcd lesson results raft-ann raft-bob > results.csv
+
+    folder,exercise,title,done,acts,score,hints,tries
+    raft-ann,3.2,A vote without a winner,yes,3,,1,4
+
+The columns `done`, `acts` and `score` come from a new check of the learner's files. `hints` and
+`tries` come from the saved progress, which a learner could edit.
+"""
+
+from __future__ import annotations
+
+import csv
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import TextIO
+
+from learnetcd_lessons.content.chapter import chapters, ids_of, title_of
+from learnetcd_lessons.grading.folder import known
+from learnetcd_lessons.grading.judging import judge
+from learnetcd_lessons.grading.progress import Progress
+
+COLUMNS = ("folder", "exercise", "title", "done", "acts", "score", "hints", "tries")
+
+
+def write_results(folders: Iterable[Path], out: TextIO) -> None:
+    """Check all folders, and write a line for each exercise."""
+    table = csv.writer(out, lineterminator="\n")
+    table.writerow(COLUMNS)
+    for folder in folders:
+        table.writerows(rows_of(known(folder)))
+
+
+def rows_of(folder: Path) -> Iterator[tuple[object, ...]]:
+    """The lines of one folder."""
+    progress = Progress.read(folder)
+    for chapter in chapters():
+        for id_ in ids_of(chapter):
+            verdict, remembered = judge(folder, id_), progress.of(id_)
+            acts = verdict.acts if verdict.passed and verdict.acts is not None else ""
+            done = "yes" if verdict.passed else "no"
+            yield (
+                *(folder.resolve().name, id_, title_of(id_), done, acts, verdict.score),
+                *(remembered.hints, remembered.tries),
+            )

@@ -1,0 +1,274 @@
+"""Cells: the calls in the notebook of a chapter.
+
+    lesson = Lesson(3)
+    lesson.scene("split")                       the scene, to step through
+    lesson.source("learnetcd.core.raft.rules:GRANT_VOTE")
+    lesson.quiz("split")                        a question with a button for each answer
+    lesson.predict("next_leader", 1)            the same; after the answer the run is shown
+    lesson.form("hosts")                        a form for configurations
+    split_vote = lesson.open("split_vote")      a cluster in which to make it happen
+    lesson.check("split_vote", split_vote)
+    lesson.check("grant_vote", grant_vote)      a function of this notebook, put into a member
+
+`lesson.quiz("split", "B")` answers without a button. In a learner's folder, answers and code go to
+the files that an editor would write. So the notebook and `learnetcd lesson` know of each other's
+results. Elsewhere nothing is written.
+
+Clusters and buttons need the extra `lab`. Without it there are pictures and text.
+"""
+
+from __future__ import annotations
+
+import html
+import linecache
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from importlib import import_module
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from textwrap import wrap
+
+from learnetcd.errors import UserError
+from learnetcd.session.figures.cluster_map import cluster_map
+from learnetcd.session.figures.figure import Figure
+from learnetcd.session.figures.space_time import space_time
+from learnetcd.session.session import Session
+from learnetcd_lessons.checks import configurations
+from learnetcd_lessons.checks.exercise import BreakIt, Code, Commands, MakeIt, OwnMember, Predict
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading.judging import judge_exercise, judge_run, with_reasons
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter.rule_comparison import strip
+from learnetcd_lessons.terminal import messages, pages
+from learnetcd_lessons.terminal.pages import Notebook
+
+LONGEST = 80
+"""The most steps that a picture of messages can show."""
+MOST_MARKS = 12
+LINE = 60
+"""Letters that fit below the picture of a cluster."""
+
+
+@dataclass(frozen=True, slots=True)
+class Said:
+    """A reply below a cell, maybe with a picture."""
+
+    text: str
+    figure: Figure | None = None
+
+    def __repr__(self) -> str:
+        """The text alone."""
+        return self.text if self.figure is None else f"{self.text}\n\n{self.figure.text}"
+
+    def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
+        """Words and picture, for a notebook."""
+        words = f"<p>{html.escape(self.text).replace(chr(10), '<br>')}</p>"
+        picture = self.figure.svg if self.figure else ""
+        return {"text/html": words + picture, "text/plain": repr(self)}
+
+
+@dataclass(frozen=True, slots=True)
+class Listing:
+    """A piece of our own code."""
+
+    symbol: str
+
+    def __repr__(self) -> str:
+        """The code, as it stands in its file."""
+        return lesson.source_text(self.symbol)
+
+    @property
+    def markdown(self) -> str:
+        """The same with its colours, below its name."""
+        return f"`{self.symbol}`\n\n```python\n{self!r}\n```"
+
+    def _repr_markdown_(self) -> str:
+        """For a notebook."""
+        return self.markdown
+
+
+class Lesson:
+    """One chapter, in a notebook."""
+
+    def __init__(self, number: int) -> None:
+        """Open a chapter."""
+        self.chapter = chapter_by_number(number)
+        self.here = folder.around()
+        self.notebook = Notebook(self.chapter, self.here)
+        self.solved = set[str]()
+        """The exercises that were solved in this notebook, by their names."""
+
+    # -- looking ----------------------------------------------------------------------------------
+
+    def scene(self, name: str) -> object:
+        """A scene at its beginning, with its run ahead."""
+        return shown(pages.played(self.chapter.scene(name)))
+
+    def source(self, symbol: str) -> Listing | Said:
+        """Our own code, by its symbol; code that answers an exercise only after the exercise."""
+        exercise = self.chapter.answered_by(symbol)
+        if exercise is None or exercise.name in self.solved:
+            return Listing(symbol)
+        progress = None if self.here is None else Progress.read(self.here)
+        if messages.is_done(self.chapter, exercise, progress):
+            return Listing(symbol)
+        return Said(messages.folded(self.chapter, exercise, symbol))
+
+    def open(self, name: str) -> object:
+        """The cluster in which something is to be made to happen."""
+        exercise = self.chapter.exercise(name)
+        assert isinstance(exercise, MakeIt | BreakIt), f"{name} has no cluster"
+        return shown(pages.opened_stub(self.chapter, exercise))
+
+    def form(self, name: str) -> object:
+        """A form for the reader's own configurations; without the extra `lab`, examples."""
+        try:
+            host_form = import_module("learnetcd_lessons.jupyter.host_form")
+        except ImportError:
+            return Said(lesson.for_terminal(configurations.table(name)))
+        form: object = host_form.form(configurations.FORMS[name])
+        return form
+
+    # -- answering --------------------------------------------------------------------------------
+
+    def quiz(self, name: str, answer: str = "") -> object:
+        """Answer a question; without an answer, ask it."""
+        quiz = self.chapter.quiz(name)
+        page = pages.quiz_page(self.chapter, quiz, self.notebook)
+        if not answer or page.asks is None:
+            texts = tuple(option.text for option in answer_sheet.shuffled(quiz))
+            return asked(Said(page.text), quiz.question, texts, lambda one: self.quiz(name, one))
+        text, session = page.asks(answer)
+        return Said(text, None if session is None else picture_of(session))
+
+    def predict(self, name: str, number: int, answer: str = "") -> object:
+        """Say what will happen; only then the run is played."""
+        exercise = self.chapter.exercise(name)
+        assert isinstance(exercise, Predict), f"{name} asks for no prediction"
+        one, id_ = exercise.rounds[number - 1], self.chapter.id_of(exercise)
+        options = tuple(option.text for option in one.options)
+        if not answer:
+            before = "\n".join([one.question, *answer_sheet.before(one)])
+            said = Said(f"{before}\n{pages.options_text(options)}")
+            return asked(said, before, options, lambda one: self.predict(name, number, one))
+        place = pages.place_of(answer, len(options))
+        if place is None:
+            return Said(pages.no_option(len(options))[0])
+        self.notebook.answer(id_, number, answer.strip().upper())
+        run, _ = answer_sheet.played(one)
+        right = answer_sheet.right_option(one, run.world)
+        ending = "So it is." if place == right else f"It is: {options[right]}."
+        session = pages.played(answer_sheet.scene_of(one))
+        return Said(f"You say: {options[place]}. {ending}", picture_of(session))
+
+    # -- checking ---------------------------------------------------------------------------------
+
+    def check(self, name: str, mine: object = None) -> Said:
+        """Judge the run of a cluster, or a function of this notebook."""
+        exercise = self.chapter.exercise(name)
+        id_ = self.chapter.id_of(exercise)
+        match exercise:
+            case MakeIt() | BreakIt():
+                session = getattr(mine, "session", mine)
+                if not isinstance(session, Session):
+                    return Said(f"Give the cluster: lesson.check({name!r}, {name})")
+                if (other := session.view().scene) != name and other in self.chapter.names():
+                    return Said(f"This is the cluster of {other!r}; open one for {name!r}.")
+                recording = session.recording()
+                run = Run(recording.setup, recording.decisions)
+                verdict = judge_run(self.chapter, exercise, run)
+                if verdict.passed:
+                    self.notebook.done(id_, verdict, session)
+                verdict = replace(verdict, sentence=with_reasons(verdict, run))
+            case Commands() | OwnMember():
+                return Said(f"This exercise has a file: learnetcd lesson check {id_}")
+            case Code() if callable(mine):
+                verdict = self.check_code(exercise, cell_of(mine))
+            case _:
+                return Said(f"Give the function: lesson.check({name!r}, {name})")
+        if verdict.passed:
+            self.solved.add(name)
+        return Said(f"{'Done' if verdict.passed else 'Not yet'}: {verdict.sentence}")
+
+    def check_code(self, exercise: Code, text: str) -> ExerciseResult:
+        """Judge the text of a cell; in a learner's folder it becomes the file of the exercise."""
+        if self.here is None:
+            with TemporaryDirectory() as name:
+                path = Path(name) / self.chapter.file_of(exercise)
+                path.write_text(text, encoding="utf-8")
+                return judge_exercise(self.chapter, exercise, path)
+        id_ = self.chapter.id_of(exercise)
+        path, stub = folder.path_of(self.here, id_), folder.stub(self.chapter, exercise)
+        if text.strip() != folder.without_heading(stub).strip():  # an untouched cell is no work
+            folder.write(path, text)
+        verdict = judge_exercise(self.chapter, exercise, path)
+        progress = Progress.read(self.here)
+        progress.note(id_, verdict)
+        progress.save()
+        return verdict
+
+    def hint(self, name: str) -> Said:
+        """The next of three hints; outside of a learner's folder, all of them."""
+        exercise = self.chapter.exercise(name)
+        levels = self.chapter.hints(exercise)
+        if self.here is None:
+            return Said("\n".join(levels))
+        return Said(Progress.read(self.here).hint(self.chapter.id_of(exercise), levels))
+
+
+def asked(
+    text: Said, question: str, options: tuple[str, ...], answer: Callable[[str], object]
+) -> object:
+    """A question with a button for each option; without the extra `lab`, its text."""
+    try:
+        cards = import_module("learnetcd_lessons.jupyter.cards")
+    except ImportError:
+        return text
+    card: object = cards.card(question, options, answer)
+    return card
+
+
+def shown(session: Session) -> object:
+    """A cluster to step; without the extra `lab`, a picture of the run ahead."""
+    try:
+        widget = import_module("learnetcd.widgets").Cluster
+    except ImportError:
+        return picture_of(session)
+    cluster: object = widget(session=session)
+    return cluster
+
+
+def picture_of_scene(chapter: Chapter, part: lesson.Played) -> Figure:
+    """The picture that a text shows for a scene."""
+    scene = chapter.scene(part.scene)
+    return strip(scene) if part.in_strip else picture_of(pages.played(scene))
+
+
+def picture_of(session: Session) -> Figure:
+    """The messages from here to the end of the run.
+
+    Of a long run, which is mostly heartbeats: its last moment and its landmarks.
+    """
+    view = session.view()
+    if 0 < view.length - view.step <= LONGEST:
+        return space_time(session.span(view.step + 1, view.length))
+    session.seek(view.length)
+    marks = [mark for mark in session.landmarks() if mark.step > view.step]
+    said = [f"{mark.at_ms} ms  {mark.text}" for mark in marks[-MOST_MARKS:]]
+    lines = [line for one in said for line in wrap(one, LINE, subsequent_indent="      ")]
+    figure = cluster_map(session.view(), lines)
+    session.seek(view.step)
+    return figure
+
+
+def cell_of(function: Callable[..., object]) -> str:
+    """The text of the cell in which a function was written."""
+    code = getattr(function, "__code__", None)
+    lines = linecache.getlines(code.co_filename) if code else []
+    if not lines:
+        raise UserError("The text of this function is not to be found: write it in a cell.")
+    return "".join(lines)

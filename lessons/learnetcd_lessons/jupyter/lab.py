@@ -1,0 +1,79 @@
+"""`learnetcd lab`: the chapters as notebooks, in the learner's own folder, in JupyterLab.
+
+    $ learnetcd lab raft
+
+The notebooks are beside the files of the exercises, and belong to the learner. An existing notebook
+stays as it is. To get a new one, remove the old one and start the command again.
+
+In a cell or a terminal of JupyterLab, for example on a school's JupyterHub, the command only writes
+the notebooks: `!learnetcd lab raft`.
+
+Left out: settings for Jupyter. The user's own settings count, and `jupyter lab` in that folder does
+the same.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from argparse import Namespace
+from importlib.util import find_spec
+from pathlib import Path
+
+from learnetcd.errors import UserError
+from learnetcd.extras import how_to_add
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.grading import folder
+from learnetcd_lessons.jupyter import notebook
+
+FOLDER = "learnetcd-lessons"
+"""The default name of a new folder."""
+INSIDE = ("JUPYTER_SERVER_URL", "JPY_SESSION_NAME")
+"""What JupyterLab tells its terminals, and its notebooks."""
+
+
+def run(args: Namespace) -> int:
+    """Prepare the folder, and become JupyterLab, which then gets all signals itself."""
+    needs("lab", "jupyterlab")
+    here = prepared(args.folder)
+    if args.port is None and any(name in os.environ for name in INSIDE):
+        print(f"The notebooks are in {here}. Open them in this JupyterLab.")
+        return 0
+    words = [sys.executable, "-m", "jupyterlab", f"--ServerApp.root_dir={here}"]
+    if os.geteuid() == 0:  # usual in a container, but Jupyter refuses to run without this flag
+        words.append("--allow-root")
+    if args.no_browser:
+        words.append("--no-browser")
+    if args.port is not None:
+        words.append(f"--port={args.port}")
+    sys.stdout.flush()
+    os.execve(sys.executable, words, environment())
+
+
+def environment() -> dict[str, str]:
+    """The environment for kernels: cells can import learnetcd even if it is not installed."""
+    return os.environ | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))}
+
+
+def prepared(name: str | None) -> Path:
+    """The learner's folder, with a notebook for each chapter."""
+    try:
+        here = Path(name).resolve() if name else folder.find(Path())
+    except UserError:
+        here = Path(FOLDER).resolve()
+    folder.start(here)
+    for chapter in chapters():
+        path = folder.home(here, chapter) / notebook.NAME
+        if not path.exists():
+            folder.write(path, notebook.text_of(chapter))
+    return here
+
+
+def needs(extra: str, *modules: str) -> None:
+    """Refuse, with the command that installs the extra, if one of its modules is missing."""
+    missing = [module for module in modules if find_spec(module) is None]
+    if missing:
+        raise UserError(
+            f"This needs what is not installed here: {', '.join(missing)}. "
+            f"Type: {how_to_add(extra)}"
+        )

@@ -1,0 +1,206 @@
+"""Notebook: a chapter as a file for Jupyter.
+
+    python -m learnetcd_lessons.jupyter.notebook notebooks/       writes all of them
+
+Each part of `lesson.md` becomes one or more cells. The files are never edited: a test compares
+those in the repository with what this module makes. Scenes, questions and code come with their
+outputs, so a notebook can also be read on a page that does not run it.
+"""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Iterable, Iterator
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from learnetcd.session.figures.figure import Figure
+from learnetcd.session.student_code import PARTS
+from learnetcd_lessons.checks import configurations
+from learnetcd_lessons.checks.exercise import (
+    BreakIt,
+    Code,
+    Commands,
+    Exercise,
+    MakeIt,
+    OwnMember,
+    Predict,
+)
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.jupyter import cells
+from learnetcd_lessons.terminal import messages, pages
+from learnetcd_lessons.terminal.output import Output, outputs
+
+NAME = "lesson.ipynb"
+"""The name of its file in a learner's folder."""
+
+
+def main(words: list[str]) -> int:
+    """Write the notebooks of all chapters into a folder."""
+    for chapter in chapters():
+        path = Path(words[0]) / f"{chapter.slug}.ipynb"
+        folder.write(path, text_of(chapter))
+    return 0
+
+
+@cache
+def text_of(chapter: Chapter) -> str:
+    """The file."""
+    return file_of(cells_of(chapter))
+
+
+def file_of(cells: Iterable[dict[str, Any]]) -> str:
+    """A notebook with these cells."""
+    notebook = {
+        "cells": [cell | {"id": f"cell-{number:03}"} for number, cell in enumerate(cells, 1)],
+        "metadata": {
+            "kernelspec": {"display_name": "Python 3", "language": "python", "name": "python3"},
+            "language_info": {"name": "python"},
+        },
+        "nbformat": 4,
+        "nbformat_minor": 5,
+    }
+    return json.dumps(notebook, indent=1, ensure_ascii=False, sort_keys=True) + "\n"
+
+
+def cells_of(chapter: Chapter) -> Iterator[dict[str, Any]]:
+    """All cells; the second one opens the chapter."""
+    is_open = False
+    for part in chapter.parts():
+        yield from part_cells(chapter, part)
+        if not is_open:
+            opening = "from learnetcd_lessons.jupyter.cells import Lesson\n\n"
+            yield code(f"{opening}lesson = Lesson({chapter.number})")
+            is_open = True
+
+
+def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
+    """The cells of one part."""
+    match part:
+        case lesson.Prose(text):
+            yield markdown(lesson.plain(text))
+        case lesson.Cell(text):
+            yield code(text, *shown_below(outputs(chapter)[part]))
+        case lesson.Typed(_, text):
+            yield markdown(f"```console\n{text}\n```")
+        case lesson.FilledIn(name):
+            yield code(f'lesson.form("{name}")', table(configurations.table(name)))
+        case lesson.Source(symbol) if later := chapter.answered_by(symbol):
+            waits = {"text/plain": [messages.folded(chapter, later, symbol)]}
+            yield code(f'lesson.source("{symbol}")', waits)
+        case lesson.Source(symbol):
+            listing = cells.Listing(symbol)
+            output = {
+                "text/markdown": lines_of(listing.markdown),
+                "text/plain": lines_of(repr(listing)),
+            }
+            yield code(f'lesson.source("{symbol}")', output)
+        case lesson.Played(name):
+            scene = chapter.scene(name)
+            figure = cells.picture_of_scene(chapter, part)
+            output = {"image/svg+xml": lines_of(figure.svg), "text/plain": lines_of(figure.text)}
+            yield markdown(f"*{scene.claim}*")
+            yield code(f'lesson.scene("{name}")', output)
+        case lesson.Defended(text, name):
+            yield markdown(text)
+            yield code(f'lesson.scene("{name}")')
+        case lesson.Asked(name):
+            page = pages.quiz_page(chapter, chapter.quiz(name), pages.Notebook(chapter, None))
+            yield code(f'lesson.quiz("{name}")', question(f"**A question.** {page.text}"))
+        case lesson.Tried(name):
+            exercise = chapter.exercise(name)
+            title = f"**Exercise {chapter.id_of(exercise)}: {exercise.title}**"
+            yield markdown(f"{title}\n\n{exercise.task.strip()}")
+            yield from exercise_cells(chapter, exercise)
+
+
+def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, Any]]:
+    """Where a learner does it."""
+    name = exercise.name
+    match exercise:
+        case Predict():
+            yield markdown(f"```\n{answer_sheet.legend(exercise)}```")
+            for number, one in enumerate(exercise.rounds, 1):
+                options = pages.options_text(tuple(option.text for option in one.options))
+                seen = "\n".join(answer_sheet.before(one))
+                text = f"{number}. {one.question}\n\n```\n{seen}\n```\n\n{options}"
+                yield code(f'lesson.predict("{name}", {number})', question(text))
+        case MakeIt() | BreakIt():
+            yield code(f'{name} = lesson.open("{name}")\n{name}')
+            yield code(f'lesson.check("{name}", {name})')
+        case OwnMember():
+            yield markdown(f"Type `learnetcd lesson check {chapter.id_of(exercise)}`.")
+        case Commands():
+            id_ = chapter.id_of(exercise)
+            file = chapter.file_of(exercise)
+            yield markdown(f"Write it in `{file}`, then type `learnetcd lesson check {id_}`.")
+        case Code():
+            yield code(folder.without_heading(folder.stub(chapter, exercise)))
+            function = PARTS[exercise.part].functions[0].name if exercise.part else name
+            yield code(f'lesson.check("{name}", {function})')
+
+
+def shown_below(output: Output) -> Iterator[dict[str, list[str]]]:
+    """What a cell of the text prints, and then what it shows.
+
+    A graph is kept in words: its picture depends on the machine's graphviz.
+    """
+    if output.printed:
+        yield {"text/plain": lines_of(output.printed)}
+    match output.shown:
+        case None:
+            return
+        case Figure(svg=svg, text=text, dot=""):
+            yield {"image/svg+xml": lines_of(svg), "text/plain": lines_of(text)}
+        case Figure(text=text):
+            yield {"text/plain": lines_of(text)}
+        case value:
+            yield {"text/plain": lines_of(repr(value))}
+
+
+def question(text: str) -> dict[str, list[str]]:
+    """The output of a cell that asks: the question as text, until a reader runs the cell."""
+    return {"text/markdown": lines_of(as_list(text)), "text/plain": lines_of(text)}
+
+
+def table(text: str) -> dict[str, list[str]]:
+    """A table in Markdown, and as a list."""
+    return {"text/markdown": lines_of(text), "text/plain": lines_of(lesson.for_terminal(text))}
+
+
+def as_list(text: str) -> str:
+    """Options as Markdown: an empty line before each, its letter in bold."""
+    rows = []
+    for row in text.split("\n"):
+        is_option = row.startswith("  ") and row[2:3].isupper() and row[3:5] == "  "
+        rows.append(f"\n**{row[2]}** {row[5:]}" if is_option else row)
+    return "\n".join(rows)
+
+
+def markdown(text: str) -> dict[str, Any]:
+    """A cell to read."""
+    return {"cell_type": "markdown", "metadata": {}, "source": lines_of(text)}
+
+
+def code(text: str, *shown: dict[str, list[str]]) -> dict[str, Any]:
+    """A cell to run, and what is shown below it."""
+    return {
+        "cell_type": "code",
+        "execution_count": None,
+        "metadata": {},
+        "outputs": [{"data": one, "metadata": {}, "output_type": "display_data"} for one in shown],
+        "source": lines_of(text),
+    }
+
+
+def lines_of(text: str) -> list[str]:
+    """As a notebook keeps it: a list of lines, with their ends."""
+    return text.strip("\n").splitlines(keepends=True)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

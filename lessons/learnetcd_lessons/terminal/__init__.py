@@ -1,0 +1,4 @@
+"""Lessons in the terminal: the output of `learnetcd lesson`, and the pages in the TUI.
+
+Modules, in reading order: `file_watch`, `output`, `wrap`, `messages`, `pages`, `menu`, `placement`.
+"""

@@ -1,0 +1,267 @@
+"""Telling: the texts that `learnetcd lesson` prints about exercises, results and chapters."""
+
+from __future__ import annotations
+
+import difflib
+from itertools import zip_longest
+from pathlib import Path
+
+from learnetcd.text import read_text
+from learnetcd_lessons.checks import configurations
+from learnetcd_lessons.checks.exercise import (
+    BreakIt,
+    ClientProgram,
+    Code,
+    Commands,
+    Exercise,
+    MakeIt,
+    OwnMember,
+    Predict,
+)
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import (
+    Chapter,
+    chapter_by_id,
+    chapters,
+    exercise_by_id,
+    has_acts,
+    ids_of,
+    suffix,
+    title_of,
+)
+from learnetcd_lessons.content.course import PATHS, CoursePath, minutes
+from learnetcd_lessons.grading.folder import path_of, without_heading
+from learnetcd_lessons.grading.judging import to_open
+from learnetcd_lessons.grading.progress import Progress, Standing
+from learnetcd_lessons.terminal.output import Output, outputs
+from learnetcd_lessons.terminal.wrap import WIDTH, filled, fitted
+
+KINDS = {
+    Code: "code",
+    ClientProgram: "client",
+    OwnMember: "your member",
+    Commands: "real servers",
+    Predict: "predict",
+    MakeIt: "make it happen",
+    BreakIt: "break it",
+}
+WHERE_IT_RUNS = "What it shows: see the notebook (learnetcd lab) or the book (learnetcd book)."
+"""Where the extra `lab` is missing, and a cell needs it."""
+
+
+def overview(progress: Progress | None) -> str:
+    """All chapters, with the learner's progress in each exercise."""
+    lines = []
+    for chapter in chapters():
+        lines += [f"{chapter.number:>2}  {chapter.title}", f"    {chapter.summary}"]
+        for id_ in ids_of(chapter):
+            standing = progress.of(id_) if progress else Standing()
+            lines.append(f"    {mark(standing)} {id_:<7} {kind_of(id_):<15} {title_of(id_)}"
+                         f"{remark(standing)}")  # fmt: skip
+    return "\n".join(lines)
+
+
+def glance(progress: Progress | None) -> str:
+    """The whole course on a small screen: progress in each chapter, and the four paths."""
+    cells = [
+        f"{chapter.number:>2} {shortened(chapter.title, 28):<28} {marks(chapter, progress):<7}"
+        for chapter in chapters()
+    ]
+    rows = -(-len(cells) // 2)
+    lines = [
+        " ".join(pair).rstrip() for pair in zip_longest(cells[:rows], cells[rows:], fillvalue="")
+    ]
+    signs = "".join(marks(chapter, progress) for chapter in chapters())
+    lines += [f"x done ({signs.count('x')} of {len(signs)})   - skipped   . open", ""]
+    for path in PATHS.values():
+        numbers = " ".join(str(chapter.number) for chapter in path.chapters())
+        lines.append(f"{path.name:<10} {numbers:<23} {path.time:<7} {path.reader}")
+    return "\n".join(lines)
+
+
+def what_next(progress: Progress | None, first: int = 1) -> str:
+    """The next thing to do, with the commands for it; without a folder, the first chapter."""
+    if progress is None:
+        return (
+            f"To read:  learnetcd lesson {first}\n"
+            "To do the exercises, in a folder of your own:  learnetcd lesson start DIR"
+        )
+    next_id = progress.next_id()
+    if next_id is None:
+        return "All is done."
+    path, number = PATHS.get(progress.path), chapter_by_id(next_id).number
+    is_over = path is not None and number not in path.numbers
+    done = f"The path {progress.path} is done. " if is_over else ""
+    file = path_of(progress.folder, next_id).relative_to(progress.folder)
+    return (
+        f"{done}Next: {next_id}, in {file}\n"
+        f"  learnetcd lesson {number:<15} read its chapter\n"
+        "  learnetcd lesson check --watch   check it whenever you save the file"
+    )
+
+
+def path_text(path: CoursePath, progress: Progress | None) -> str:
+    """The chapters of a path, with the progress in each."""
+    lines = [f"The path {path.name}, {path.reader}: about {path.time}.", ""]
+    for chapter in path.chapters():
+        time = f"{minutes(chapter, path.has_exercises)} min"
+        lines.append(
+            f"{chapter.number:>2}  {chapter.title:<32} {marks(chapter, progress):<8} {time:>7}"
+        )
+    return "\n".join(lines)
+
+
+def marks(chapter: Chapter, progress: Progress | None) -> str:
+    """A sign for each thing to do in a chapter: `xx.-.`."""
+    return "".join(mark(progress.of(id_) if progress else Standing()) for id_ in ids_of(chapter))
+
+
+def count(number: int, what: str) -> str:
+    """A number of things: `1 fault`, `2 faults`."""
+    return f"{number} {what}{'' if number == 1 else 's'}"
+
+
+def shortened(text: str, length: int) -> str:
+    """A text that is cut where it is too long."""
+    return text if len(text) <= length else f"{text[: length - 1]}…"
+
+
+def kind_of(id_: str) -> str:
+    """The kind of an exercise, in a word or two."""
+    return "quiz" if id_.endswith("quiz") else KINDS[type(exercise_by_id(id_)[1])]
+
+
+def mark(standing: Standing) -> str:
+    """A sign for the progress: done, skipped, open."""
+    return "x" if standing.done else "-" if standing.skipped else "."
+
+
+def remark(standing: Standing) -> str:
+    """Acts, first score and hints, in a few words."""
+    words = []
+    if standing.acts is not None:
+        words.append(f"{standing.acts} acts")
+    if standing.first_score:
+        words.append(f"at first {standing.first_score}")
+    if standing.hints:
+        words.append("1 hint" if standing.hints == 1 else f"{standing.hints} hints")
+    return f"  ({', '.join(words)})" if words else ""
+
+
+def outcome(id_: str, verdict: ExerciseResult) -> str:
+    """The result of a check."""
+    heading = f"{'Done' if verdict.passed else 'Not yet'}: {id_} {title_of(id_)}"
+    lines = [heading, fitted(verdict.sentence)]
+    if verdict.printed.strip():
+        lines += ["", "Your code printed:", verdict.printed.rstrip()]
+    if not verdict.passed and not id_.endswith("quiz"):
+        lines.append(f"A hint: learnetcd lesson hint {id_}")
+    return "\n".join(lines)
+
+
+def after_success(id_: str) -> str:
+    """Where to go from here."""
+    if id_.endswith("quiz") or isinstance(exercise_by_id(id_)[1], OwnMember):
+        return ""
+    return f"Our solution: learnetcd lesson solution {id_}"
+
+
+# --- solutions ------------------------------------------------------------------------------------
+
+
+def solution(folder: Path, id_: str) -> str:
+    """Our solution, its difference to the learner's, and a second way."""
+    chapter, exercise = exercise_by_id(id_)
+    if isinstance(exercise, Predict):
+        return "The runs are the solution. `learnetcd lesson check` has shown them to you."
+    if isinstance(exercise, OwnMember):
+        return "Your member is the solution. Each part has ours: `learnetcd lesson solution 3.3`."
+    ours = body(exercise, chapter.attempt(exercise, f"solution{suffix(exercise)}"))
+    path = path_of(folder, id_)
+    theirs = body(exercise, read_text(path, "answer"))
+    lines = ["Ours:", "", ours.rstrip()]
+    difference = difflib.unified_diff(
+        theirs.splitlines(), ours.splitlines(), path.name, "ours", n=2, lineterm=""
+    )
+    lines += ["", "Yours and ours:", "", *difference]
+    second = f"second{suffix(exercise)}"
+    if chapter.has(f"{exercise.name}/{second}"):
+        text = body(exercise, chapter.attempt(exercise, second))
+        lines += ["", "A second way:", "", text.rstrip()]
+    if isinstance(exercise, Code) and exercise.our_code:
+        lines += ["", "The same in learnetcd itself:"]
+        lines += [f"\n{symbol}\n\n{lesson.source_text(symbol)}" for symbol in exercise.our_code]
+    return "\n".join(lines)
+
+
+def body(exercise: Exercise, text: str) -> str:
+    """The learner's own lines: without the task, and without the head of a scene."""
+    if not has_acts(exercise):
+        return without_heading(text)
+    _, _, acts = text.partition("\n\n")
+    return without_heading(acts)
+
+
+# --- the text of a chapter ------------------------------------------------------------------------
+
+
+def chapter_text(chapter: Chapter, progress: Progress | None) -> str:
+    """A chapter as plain text, for a terminal without the stepper beside it."""
+    return "\n\n".join(part_text(chapter, part, progress) for part in chapter.parts())
+
+
+def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) -> str:
+    """One part. Code that answers an exercise waits until the exercise is done."""
+    match part:
+        case lesson.Prose(text):
+            return filled(lesson.for_terminal(text))
+        case lesson.Cell(code):
+            return f"{indented(code)}\n\n{shown_below(outputs(chapter).get(part))}".rstrip()
+        case lesson.Typed(_, text):
+            return indented(text)
+        case lesson.FilledIn(name):
+            return filled(lesson.for_terminal(configurations.table(name)))
+        case lesson.Source(symbol):
+            exercise = chapter.answered_by(symbol)
+            if exercise is not None and not is_done(chapter, exercise, progress):
+                return f"    {folded(chapter, exercise, symbol)}"
+            return f"{symbol}\n\n{indented(lesson.source_text(symbol))}"
+        case lesson.Played(scene):
+            command = f"    Watch it (r, then n): {to_open(chapter, scene)}"
+            return f"{command}\n{aside(chapter.scene(scene).claim)}"
+        case lesson.Defended(text, scene):
+            return f"{filled(f'- {text}')}\n    {to_open(chapter, scene)}"
+        case lesson.Asked(quiz):
+            return aside(f"quiz: {chapter.quiz(quiz).question}")
+        case lesson.Tried(name):
+            one = chapter.exercise(name)
+            return aside(f"exercise {chapter.id_of(one)}: {one.title}\n\n{one.task.strip()}")
+
+
+def shown_below(output: Output | None) -> str:
+    """What a cell of the text shows, in words."""
+    if output is None:
+        return WHERE_IT_RUNS
+    return f"It shows:\n\n{indented(output.text)}" if output.text else ""
+
+
+def is_done(chapter: Chapter, exercise: Exercise, progress: Progress | None) -> bool:
+    """Whether the learner has solved an exercise."""
+    return progress is not None and progress.of(chapter.id_of(exercise)).done
+
+
+def folded(chapter: Chapter, exercise: Exercise, symbol: str) -> str:
+    """The line that stands in place of code that answers an exercise."""
+    id_ = chapter.id_of(exercise)
+    return f"(Here stands our own code, {symbol}. You see it when exercise {id_} is done.)"
+
+
+def aside(text: str) -> str:
+    """Prose that stands further in than the text around it."""
+    return indented(filled(text, WIDTH - 4))
+
+
+def indented(text: str) -> str:
+    """As code."""
+    return "\n".join(f"    {line}".rstrip() for line in text.split("\n"))

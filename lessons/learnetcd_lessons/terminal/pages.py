@@ -1,0 +1,261 @@
+"""Guiding: a chapter as pages beside the stepper in the terminal.
+
+    All three may wake at once ...          the scene `split`, with its run ahead
+    Who leads next?  A S1  B S2 ...         the moment of the question; after the answer, the run
+    Make a term that has no winner ...      the stub; after each act the run is judged
+
+A page ends at each scene, question and exercise of the text, and opens its cluster. Answers and
+runs go to the learner's folder, if the command was started there. They become the files that an
+editor would write, so `learnetcd lesson check` finds them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from string import ascii_uppercase
+
+from learnetcd.session.run_tree import Origin, begin
+from learnetcd.session.session import Session
+from learnetcd.simulator.language.scene_file import Scene, parse
+from learnetcd.simulator.language.scene_runner import with_broken_rule
+from learnetcd.text import read_text
+from learnetcd_lessons.checks.beliefs import BELIEFS
+from learnetcd_lessons.checks.exercise import (
+    BreakIt,
+    Code,
+    Commands,
+    Exercise,
+    MakeIt,
+    Option,
+    OwnMember,
+    Predict,
+    Quiz,
+    Right,
+    Round,
+    Wrong,
+)
+from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.verdict import ExerciseResult
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import QUIZ, Chapter
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading.judging import RECORDING, judge_run
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.terminal.messages import part_text
+from learnetcd_tui.guide import Answered, Guide, Page
+
+
+def guide(chapter: Chapter, here: Path | None) -> Guide:
+    """The pages of a chapter, for a learner who works in a folder, or only reads."""
+    return Guide([*pages(chapter, Notebook(chapter, here))])
+
+
+@dataclass(frozen=True, slots=True)
+class Notebook:
+    """Writes answers and runs to the learner's folder, if there is one."""
+
+    chapter: Chapter
+    here: Path | None
+
+    def answer(self, id_: str, number: int, letter: str) -> None:
+        """Write an answer to its sheet."""
+        if self.here is not None and (path := folder.path_of(self.here, id_)).is_file():
+            text = read_text(path, "answer")
+            path.write_text(answer_sheet.with_answer(text, number, letter), encoding="utf-8")
+
+    def done(self, id_: str, verdict: ExerciseResult, session: Session) -> bool:
+        """Save a run if it is better than those before; returns whether it is."""
+        if self.here is None:
+            return True
+        progress = Progress.read(self.here)
+        is_news = progress.note(id_, verdict)
+        if is_news:
+            progress.save()
+            session.save(folder.path_of(self.here, id_).with_suffix(RECORDING))
+        return is_news
+
+
+# --- pages ----------------------------------------------------------------------------------------
+
+
+def pages(chapter: Chapter, notebook: Notebook) -> Iterator[Page]:
+    """Cut the text where a part opens a cluster, and where a section begins."""
+    title, texts = chapter.title, list[str]()
+    progress = None if notebook.here is None else Progress.read(notebook.here)
+    for part in chapter.parts():
+        match part:
+            case lesson.Prose(text):
+                for paragraph in lesson.for_terminal(text).split("\n\n"):
+                    if not paragraph.startswith("#"):
+                        texts.append(paragraph)
+                        continue
+                    if texts:
+                        yield Page(title, "\n\n".join(texts))
+                    title, texts = paragraph.lstrip("# "), []
+            case lesson.Played(name):
+                scene = chapter.scene(name)
+                texts.append(f"{scene.claim} Press . or n to see it.")
+                yield Page(title, "\n\n".join(texts), opens=partial(played, scene))
+                texts = []
+            case lesson.Asked(name):
+                yield from [Page(title, "\n\n".join(texts))] if texts else []
+                yield quiz_page(chapter, chapter.quiz(name), notebook)
+                texts = []
+            case lesson.Tried(name):
+                yield from [Page(title, "\n\n".join(texts))] if texts else []
+                yield from exercise_pages(chapter, chapter.exercise(name), notebook)
+                texts = []
+            case lesson.Defended(text, name):
+                said = f"{text} Press . or n to see the run."
+                yield Page(
+                    title, "\n\n".join([*texts, said]), opens=partial(played, chapter.scene(name))
+                )
+                texts = []
+            case _:
+                texts.append(part_text(chapter, part, progress))
+    if texts:
+        yield Page(title, "\n\n".join(texts))
+
+
+def opened(scene: Scene) -> Session:
+    """A session at the beginning of a scene."""
+    return Session(begin(scene.setup, Origin(scene.name, scene.start, scene.grain, scene.watch)))
+
+
+def opened_stub(chapter: Chapter, exercise: MakeIt | BreakIt) -> Session:
+    """The cluster of an exercise at its beginning; nothing shows the rule of an unknown build."""
+    scene = parse(exercise.name, folder.stub(chapter, exercise))
+    if not exercise.hidden_rule:
+        return opened(scene)
+    scene = with_broken_rule(scene, exercise.hidden_rule)
+    origin = Origin(scene.name, scene.start, scene.grain, scene.watch, hides_rules=True)
+    return Session(begin(scene.setup, origin))
+
+
+def played(scene: Scene) -> Session:
+    """A session at the beginning of a scene, with its whole run ahead."""
+    session = opened(scene)
+    beginning = session.view().step
+    for act in scene.acts:
+        session.act(act.text)
+    session.seek(beginning)
+    return session
+
+
+def options_text(options: tuple[str, ...]) -> str:
+    """The options, a line each, with their letters."""
+    lettered = zip(ascii_uppercase, options, strict=False)
+    return "\n".join(f"  {letter}  {text}" for letter, text in lettered)
+
+
+def place_of(words: str, count: int) -> int | None:
+    """The place of the option that a letter names."""
+    letter = words.strip().upper()
+    return ascii_uppercase.index(letter) if letter and letter in ascii_uppercase[:count] else None
+
+
+def no_option(count: int) -> Answered:
+    """The reply to an answer that is no letter of an option."""
+    return f"Type one letter, A to {ascii_uppercase[count - 1]}.", None
+
+
+# --- quizzes --------------------------------------------------------------------------------------
+
+
+def quiz_page(chapter: Chapter, quiz: Quiz, notebook: Notebook) -> Page:
+    """A question; a wrong answer opens the run that refutes it."""
+    options = answer_sheet.shuffled(quiz)
+
+    def asks(words: str) -> Answered:
+        place = place_of(words, len(options))
+        if place is None:
+            return no_option(len(options))
+        number = chapter.quizzes.index(quiz) + 1
+        notebook.answer(f"{chapter.number}.{QUIZ}", number, ascii_uppercase[place])
+        match options[place]:
+            case Right(because=because):
+                return f"Right. {because}", None
+            case Wrong(belief=belief, refuted_by=scene, because=because):
+                said = f"Many believe this: {BELIEFS[belief]}\n{because} Press . or n to see it."
+                return said, played(chapter.scene(scene))
+
+    texts = tuple(option.text for option in options)
+    return Page("A question", f"{quiz.question}\n\n{options_text(texts)}", asks=asks)
+
+
+# --- exercises ------------------------------------------------------------------------------------
+
+
+def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: Notebook) -> Iterator[Page]:
+    """A page for each question of a `Predict`, one for any other exercise."""
+    id_ = chapter.id_of(exercise)
+    title, task = f"{id_} {exercise.title}", exercise.task.strip()
+    match exercise:
+        case Predict():
+            yield Page(title, task)
+            for number, one in enumerate(exercise.rounds, 1):
+                count = f"{number} of {len(exercise.rounds)}"
+                yield round_page(f"{title} ({count})", id_, number, one, notebook)
+        case MakeIt() | BreakIt():
+            looks = looking(chapter, exercise, notebook)
+            yield Page(title, task, opens=partial(opened_stub, chapter, exercise), looks=looks)
+        case OwnMember():
+            how = f"`learnetcd lesson check {id_}` tries {chapter.file_of(exercise)}."
+            yield Page(title, f"{task}\n\n{how}")
+        case Code() | Commands():
+            file = f"{chapter.slug}/{chapter.file_of(exercise)}"
+            how = f"Write it in {file}. `learnetcd lesson check {id_}` says how it does."
+            yield Page(title, f"{task}\n\n{how}")
+
+
+def looking(
+    chapter: Chapter, exercise: MakeIt | BreakIt, notebook: Notebook
+) -> Callable[[Session], str]:
+    """A function that judges the run after each act and saves a success."""
+    id_, seen = chapter.id_of(exercise), dict[str, int]()
+
+    def looks(session: Session) -> str:
+        view = session.view()
+        if seen.get(view.branch) == view.length or view.scene != exercise.name:
+            return ""
+        seen[view.branch] = view.length
+        recording = session.recording()
+        verdict = judge_run(chapter, exercise, Run(recording.setup, recording.decisions))
+        if verdict.passed and notebook.done(id_, verdict, session):
+            return f"{verdict.sentence} The run is saved. ) goes on."
+        return verdict.sentence
+
+    return looks
+
+
+def round_page(title: str, id_: str, number: int, one: Round, notebook: Notebook) -> Page:
+    """A question about a run; after the answer the run lies ahead."""
+    options: tuple[Option, ...] = one.options
+    given: list[int] = []
+
+    def asks(words: str) -> Answered:
+        place = place_of(words, len(options))
+        if place is None:
+            return no_option(len(options))
+        given[:] = [place]
+        notebook.answer(id_, number, ascii_uppercase[place])
+        said = f"You say: {options[place].text}. The run lies ahead: . or n goes along it."
+        return said, played(answer_sheet.scene_of(one))
+
+    def looks(session: Session) -> str:
+        view = session.view()
+        if not given or view.scene != "question" or view.step < view.length:
+            return ""
+        right = answer_sheet.right_option(one, answer_sheet.played(one)[0].world)
+        if given[0] == right:
+            return f"You said: {options[right].text}. So it is."
+        return f"You said: {options[given[0]].text}. It is: {options[right].text}."
+
+    texts = tuple(option.text for option in options)
+    text = f"{one.question} Then: {one.then}.\n\n{options_text(texts)}"
+    return Page(
+        title, text, opens=partial(opened, answer_sheet.scene_of(one)), looks=looks, asks=asks
+    )

@@ -1,0 +1,52 @@
+"""Placement: a few questions, and the chapter with which a learner should begin.
+
+    $ learnetcd lesson place            asks one question after the other
+    $ learnetcd lesson place BAC        takes the letters at once
+
+Each chapter asks the last of its quizzes. The learner begins with the first chapter whose question
+gets a wrong answer. So a learner who knows Raft does not have to read about votes again.
+"""
+
+from __future__ import annotations
+
+from string import ascii_uppercase
+from typing import TextIO
+
+from learnetcd.errors import UserError
+from learnetcd_lessons.checks.exercise import Quiz, Right
+from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.grading import answer_sheet
+
+
+def questions() -> list[tuple[Chapter, Quiz]]:
+    """One question of each chapter."""
+    return [(chapter, chapter.quizzes[-1]) for chapter in chapters() if chapter.quizzes]
+
+
+def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
+    """Ask, and name the chapter to begin with."""
+    asked = questions()
+    if letters is not None and len(letters) != len(asked):
+        raise UserError(f"There are {len(asked)} questions; found {len(letters)} letters.")
+    begin: Chapter | None = None
+    for number, (chapter, quiz) in enumerate(asked, 1):
+        if letters is None:
+            options = [option.text for option in answer_sheet.shuffled(quiz)]
+            text = answer_sheet.question_text(number, quiz.question, options).rsplit("answer", 1)[0]
+            print(f"{text}\nYour letter: ", end="", file=out, flush=True)
+        letter = answers.readline() if letters is None else letters[number - 1]
+        if begin is None and not is_right(quiz, letter.strip()):
+            begin = chapter
+    if begin is None:
+        print("\nAll answers are right. Begin with any exercise: learnetcd lesson", file=out)
+        return
+    where = f"chapter {begin.number}, {begin.title}"
+    print(f"\nBegin with {where}: learnetcd lesson {begin.number}", file=out)
+
+
+def is_right(quiz: Quiz, letter: str) -> bool:
+    """Whether this letter is that of the right answer; no letter is a wrong answer."""
+    options = dict(zip(ascii_uppercase, answer_sheet.shuffled(quiz), strict=False))
+    if letter and letter.upper() not in options:
+        raise UserError(f"An answer is one of {', '.join(options)}; found {letter!r}.")
+    return isinstance(options.get(letter.upper()), Right)

@@ -1,0 +1,82 @@
+"""The form says of three files what real servers would do with them."""
+
+from pathlib import Path
+
+import pytest
+
+from learnetcd.server.local import tutorial_cluster
+from learnetcd_lessons.checks.cluster_formation import formed
+from learnetcd_lessons.checks.configurations import CHANGES, files
+from learnetcd_lessons.checks.servers import Servers
+
+ALL = "etcd-0-8, etcd-0-17 and etcd-0-14 form a cluster."
+TWO = "etcd-0-8 and etcd-0-17 form a cluster."
+ALONE = "But it stands still as soon as etcd-0-8 stops: the others can't reach each other."
+NONE = "No cluster: no member reaches a majority."
+
+VERDICTS = {
+    "as in the article": ALL,
+    "etcd-0-14 has the members in another order": ALL,
+    "etcd-0-14 has another token": TWO,
+    "each host has a token of its own": NONE,
+    "etcd-0-14 does not list etcd-0-8": TWO,
+    "etcd-0-14 has no ETCD_INITIAL_CLUSTER": f"{TWO} etcd-0-14 is a cluster of its own.",
+    "etcd-0-14 has the name of its neighbour": TWO,
+    "etcd-0-14 has the state 'existing'": ALL,
+    "all three have the state 'existing'": NONE,
+    "etcd-0-14 listens for members only at 127.0.0.1": ALL,
+    "etcd-0-17 and etcd-0-14 listen for members only at 127.0.0.1": f"{ALL} {ALONE}",
+}
+
+
+@pytest.mark.parametrize("title", CHANGES)
+def test_what_the_examples_form(title: str):
+    assert formed(files(title)).verdict == VERDICTS[title]
+
+
+def test_the_article_has_the_ids_that_it_prints():
+    ids = [host.id for host in formed(files("as in the article")).hosts]
+    assert ids == ["2d2e457c6a1a76cb", "d2d2e9fc758e6790", "56e0b6dad4c53d42"]
+
+
+def test_the_files_of_the_local_cluster_form_one_over_their_routes(tmp_path: Path):
+    texts = [tutorial_cluster.configuration(name, tmp_path) for name in tutorial_cluster.HOSTS]
+    assert formed(texts).verdict == ALL
+
+
+@pytest.mark.parametrize(
+    ("texts", "said"),
+    [
+        ([], NONE),
+        (["ETCD_NAME"], "host 1: It does not start. host 1, line 1: NAME=VALUE is expected"),
+        (["ETCD_ELECTION_TIMEOUT=1"], "--election-timeout (1 ms) must be at least five times"),
+        ([""], "default is a cluster."),
+    ],
+)
+def test_other_texts_get_a_sentence(texts: list[str], said: str):
+    assert said in str(formed(texts))
+
+
+# --- real servers ---------------------------------------------------------------------------------
+
+
+def member(number: int, port: int) -> str:
+    """The command of a member. m3 says that others reach it at port 2999, and listens at 2384."""
+    peers = "m1=http://127.0.0.1:2380,m2=http://127.0.0.1:2382,m3=http://127.0.0.1:2999"
+    return (
+        f"learnetcd serve --name m{number} --listen-client-urls http://127.0.0.1:{port} "
+        f"--advertise-client-urls http://127.0.0.1:{port} "
+        f"--listen-peer-urls http://127.0.0.1:{port + 1} --initial-cluster {peers} "
+        f"--initial-advertise-peer-urls http://127.0.0.1:{2999 if number == 3 else port + 1}\n"
+    )
+
+
+THREE = member(1, 2379) + member(2, 2381) + member(3, 2383)
+
+
+def test_a_member_is_in_the_cluster_though_nobody_reaches_it():
+    """It opens the connections."""
+    with Servers(f"{THREE}learnetcd ctl set lesson kept") as servers:
+        assert servers.complaint == ""
+        found = servers.wait(lambda: str(servers.ask(2, "/v2/keys/lesson")["node"]["value"]))
+    assert found == "kept"

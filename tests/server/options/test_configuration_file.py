@@ -1,0 +1,146 @@
+"""The configuration file of etcd, in YAML; and what holds for each file of settings."""
+
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from learnetcd.cli import serve
+from learnetcd.errors import UserError
+from learnetcd.server.options.configuration import read_settings
+from learnetcd.server.options.setting_sources import WrongUsage
+from learnetcd.server.options.settings import InitialMember, Settings
+from tests.server.reading_settings import CONF, settings_of
+
+YAML = """\
+# as etcd's own etcd.conf.yml.sample
+name: infra0
+data-dir: /var/lib/etcd
+wal-dir: /fast/wal
+max-wals: 7
+listen-client-urls: http://127.0.0.1:2379
+enable-v2: false
+cors:
+client-transport-security:
+  cert-file:
+  client-cert-auth: false
+log-outputs: [stderr, out.log]
+proxy: 'off'
+"""
+
+
+def test_a_configuration_file_fills_the_settings():
+    settings, warnings = settings_of("--config-file=etcd.yml", etcd_yml=YAML)
+    assert warnings == []
+    assert settings == Settings(
+        name="infra0",
+        data_dir="/var/lib/etcd",
+        wal_dir="/fast/wal",
+        max_wals=7,
+        listen_client_urls=("http://127.0.0.1:2379",),
+        initial_cluster=(InitialMember("infra0", ("http://localhost:2380",)),),
+        enable_v2=False,
+        log_outputs=("stderr", "out.log"),
+    )
+
+
+def test_beside_a_configuration_file_nothing_else_counts_and_that_is_said():
+    settings, warnings = settings_of(
+        "--name=a", environ={"ETCD_CONFIG_FILE": "f", "ETCD_MAX_WALS": "1"}, f="name: b"
+    )
+    assert (settings.name, settings.max_wals) == ("b", 5)
+    assert warnings == ["With f, these are ignored: --name, ETCD_MAX_WALS."]
+
+
+@pytest.mark.parametrize(
+    ("text", "sentence"),
+    [
+        ("max-wals: five", "max-wals in f: a number is expected, not 'five'."),
+        ("max-wals: '5'", "max-wals in f: a number is expected, not '5'."),
+        ("max-wals: true", "max-wals in f: a number is expected, not True."),
+        ("enable-v2: 'false'", "enable-v2 in f: true or false is expected, not 'false'."),
+        ("name: 5", "name in f: a text is expected, not 5."),
+        ("log-outputs: stderr", "log-outputs in f: a list is expected, not 'stderr'."),
+        ("max-wals: -1", "max-wals in f=-1: it takes a whole number, 0 or more."),
+        ("a: [", "f, line 1: this is not valid YAML"),
+        ("- a", "f: 'NAME: VALUE' lines are expected."),
+        ("ETCD_NAME=a", "Use --environment-file for it."),
+        ('[Member]\nETCD_NAME="a"', "Use --environment-file for it."),
+        ('ETCD_NAME="a" # remark: b', "Use --environment-file for it."),
+        (CONF, "Use --environment-file for it."),
+        ("cipher-suites: TLS_A", "cipher-suites in f is not supported: TLS 1.2 and newer"),
+        ("cipher-suites: [TLS_A, TLS_B]", "cipher-suites in f is not supported: TLS 1.2 and newer"),
+        (
+            "peer-transport-security: {client-cert-auth: true}",
+            "--peer-client-cert-auth needs --peer-trusted-ca-file, the authority that "
+            "has signed the certificates.",
+        ),
+    ],
+)
+def test_a_bad_configuration_file_is_one_sentence(text: str, sentence: str):
+    with pytest.raises(UserError) as refused:
+        settings_of("--config-file=f", f=text)
+    assert sentence in str(refused.value)
+    assert not isinstance(refused.value, WrongUsage)
+
+
+def test_a_line_that_is_no_setting_is_a_warning():
+    """Differs: etcd says nothing."""
+    _, warnings = settings_of(
+        "--config-file=f", f="max-walls: 5\nclient-transport-security: {a: 1}"
+    )
+    assert warnings == [
+        "f: 'max-walls' is not a setting, and is ignored. Did you mean 'max-wals'?",
+        "f: 'client-transport-security: a' is not a setting, and is ignored.",
+    ]
+
+
+def test_what_has_another_name_today_is_told_by_its_meaning_in_a_file_too():
+    """`ca-file` stood in the sample of etcd 3.2, and `tls-min-version` stands in that of 3.5."""
+    _, warnings = settings_of(
+        "--config-file=f",
+        f="peer-transport-security: {ca-file: a}\ntls-min-version: TLS1.2\nforce-it:\n",
+    )
+    assert warnings == [
+        "f: 'peer-transport-security: ca-file' is not a setting, and is ignored. "
+        "Use trusted-ca-file with client-cert-auth instead.",
+        "f: 'tls-min-version' is not a setting, and is ignored.",
+    ]
+
+
+# --- each file of settings ----------------------------------------------------------------------
+
+
+def test_yaml_is_no_file_of_variables():
+    with pytest.raises(UserError, match=r"Is it etcd's YAML file\? Use --config-file for it\."):
+        settings_of("--environment-file=f", f=YAML)
+
+
+def test_a_file_that_is_not_there_is_one_sentence():
+    with pytest.raises(UserError, match=r"^etcd\.yml can't be read: No such file or directory\.$"):
+        settings_of("--config-file=etcd.yml")
+
+
+@given(st.text(max_size=60))
+def test_no_file_ends_in_a_traceback(text: str):
+    for words in (["--config-file=f"], ["--environment-file=f"]):
+        with suppress(UserError):
+            settings_of(*words, f=text)
+
+
+@pytest.mark.parametrize(
+    ("flag", "text"),
+    [("--environment-file", 'ETCD_NAME="n1"\n'), ("--config-file", "name: n1\n")],
+)
+def test_a_file_of_settings_from_windows_is_read_like_any_other(
+    tmp_path: Path, flag: str, text: str
+):
+    file = tmp_path / "settings"
+    file.write_bytes(("\ufeff" + text.replace("\n", "\r\n")).encode())
+    settings, _ = read_settings([f"{flag}={file}"], {}, serve.read_file)
+    assert settings.name == "n1"
+    file.write_bytes(text.encode("utf-16"))
+    with pytest.raises(UserError, match="is written in UTF-16"):
+        read_settings([f"{flag}={file}"], {}, serve.read_file)

@@ -1,0 +1,105 @@
+"""The variables of a server's environment: each does what its flag does."""
+
+import pytest
+
+from learnetcd.errors import UserError
+from learnetcd.server.options.setting_sources import WrongUsage
+from learnetcd.server.options.settings import Settings
+from tests.server.reading_settings import settings_of
+
+
+def test_a_variable_does_what_its_flag_does():
+    by_flag = settings_of("--name=a", "--max-wals=0", "--pre-vote")
+    by_variable = settings_of(
+        environ={"ETCD_NAME": "a", "ETCD_MAX_WALS": "0", "ETCD_PRE_VOTE": "true", "HOME": "/"}
+    )
+    assert by_flag == by_variable
+
+
+@pytest.mark.parametrize("text", ["b", "a", ""])
+def test_a_variable_beside_its_flag_is_refused(text: str):
+    """Unlike etcd 3.3, which only warned. An empty one is refused as well."""
+    with pytest.raises(UserError, match="ETCD_NAME is set, and --name is given"):
+        settings_of("--name=a", environ={"ETCD_NAME": text})
+
+
+def test_a_bad_value_of_a_variable_is_no_wrong_usage():
+    with pytest.raises(UserError, match="ETCD_MAX_WALS=x: it takes a whole number") as refused:
+        settings_of(environ={"ETCD_MAX_WALS": "x"})
+    assert not isinstance(refused.value, WrongUsage)
+
+
+def test_an_empty_variable_is_not_set():
+    environ = {"ETCD_NAME": "", "ETCD_CERT_FILE": "", "ETCD_OPTS": ""}
+    assert settings_of(environ=environ) == (Settings(), [])
+
+
+def test_a_proxy_is_told_by_the_variables_of_the_package_how_long_to_wait():
+    names = ("FAILURE_WAIT", "REFRESH_INTERVAL", "DIAL_TIMEOUT", "WRITE_TIMEOUT", "READ_TIMEOUT")
+    environ = {f"ETCD_PROXY_{name}": str(10 + place) for place, name in enumerate(names)}
+    here = {"ETCD_PROXY": "readonly", "ETCD_INITIAL_CLUSTER": "a=http://a:1"}
+    settings, warnings = settings_of(environ=environ | here)
+    assert warnings == []
+    assert settings.proxy == "readonly"
+    assert (
+        settings.proxy_failure_wait_ms,
+        settings.proxy_refresh_interval_ms,
+        settings.proxy_dial_timeout_ms,
+        settings.proxy_write_timeout_ms,
+        settings.proxy_read_timeout_ms,
+    ) == (10, 11, 12, 13, 14)
+
+
+def test_what_has_no_effect_is_named_in_one_warning_by_what_happens_instead():
+    _, [warning] = settings_of(
+        "--backend-batch-interval=1s",
+        environ={"ETCD_METRICS": "basic", "ETCD_BACKEND_BATCH_LIMIT": "5"},
+    )
+    assert warning == (
+        "Without effect here: ETCD_METRICS (/metrics has one level of detail); "
+        "--backend-batch-interval, ETCD_BACKEND_BATCH_LIMIT "
+        "(v3 keys go into the database ten times a second, as many as there are)."
+    )
+
+
+# --- those that are no settings -----------------------------------------------------------------
+
+
+def test_an_unknown_variable_is_a_warning():
+    settings, warnings = settings_of(environ={"ETCD_NMAE": "a"})
+    assert settings == Settings()
+    assert warnings == ["ETCD_NMAE is not a setting, and is ignored. Did you mean 'ETCD_NAME'?"]
+
+
+def test_a_variable_that_holds_flags_is_no_setting():
+    """As units have it: `ExecStart=/usr/bin/etcd $ETCD_OPTS`."""
+    _, [warning] = settings_of(environ={"ETCD_OPTS": "--name=a"})
+    assert warning == (
+        "ETCD_OPTS is not a setting, and is ignored. "
+        "If it holds flags, type them: learnetcd serve $ETCD_OPTS"
+    )
+
+
+def test_what_kubernetes_says_of_services_is_one_warning():
+    """It does so in every container, and a service named etcd is a usual one."""
+    of_services = {
+        "ETCD_CLIENT_SERVICE_HOST": "10.0.0.2",
+        "ETCD_PORT": "tcp://10.0.0.1:2379",
+        "ETCD_PORT_2379_TCP": "tcp://10.0.0.1:2379",
+        "ETCD_PORT_2379_TCP_ADDR": "10.0.0.1",
+        "ETCD_SERVICE_HOST": "10.0.0.1",
+        "ETCD_SERVICE_PORT_CLIENT": "2379",
+    }
+    settings, warnings = settings_of(environ={**of_services, "ETCD_NMAE": "a"})
+    assert settings == Settings()
+    assert warnings == [
+        "ETCD_NMAE is not a setting, and is ignored. Did you mean 'ETCD_NAME'?",
+        "Ignored, because Kubernetes sets them for a service named etcd: "
+        f"{', '.join(of_services)}.",
+    ]
+
+
+@pytest.mark.parametrize("variable", ["ETCD_HOST", "ETCD_USER", "ETCD_UNSUPPORTED_ARCH"])
+def test_what_all_variables_begin_with_makes_none_like_another(variable: str):
+    _, warnings = settings_of(environ={variable: "x"})
+    assert warnings == [f"{variable} is not a setting, and is ignored."]

@@ -1,0 +1,118 @@
+"""The flags of a server, and how its command line is read."""
+
+from contextlib import suppress
+from dataclasses import fields
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from learnetcd.errors import UserError
+from learnetcd.server.options.flag_values import BadValue
+from learnetcd.server.options.flags import FLAGS, Fate, Flag
+from learnetcd.server.options.replaced_flags import SUCCESSORS
+from learnetcd.server.options.setting_sources import WrongUsage
+from learnetcd.server.options.settings import Settings
+from tests.server.reading_settings import settings_of
+
+
+def test_every_honoured_flag_fills_a_field_and_every_field_has_its_flag():
+    honoured = {flag.setting for flag in FLAGS if flag.fate is Fate.HONOURED}
+    no_fields = {"config_file", "environment_file", "version", "debug"}
+    assert honoured - no_fields == {field.name for field in fields(Settings)}
+
+
+@pytest.mark.parametrize("flag", FLAGS, ids=lambda flag: flag.name)
+def test_every_default_can_be_typed(flag: Flag):
+    """So the help shows what could stand there, and `refused` compares like with like."""
+    if flag.name != "initial-cluster" and flag.default:
+        flag.kind.read(flag.default)
+
+
+@given(st.sampled_from(FLAGS), st.text(max_size=30))
+def test_every_kind_reads_a_text_or_says_what_it_takes(flag: Flag, text: str):
+    with suppress(BadValue):
+        flag.kind.read(text)
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        ["--name", "a", "--enable-v2=false"],
+        ["-name", "a", "-enable-v2=false"],
+        ["-name=a", "--enable-v2=F"],
+        ["--enable-v2", "--name=b", "--enable-v2=0", "--name=a"],
+        ["--enable-v2=False", "--name=a", "--"],
+    ],
+)
+def test_flags_are_read_as_go_reads_them(words: list[str]):
+    settings, warnings = settings_of(*words)
+    assert (settings.name, settings.enable_v2, warnings) == ("a", False, [])
+
+
+@pytest.mark.parametrize(
+    ("words", "sentence"),
+    [
+        (["--nonsense"], "There is no flag --nonsense."),
+        (["--max-wal=3"], "There is no flag --max-wal. Did you mean '--max-wals'?"),
+        (["--name"], "--name needs a value: --name=..."),
+        (["---name=a"], "'---name=a' is not a flag: a flag has the form --name=VALUE."),
+        (["--max-wals=-1"], "--max-wals=-1: it takes a whole number, 0 or more."),
+        (["--max-wals="], "--max-wals=: it takes a whole number, 0 or more."),
+        (["--enable-v2=maybe"], "--enable-v2=maybe: it takes 'true' or 'false'."),
+        (["--initial-cluster-state=old"], "it takes one of 'new', 'existing'."),
+        (["--grpc-keepalive-timeout=2x"], "it takes a time such as '5s' or '2h30m'."),
+        (["--listen-client-urls=10.0.0.7:2379"], "must begin with 'http://' or 'https://'."),
+        (["--listen-client-urls=http://10.0.0.7"], "must name a host and a port"),
+        (["--listen-client-urls=http://10.0.0.7:99999"], "is no URL such as"),
+        (["--listen-client-urls=http://10.0.0.7:1/x"], "must end with the port"),
+        (["--cors=example.com"], "must begin with 'http://' or 'https://'."),
+    ],
+)
+def test_a_command_line_that_makes_no_sense_is_wrong_usage(words: list[str], sentence: str):
+    with pytest.raises(WrongUsage) as refused:
+        settings_of(*words)
+    assert sentence in str(refused.value)
+
+
+@pytest.mark.parametrize("words", [["infra0"], ["--pre-vote", "true"], ["--", "x"], ["-"]])
+def test_a_word_that_is_no_flag_is_refused(words: list[str]):
+    with pytest.raises(UserError, match="is not a valid flag") as refused:
+        settings_of(*words)
+    assert not isinstance(refused.value, WrongUsage)  # etcd exits with 1 here, not with 2
+
+
+@given(st.lists(st.text(max_size=20), max_size=4))
+def test_no_command_line_ends_in_a_traceback(words: list[str]):
+    with suppress(UserError):
+        assert isinstance(settings_of(*words)[0], Settings)
+
+
+@pytest.mark.parametrize(
+    ("former", "successors"),
+    [
+        ("ca-file", "--trusted-ca-file with --client-cert-auth"),
+        ("peer-ca-file", "--peer-trusted-ca-file with --peer-client-cert-auth"),
+        ("ca-fil", "--trusted-ca-file with --client-cert-auth"),
+        ("addr", "--advertise-client-urls"),
+        ("bind-addr", "--listen-client-urls"),
+        ("peer-addr", "--initial-advertise-peer-urls"),
+        ("peer-bind-addr", "--listen-peer-urls"),
+        ("peers", "--initial-cluster"),
+    ],
+)
+def test_a_flag_that_was_renamed_is_answered_by_what_took_its_place(former: str, successors: str):
+    """By its spelling, `--ca-file` would be `--cert-file`: the authority shown as the server."""
+    with pytest.raises(WrongUsage) as refused:
+        settings_of(f"--{former}=x")
+    assert str(refused.value) == f"There is no flag --{former}. Use {successors} instead."
+    variable = "ETCD_" + former.upper().replace("-", "_")
+    _, [warning] = settings_of(environ={variable: "x"})
+    theirs = successors.replace("--", "ETCD_").upper().replace("-", "_").replace("WITH", "with")
+    assert warning == f"{variable} is not a setting, and is ignored. Use {theirs} instead."
+
+
+def test_successors_are_flags():
+    named = {successor for successors in SUCCESSORS.values() for successor in successors}
+    assert named <= {flag.name for flag in FLAGS}
+    assert SUCCESSORS.keys().isdisjoint(flag.name for flag in FLAGS)

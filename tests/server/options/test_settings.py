@@ -1,0 +1,153 @@
+"""The settings of a server: their defaults, and what fits together."""
+
+import re
+from dataclasses import FrozenInstanceError
+
+import pytest
+
+from learnetcd.core.raft.config import PROFILES
+from learnetcd.core.raft.rules import SOUND
+from learnetcd.errors import UserError
+from learnetcd.server.options.flags import FLAGS
+from learnetcd.server.options.setting_sources import WrongUsage
+from learnetcd.server.options.settings import InitialMember, Settings
+from tests.server.reading_settings import settings_of
+
+
+def test_settings_stay_as_they_are_while_the_server_runs():
+    with pytest.raises(FrozenInstanceError):
+        Settings().name = "another"  # type: ignore[misc]
+
+
+def test_without_a_word_the_settings_are_the_defaults():
+    assert settings_of() == (Settings(), [])
+
+
+def test_no_profile_of_a_server_has_a_broken_rule():
+    """A broken rule is for lessons: it must not guard anybody's data."""
+    assert {config.rules for config in PROFILES.values()} == {SOUND}
+    for profile in PROFILES:
+        assert settings_of("--profile", profile)[0].profile == profile
+    with pytest.raises(WrongUsage, match=r"one of 'etcd-3\.3', 'etcd-3\.5', 'paper'"):
+        settings_of("--profile=vote-memory")
+    told = [flag.name for flag in FLAGS if re.search("rule|twin|mutant|broken", flag.name)]
+    assert told == []
+
+
+def test_a_member_is_called_default_and_its_folder_and_cluster_go_by_its_name():
+    settings, _ = settings_of("--name=infra0", "--initial-advertise-peer-urls=http://10.0.0.1:2380")
+    assert settings.data_dir == "infra0.etcd"
+    assert settings.initial_cluster == (InitialMember("infra0", ("http://10.0.0.1:2380",)),)
+
+
+def test_urls_are_sorted_and_each_there_once():
+    settings, _ = settings_of("--advertise-client-urls", "http://b:2, http://a:1,http://b:2")
+    assert settings.advertise_client_urls == ("http://a:1", "http://b:2")
+
+
+def test_an_empty_place_in_a_list_is_none():
+    """As a template leaves it. Differs: etcd refuses it in a list of URLs."""
+    here = "http://127.0.0.1:1"
+    settings, _ = settings_of(
+        f"--listen-client-urls={here},",
+        f"--advertise-client-urls=,{here}, ,",
+        "--initial-cluster=default=http://localhost:2380,,",
+        "--host-whitelist=a,",
+        "--log-outputs=stderr,",
+        "--cors=,",
+    )
+    assert settings == Settings(
+        listen_client_urls=(here,),
+        advertise_client_urls=(here,),
+        host_whitelist=("a",),
+        log_outputs=("stderr",),
+    )
+
+
+def test_debug_is_the_old_name_of_a_log_level():
+    assert settings_of("--debug")[0].log_level == "debug"
+    assert settings_of("--log-output=stdout")[0].log_outputs == ("stdout",)
+
+
+def test_a_proxy_is_in_no_list_and_advertises_no_address():
+    words = (
+        "--proxy=on",
+        "--initial-cluster=a=http://a:1",
+        "--listen-client-urls=http://1.1.1.1:1",
+    )
+    settings, warnings = settings_of(*words)
+    assert (settings.proxy, settings.initial_cluster[0].name, warnings) == ("on", "a", [])
+
+
+@pytest.mark.parametrize(
+    ("words", "sentence"),
+    [
+        (["--listen-client-urls=http://10.0.0.1:1"], "--advertise-client-urls is required when"),
+        (["--listen-peer-urls=http://example.com:1"], "must name an IP address to listen on"),
+        (
+            ["--listen-peer-urls=unix://a:1"],
+            "is not supported: use http://HOST:PORT or https://HOST:PORT",
+        ),
+        (["--advertise-client-urls=http://:1"], "--advertise-client-urls needs at least one URL"),
+        (["--heartbeat-interval=0"], "--heartbeat-interval must be more than 0 ms."),
+        (["--election-timeout=0"], "--election-timeout must be more than 0 ms."),
+        (["--heartbeat-interval=201"], "(1000 ms) must be at least five times"),
+        (["--election-timeout=50001"], "(50001 ms) must be at most 50000 ms."),
+        (["--initial-cluster=a=http://a:1"], "names a, but not this member, which --name calls"),
+        (
+            ["--initial-cluster=default=http://localhost:2380,b=http://localhost:2380"],
+            "'b' and 'default' have one peer URL, http://localhost:2380, and each member needs its",
+        ),
+        (["--name=a,b"], "--name: 'a,b' has a comma or an equals sign"),
+        (["--name=a=b"], "--name: 'a=b' has a comma or an equals sign"),
+        (["--initial-cluster=foo"], "--initial-cluster: NAME=URL is expected, not 'foo'."),
+        (["--initial-cluster=a=b"], "--initial-cluster: 'b' must begin with 'http://'"),
+        (
+            ["--discovery=http://x/y", "--initial-cluster=a=b"],
+            "each name the members: keep only one",
+        ),
+        (["--discovery=x"], "--discovery: a URL like http://HOST:PORT/v2/keys/NAME is expected"),
+        (["--discovery=http://x:port/y"], "--discovery: a URL like http://HOST:PORT/v2/keys/NAME"),
+        (
+            ["--discovery-proxy=https://x"],
+            "--discovery-proxy: a proxy at http://HOST:PORT is expect",
+        ),
+        (["--discovery-proxy=x:y"], "--discovery-proxy: a proxy at http://HOST:PORT is expected"),
+        (
+            ["--discovery=http://x/y", "--initial-cluster-state=existing"],
+            "--discovery is for new clusters",
+        ),
+        (["--client-cert-auth"], "--client-cert-auth needs --trusted-ca-file"),
+        (["--cipher-suites=x"], "--cipher-suites is not supported: TLS 1.2 and newer with the"),
+        (
+            ["--proxy=on", "--proxy-refresh-interval=0"],
+            "--proxy-refresh-interval must be more than 0 ms.",
+        ),
+        (["--proxy=readonly", "--trace-stream"], "need a member, and --proxy runs none."),
+        (["--own=raft.py", "--record=a.recording"], "--own and --record don't go together"),
+        (["--unsafe-no-fsync"], "--unsafe-no-fsync is not supported: every write is on the disk"),
+        (["--listen-metrics-urls=http://a:1"], "are answered at --listen-client-urls"),
+        (
+            [
+                "--trace-stream",
+                "--listen-client-urls=https://0.0.0.0:1",
+                "--advertise-client-urls=https://a:1",
+            ],
+            "Listen on 127.0.0.1, or use https with --client-cert-auth.",
+        ),
+        (["--allow-hold"], "--allow-hold needs --trace-stream: only watchers can hold a gate."),
+        (
+            [
+                "--trace-stream",
+                "--listen-client-urls=http://0.0.0.0:1",
+                "--advertise-client-urls=http://a:1",
+            ],
+            "--trace-stream shows every key and value to every client, and other machines can",
+        ),
+    ],
+)
+def test_what_does_not_fit_is_one_sentence(words: list[str], sentence: str):
+    with pytest.raises(UserError) as refused:
+        settings_of(*words)
+    assert sentence in str(refused.value)
+    assert not isinstance(refused.value, WrongUsage)

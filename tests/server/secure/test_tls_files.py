@@ -1,0 +1,284 @@
+"""The files that TLS needs: looked at before the start, and read again while the server runs."""
+
+import ssl
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import pytest
+import trio
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec, rsa
+from cryptography.hazmat.primitives.serialization import Encoding
+from cryptography.x509.oid import NameOID
+
+from learnetcd.errors import UserError
+from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.options.settings import Settings
+from learnetcd.server.secure import certificates, tls_errors, tls_settings
+from learnetcd.server.secure.certificates import Signed, make_authority, make_certificate
+from learnetcd.server.secure.tls import TlsFiles, client_context
+from tests.server.secured_server import Running, beside, file, files, running
+
+
+@pytest.mark.parametrize(
+    ("settings", "sentence"),
+    [
+        (
+            {"listen_client_urls": ("https://127.0.0.1:1",)},
+            "--listen-client-urls has an https URL, which needs --cert-file and --key-file",
+        ),
+        (
+            {"listen_peer_urls": ("https://127.0.0.1:1",)},
+            "--listen-peer-urls has an https URL, which needs --peer-cert-file and --peer-key-file",
+        ),
+        ({"cert_file": file("server")}, "--cert-file and --key-file go together"),
+        ({"trusted_ca_file": "/no/ca"}, "/no/ca can't be read: No such file or directory."),
+        (
+            {"cert_file": file("server"), "key_file": file("client-key")},
+            f"the key in {file('client-key')} does not fit the certificate in {file('server')}.",
+        ),
+        ({"peer_trusted_ca_file": __file__}, f"{__file__} holds no certificate."),
+        (
+            {"cert_file": file("server-key"), "key_file": file("server-key")},
+            f"{file('server-key')} holds no certificate.",
+        ),
+        (
+            {"cert_file": file("server"), "key_file": file("server")},
+            f"{file('server')} holds no usable key.",
+        ),
+    ],
+    ids=[
+        "none for clients",
+        "none for members",
+        "no key",
+        "no authority",
+        "another's key",
+        "no authority's",
+        "a key as certificate",
+        "a certificate as key",
+    ],  # not by their paths: those are others in each process that looks for tests
+)
+def test_files_of_no_use_are_one_sentence_and_no_start(settings, sentence: str):
+    with pytest.raises(UserError) as refused:
+        tls_settings.secured(Settings(**settings))
+    assert sentence in str(refused.value)
+
+
+def test_a_certificate_that_is_no_text_is_refused_with_its_form(tmp_path: Path):
+    der = tmp_path / "server.der"
+    der.write_bytes(ssl.PEM_cert_to_DER_cert(Path(file("server")).read_text()))
+    with pytest.raises(UserError, match=r"server\.der is in DER form, and PEM is needed"):
+        tls_settings.secured(Settings(cert_file=str(der), key_file=file("server-key")))
+
+
+def test_a_key_with_a_password_is_refused_without_a_prompt(tmp_path: Path):
+    from cryptography.hazmat.primitives import serialization
+
+    key = serialization.load_pem_private_key(Path(file("server-key")).read_bytes(), None)
+    locked = tmp_path / "locked.pem"
+    locked.write_bytes(
+        key.private_bytes(
+            serialization.Encoding.PEM,
+            serialization.PrivateFormat.PKCS8,
+            serialization.BestAvailableEncryption(b"secret"),
+        )
+    )
+    with pytest.raises(UserError, match="has a password, and a key without one is needed"):
+        tls_settings.secured(Settings(cert_file=file("server"), key_file=str(locked)))
+
+
+def test_a_certificate_of_our_own_is_made_once(tmp_path: Path):
+    asked = Settings(data_dir=str(tmp_path), auto_tls=True, peer_auto_tls=True)
+    made = tls_settings.secured(asked)
+    assert Path(made.cert_file).parent == tmp_path / "fixtures" / "client"
+    assert Path(made.peer_key_file).parent == tmp_path / "fixtures" / "peer"
+    before = Path(made.cert_file).read_bytes()
+    assert tls_settings.secured(asked) == made
+    assert Path(made.cert_file).read_bytes() == before
+
+    async def test(server: Running) -> None:
+        assert await server.ask(tls_settings.peers_files(made)) == "0"
+
+    async def run() -> None:
+        async with running(tls_settings.clients_files(made)) as server:
+            await test(server)
+
+    trio.run(run)
+
+
+# -- exchanged while the server runs ----------------------------------------------------------
+
+
+def test_files_that_are_exchanged_count_from_the_next_handshake_on(tmp_path: Path):
+    authority = make_authority("for a test")
+    authority.write(tmp_path, "ca")
+
+    def exchange(name: str) -> None:
+        for old in ("server.pem", "server-key.pem"):
+            (tmp_path / old).unlink(missing_ok=True)
+        make_certificate(name, authority, certificates.HERE).write(tmp_path, "server")
+
+    async def run() -> None:
+        exchange("first")
+        named = [str(tmp_path / name) for name in ("server.pem", "server-key.pem", "ca.pem")]
+        async with running(TlsFiles(*named[:2])) as server:
+            assert await name_shown(server, named[2]) == "first"
+            exchange("second")
+            assert await name_shown(server, named[2]) == "second"
+            (tmp_path / "server-key.pem").write_text("no key")
+            with pytest.raises((trio.BrokenResourceError, OSError)):
+                await name_shown(server, named[2])
+            exchange("third")
+            assert await name_shown(server, named[2]) == "third"
+
+    trio.run(run)
+
+
+async def name_shown(server: Running, authority: str) -> str:
+    shown = ssl.create_default_context(cafile=authority)
+    secured = trio.SSLStream(await server.connect(), shown, server_hostname="127.0.0.1")
+    try:
+        await secured.do_handshake()
+        found = secured.getpeercert()
+        return str(found["subject"][0][0][1])
+    finally:
+        secured.transport_stream.socket.close()
+
+
+def test_files_that_fit_no_more_when_they_are_read_again_are_named(tmp_path: Path, monkeypatch):
+    said: list[str] = []
+    monkeypatch.setattr(
+        "learnetcd.server.journal.warn_rarely",
+        lambda words, **facts: said.append(facts["reason"]),
+    )
+    key = tmp_path / "key.pem"
+    fitting, other = (Path(file(f"{name}-key")).read_bytes() for name in ("server", "peer"))
+    key.write_bytes(fitting)
+
+    async def test(server: Running) -> None:
+        key.write_bytes(other)
+        with pytest.raises(NoAnswer):
+            await server.ask(files(trusted_ca_file=file("ca")))
+        assert said == [f"the key in {key} does not fit the certificate in {file('server')}"]
+        key.unlink()
+        with pytest.raises(NoAnswer):
+            await server.ask(files(trusted_ca_file=file("ca")))
+        assert said[1:] == [f"{key} can't be read: No such file or directory"]
+        key.write_bytes(fitting)
+
+    beside(test, TlsFiles(file("server"), str(key)))
+
+
+# -- certificates that others would refuse ----------------------------------------------------
+
+
+SHA_256, SHA_1 = bytes.fromhex("2a864886f70d01010b"), bytes.fromhex("2a864886f70d010105")
+"""How a certificate says by what an RSA key has signed it (RFC 8017, appendix C)."""
+
+
+def write_pair(
+    folder: Path,
+    bits: int = 2048,
+    said: bytes = SHA_256,
+    days: int = 1,
+    curve: ec.EllipticCurve | None = None,
+) -> None:
+    """`own.pem` and its key, an RSA one without a curve, signed by the authority in `rsa.pem`."""
+    signer = rsa.generate_private_key(65537, 2048)
+    own = ec.generate_private_key(curve) if curve else rsa.generate_private_key(65537, bits)
+    names = [x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, it)]) for it in ("own", "rsa")]
+    now = datetime.now(UTC)
+    for subject, key in zip(names, (own, signer), strict=True):
+        certificate = (
+            x509.CertificateBuilder()
+            .subject_name(subject)
+            .issuer_name(names[1])
+            .public_key(key.public_key())
+            .serial_number(x509.random_serial_number())
+            .not_valid_before(now - timedelta(days=9))
+            .not_valid_after(now + timedelta(days=days))
+            .add_extension(x509.BasicConstraints(key is signer, None), critical=True)
+            .sign(signer, hashes.SHA256())
+        )
+        # The library refuses to sign with SHA-1. What a certificate says of it is looked at first.
+        der = certificate.public_bytes(Encoding.DER).replace(SHA_256, said)
+        name = subject.rfc4514_string().removeprefix("CN=")
+        Signed(x509.load_der_x509_certificate(der), key).write(folder, name)  # type: ignore[arg-type]
+
+
+WEAK = {
+    "signed with SHA-1": (
+        {"said": SHA_1},
+        "TLS can't start: the certificate in {}/own.pem is signed with SHA-1 or something as weak: "
+        "one that is signed with SHA-256 is needed.",
+        "it is signed with SHA-1 or something as weak",
+    ),
+    "a short key": (
+        {"bits": 1024},
+        "TLS can't start: the key in {}/own-key.pem is too short: an RSA key needs 2048 bits, an "
+        "EC key 224.",
+        "its key is too short",
+    ),
+}
+
+
+@pytest.mark.parametrize("kind", WEAK)
+def test_a_weak_certificate_is_refused_with_its_cause(kind: str, tmp_path: Path):
+    """Differs: etcd serves both."""
+    made, sentence, _ = WEAK[kind]
+    write_pair(tmp_path, **made)
+    own = {"cert_file": f"{tmp_path}/own.pem", "key_file": f"{tmp_path}/own-key.pem"}
+    with pytest.raises(UserError) as refused:
+        tls_settings.secured(Settings(**own))
+    assert str(refused.value) == sentence.format(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("made", "reasons"),
+    [
+        ({}, []),
+        ({"days": -1}, ["certificate has expired"]),
+        ({"curve": ec.SECP224R1()}, ["TLS has no cipher for a key of its kind"]),
+    ],
+    ids=["a good one", "an expired one", "a rare curve"],
+)
+def test_the_journal_warns_of_a_certificate_that_each_client_will_refuse(
+    made: dict[str, Any], reasons: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+):
+    warnings: list[str] = []
+    monkeypatch.setattr(
+        "learnetcd.server.journal.warn", lambda _, **more: warnings.append(more["reason"])
+    )
+    write_pair(tmp_path, **made)
+    own = {"cert_file": f"{tmp_path}/own.pem", "key_file": f"{tmp_path}/own-key.pem"}
+    tls_settings.secured(Settings(**own))
+    assert warnings == reasons
+
+
+@pytest.mark.parametrize("kind", WEAK)
+def test_a_weak_certificate_of_another_does_not_count_and_the_cause_is_told(
+    kind: str, tmp_path: Path
+):
+    made, _, cause = WEAK[kind]
+    write_pair(tmp_path, **made)
+    theirs = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    theirs.set_ciphers("DEFAULT:@SECLEVEL=0")  # what etcd would not look at
+    theirs.load_cert_chain(tmp_path / "own.pem", tmp_path / "own-key.pem")
+    to_us, to_them = ssl.MemoryBIO(), ssl.MemoryBIO()
+    server = theirs.wrap_bio(to_them, to_us, server_side=True)
+    ours = client_context(TlsFiles(trusted_ca_file=f"{tmp_path}/rsa.pem"))
+    client = ours.wrap_bio(to_us, to_them, server_hostname="127.0.0.1")
+    for side in (client, server):
+        with pytest.raises(ssl.SSLWantReadError):
+            side.do_handshake()
+    with pytest.raises(ssl.SSLCertVerificationError) as refused:
+        client.do_handshake()
+    assert tls_errors.why(refused.value) == f"its certificate is not valid: {cause}"
+
+
+def test_a_key_of_another_kind_does_not_fit(tmp_path: Path):
+    write_pair(tmp_path)
+    with pytest.raises(UserError, match=r"own-key\.pem does not fit the certificate in .*server\."):
+        tls_settings.secured(Settings(cert_file=file("server"), key_file=f"{tmp_path}/own-key.pem"))
