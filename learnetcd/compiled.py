@@ -21,6 +21,7 @@ import os
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from hashlib import blake2b
 from importlib.machinery import EXTENSION_SUFFIXES, ExtensionFileLoader, ModuleSpec
 from importlib.util import find_spec
 from pathlib import Path
@@ -117,8 +118,6 @@ def pages() -> Iterator[Path]:
 
 def digest() -> str:
     """One short text for all that they say."""
-    from hashlib import blake2b  # imported here: a start has no need of it
-
     hasher = blake2b(digest_size=16)
     for page in sorted(pages()):
         hasher.update(page.read_bytes())

@@ -7,6 +7,7 @@ probably meant. Every module may import this one; it imports nothing of learnetc
 """
 
 from collections.abc import Iterable
+from difflib import get_close_matches
 
 
 class UserError(Exception):
@@ -54,6 +55,4 @@ def did_you_mean(word: str, known_words: Iterable[str]) -> str:
 
 def nearest(word: str, known_words: Iterable[str]) -> str:
     """The known word that is spelt most like this one, or nothing if none is near."""
-    from difflib import get_close_matches  # here: most commands never need it
-
     return next(iter(get_close_matches(word, sorted(known_words), n=1)), "")

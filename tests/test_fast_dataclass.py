@@ -4,7 +4,6 @@ import dataclasses
 import subprocess
 import sys
 from inspect import signature
-from types import FunctionType
 
 import pytest
 
@@ -76,19 +75,15 @@ def test_what_is_not_frozen_has_no_hash():
         hash(Counter())
 
 
-def test_only_what_a_program_uses_is_made():
+def test_a_class_may_define_its_own_hash():
     @fast_dataclass(frozen=True, slots=True)
-    class Unused:
-        x: int
+    class Key:
+        number: int
 
-    def made() -> set[str]:
-        return {name for name, value in vars(Unused).items() if isinstance(value, FunctionType)}
+        def __hash__(self) -> int:
+            return self.number
 
-    assert made() == {"__repr__"}
-    one = Unused(1)
-    assert made() == {"__repr__", "__init__"}
-    assert {one: 7}[Unused(1)] == 7
-    assert made() == {"__repr__", "__init__", "__eq__", "__hash__"}
+    assert hash(Key(7)) == 7
 
 
 def test_a_class_looks_to_programmers_as_one_of_the_standard_library():

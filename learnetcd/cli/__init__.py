@@ -7,19 +7,7 @@ Pages, in reading order: `entry_point`, `parser`, `streams` (for all commands); 
 `ctl`, `check`, `check_cluster`, `exercise`, `differences` (a command each).
 """
 
-from importlib import import_module
-from typing import TYPE_CHECKING
-
 from learnetcd.cli.entry_point import main
-
-if TYPE_CHECKING:
-    from learnetcd.cli.parser import HelpLooks, HintingParser, build_parser, how_help_looks
+from learnetcd.cli.parser import HelpLooks, HintingParser, build_parser, how_help_looks
 
 __all__ = ["HelpLooks", "HintingParser", "build_parser", "how_help_looks", "main"]
-
-
-def __getattr__(name: str) -> object:
-    """Load the parser when a caller asks for it: `serve` and `ctl` need none."""
-    if name not in __all__:
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    return getattr(import_module("learnetcd.cli.parser"), name)

@@ -16,10 +16,13 @@ import sys
 from collections.abc import Callable, Sequence
 from importlib import import_module
 
+from learnetcd import compiled
 from learnetcd.cli import streams
 from learnetcd.cli.commands import COMMANDS
+from learnetcd.cli.parser import build_parser, with_new_names
 from learnetcd.errors import UserError
 from learnetcd.resource_limits import what_ran_out
+from learnetcd.text import printable_lines
 
 SHOW_TRACEBACKS = "LEARNETCD_TRACEBACK"
 """The environment variable that shows tracebacks, for developers of learnetcd."""
@@ -62,8 +65,6 @@ def carry_out(words: list[str]) -> int:
             use_compiled_core(words, computes=command.computes)
             run_on_words: Callable[[list[str]], int] = work_of(command.work)
             return run_on_words(words[1:])
-    from learnetcd.cli.parser import build_parser, with_new_names  # the commands above need none
-
     parser = build_parser()
     args, unknown_words = parser.parse_known_args(with_new_names(words))
     if unknown_words:
@@ -83,8 +84,6 @@ def carry_out(words: list[str]) -> int:
 def use_compiled_core(words: list[str], *, computes: bool) -> None:
     """Run the compiled core if the command computes for long, but never with a learner's code."""
     if computes and not any(word.startswith("--own") for word in words):
-        from learnetcd import compiled  # imported here: most commands answer at once
-
         compiled.use()
 
 
@@ -107,8 +106,6 @@ def work_of(name: str) -> Callable[..., int]:
 
 def complain(sentence: str, exit_code: int) -> int:
     """Print an error on stderr."""
-    from learnetcd.text import printable_lines  # imported here: most commands have no error
-
     print(f"learnetcd: {printable_lines(sentence)}", file=sys.stderr)
     return exit_code
 

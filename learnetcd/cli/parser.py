@@ -9,9 +9,10 @@ import argparse
 import re
 from typing import NoReturn, TypedDict
 
-from learnetcd import __version__
+from learnetcd import __version__, compiled
 from learnetcd.cli.commands import COMMANDS, GROUPS
 from learnetcd.errors import did_you_mean
+from learnetcd.text import printable_lines
 
 DESCRIPTION = """\
 See how etcd works: run a cluster in this terminal, stop it at any moment, look
@@ -105,8 +106,6 @@ class ShowVersion(argparse.Action):
 
     def __call__(self, parser: argparse.ArgumentParser, *_: object) -> None:
         """Print it, and end."""
-        from learnetcd import compiled  # imported here: only this option needs it
-
         compiled.use()
         form = "compiled core" if compiled.in_use() else "plain source"
         print(f"learnetcd {__version__} ({form})")
@@ -118,8 +117,6 @@ class HintingParser(argparse.ArgumentParser):
 
     def error(self, message: str) -> NoReturn:
         """Print argparse's message, the nearest known word, and how to get help."""
-        from learnetcd.text import printable_lines  # imported here: most commands have no error
-
         advice = f"{nearest_word(message, self.format_usage())} `{self.prog} --help` explains."
         self.exit(2, f"{self.prog}: {printable_lines(message)}\n{advice.strip()}\n")
 

@@ -68,7 +68,7 @@ def test_help_answers_without_importing_the_screens_or_the_core():
     modules = finished.stdout.split()
     assert "textual" not in modules
     of_ours = {name.split(".")[1] for name in modules if name.startswith("learnetcd.")}
-    assert of_ours == {"cli", "errors", "old_names", "resource_limits"}
+    assert of_ours == {"cli", "compiled", "errors", "old_names", "resource_limits", "text"}
 
 
 def test_learnetcd_alone_shows_the_help():

@@ -47,7 +47,6 @@ def test_a_server_for_v2_loads_the_services_of_v3_with_their_first_call(start):
 
     of_v3 = {"learnetcd.server.v3.handlers", "learnetcd.etcd.v3.services"}
     unused = {
-        "argparse",
         "bcrypt",
         "h2",
         "learnetcd.server.v2proxy.proxy",

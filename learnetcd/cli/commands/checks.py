@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
+from argparse import ArgumentParser
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from learnetcd.cli.commands.row import Command, add_own_option, amount, bad_value
-
-if TYPE_CHECKING:
-    from argparse import ArgumentParser
 
 
 def add_own_options(parser: ArgumentParser) -> None:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from argparse import ArgumentParser
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from learnetcd.cli.commands.row import (
     Command,
@@ -12,9 +12,6 @@ from learnetcd.cli.commands.row import (
     add_own_option,
     port,
 )
-
-if TYPE_CHECKING:
-    from argparse import ArgumentParser
 
 
 def add_tui_options(parser: ArgumentParser) -> None:

@@ -6,12 +6,10 @@ story=..., examples=..., add_options=add_swarm_options)
 
 from __future__ import annotations
 
+from argparse import ArgumentParser, ArgumentTypeError
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple
-
-if TYPE_CHECKING:
-    from argparse import ArgumentParser
+from typing import NamedTuple
 
 HIGHEST_FIRST_PORT = 65_000
 
@@ -106,6 +104,4 @@ def amount(words: str) -> int:
 
 def bad_value(sentence: str) -> Exception:
     """The error for the value of an option."""
-    from argparse import ArgumentTypeError  # `serve` and `ctl` read this table, and need no parser
-
     return ArgumentTypeError(sentence)

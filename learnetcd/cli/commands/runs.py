@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from argparse import ArgumentParser
 
 from learnetcd.cli.commands.row import Command, add_cluster_options
-
-if TYPE_CHECKING:
-    from argparse import ArgumentParser
 
 
 def add_narrate_option(parser: ArgumentParser) -> None:

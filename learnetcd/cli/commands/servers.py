@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from argparse import ArgumentParser
 
 from learnetcd.cli.commands.row import Command, add_credentials_options, amount, bad_value, port
-
-if TYPE_CHECKING:
-    from argparse import ArgumentParser
 
 MOST_MEMBERS = 7
 
@@ -106,7 +103,7 @@ def cluster_size(words: str) -> int:
 SERVERS = (
     Command(
         words="serve",
-        summary="run one real member, with etcd's API, files and flags",
+        summary="run one real member, with etcd's v2 and v3 APIs, files and flags",
         work="learnetcd.cli.serve:run",
         computes=True,
         reads_its_own_words=True,
@@ -169,7 +166,7 @@ recipe keeps it. Exit code 0 if the guarantee was kept, 1 if not.
     ),
     Command(
         words="ctl",
-        summary="the client: get, set, ls, watch ... as in etcdctl, for any etcd with the v2 API",
+        summary="a client like etcdctl, for the v2 API or (with ETCDCTL_API=3) the v3 API",
         work="learnetcd.cli.ctl:run",
         reads_its_own_words=True,
     ),
