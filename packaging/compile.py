@@ -25,7 +25,7 @@ from pathlib import Path
 from typing import Any
 
 from platformdirs import user_cache_path
-from written_out import Source, written_out
+from written_out import Page, Source, unmatched_patterns, written_out
 
 ROOT = Path(__file__).parents[1]
 sys.path.insert(0, str(ROOT))
@@ -121,15 +121,25 @@ def compiled() -> Path:
 
 def write_copies(folder: Path) -> None:
     """Copy the source; the pages to be compiled are written out."""
+    parsed = parsed_pages()
+    if unmatched := unmatched_patterns(parsed.values()):
+        sys.exit(
+            "These patterns of packaging/written_out.py no longer match any compiled module. "
+            "Update or remove them:\n" + "\n".join(unmatched)
+        )
     shutil.copytree(ROOT / "learnetcd", folder / "learnetcd")
     helpers = folder / PACKAGE / "__init__.py"
     helpers.parent.mkdir()
     shutil.copy(Path(__file__).with_name("compiled_helpers.py"), helpers)
-    source = Source(ROOT)
-    for path in pages():
-        page = source.page(path.removesuffix(".py").replace("/", "."))
-        assert page is not None
+    for path, page in parsed.items():
         (folder / path).write_text(written_out(page), encoding="utf-8")
+
+
+def parsed_pages() -> dict[str, Page]:
+    """Parse the modules to be compiled, and return them by path."""
+    source = Source(ROOT)
+    found = {path: source.page(path.removesuffix(".py").replace("/", ".")) for path in pages()}
+    return {path: page for path, page in found.items() if page is not None}
 
 
 def extensions(work: Path) -> list[Any]:

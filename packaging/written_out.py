@@ -16,6 +16,9 @@ as it is. `written_out` changes a text only where it must:
 - each class may be made by `X.__new__(X)`, as `fork` does it;
 - a loop that copies all attributes by their names becomes one assignment for each;
 - a constant is marked as final, so that no function looks it up by its name.
+
+Some rewrites look for specific source text. If that text changes, the rewrite would silently stop
+applying, so the build first calls `unmatched_patterns` and fails if it returns anything.
 """
 
 from __future__ import annotations
@@ -23,7 +26,7 @@ from __future__ import annotations
 import ast
 import builtins
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -56,6 +59,12 @@ WORDS = {
 
 SET_BY_TESTS = {"FRAME", "MOST_FRAMES", "HEARTBEAT_S", "IDLE_S", "SILENCE_S"}
 """Constants that are not marked as final: a test could not change them then."""
+
+FORK_LOOP = "for name in {}.__slots__:\n    setattr(copy, name, getattr(self, name))"
+"""The loop that `copied_slots` unrolls, given the name of a class."""
+
+INVARIANT = "Invariant"
+"""The base class whose subclasses get a `fork` method from `fork_of_invariant`."""
 
 NOT_COMPILED = {"Enum", "Flag", "IntEnum", "NamedTuple", "Protocol", "TypedDict"}
 """The compiler makes plain Python classes of these."""
@@ -165,6 +174,20 @@ def options_of(node: ast.ClassDef) -> dict[str, bool] | None:
     return None
 
 
+def unmatched_patterns(pages: Iterable[Page]) -> list[str]:
+    """List the patterns of this module that match nowhere in the modules to be compiled."""
+    pages = list(pages)
+    text = "\n".join(page.text for page in pages)
+    classes = [node for page in pages for node in page.classes.values()]
+    patterns = [*WORDS, *(rf"^{name}(:.*)? = " for name in sorted(SET_BY_TESTS))]
+    unmatched = [pattern for pattern in patterns if not re.search(pattern, text, re.MULTILINE)]
+    if not any(map(fork_loops, classes)):
+        unmatched.append(FORK_LOOP)
+    if not any(ast.unparse(base) == INVARIANT for node in classes for base in node.bases):
+        unmatched.append(f"a subclass of {INVARIANT}")
+    return unmatched
+
+
 def written_out(page: Page) -> str:
     """Write out a page for the compiler."""
     lines = page.text.splitlines(keepends=True)
@@ -249,7 +272,7 @@ def edits_of(page: Page, node: ast.ClassDef) -> Iterator[tuple[int, int, str]]:
             yield line.lineno - 1, line.end_lineno, text
     added = [] if options is None else list(methods(page, node, options))
     written = {line.name for line in node.body if isinstance(line, ast.FunctionDef)}
-    if "Invariant" in bases:
+    if INVARIANT in bases:
         added += fork_of_invariant(node)
     if "__len__" in written and "__bool__" not in written:  # the compiler forgets to look
         added += ["def __bool__(self) -> bool:", "    return len(self) > 0"]
@@ -259,12 +282,16 @@ def edits_of(page: Page, node: ast.ClassDef) -> Iterator[tuple[int, int, str]]:
 
 def copied_slots(node: ast.ClassDef, slots: ast.expr) -> Iterator[tuple[int, int, str]]:
     """Write out the loop of a `fork`: a compiled attribute is slow to find by its name."""
-    loop = f"for name in {node.name}.__slots__:\n    setattr(copy, name, getattr(self, name))"
-    for line in ast.walk(node):
-        if isinstance(line, ast.For) and ast.unparse(line) == loop:
-            assert line.end_lineno is not None
-            text = "; ".join(f"copy.{name} = self.{name}" for name in ast.literal_eval(slots))
-            yield line.lineno - 1, line.end_lineno, f"{' ' * line.col_offset}{text}\n"
+    for loop in fork_loops(node):
+        assert loop.end_lineno is not None
+        text = "; ".join(f"copy.{name} = self.{name}" for name in ast.literal_eval(slots))
+        yield loop.lineno - 1, loop.end_lineno, f"{' ' * loop.col_offset}{text}\n"
+
+
+def fork_loops(node: ast.ClassDef) -> list[ast.For]:
+    """Find the loops in a class that copy all of its slots."""
+    loops = [line for line in ast.walk(node) if isinstance(line, ast.For)]
+    return [loop for loop in loops if ast.unparse(loop) == FORK_LOOP.format(node.name)]
 
 
 def fork_of_invariant(node: ast.ClassDef) -> Iterator[str]:

@@ -115,3 +115,27 @@ def test_each_page_that_is_named_for_the_compiler_exists(monkeypatch):
 
     named = (COMPILED + LEFT_OUT).split()
     assert [name for name in named if not any(ROOT.glob(f"learnetcd/{name}.py"))] == []
+
+
+@pytest.fixture
+def build(monkeypatch):
+    """The build script."""
+    monkeypatch.syspath_prepend(ROOT / "packaging")
+    import compile
+
+    return compile
+
+
+def test_every_pattern_of_the_rewriter_matches_the_source(build):
+    assert build.unmatched_patterns(build.parsed_pages().values()) == []
+
+
+def test_the_build_stops_and_names_a_pattern_that_no_longer_matches(build, monkeypatch, tmp_path):
+    import written_out
+
+    monkeypatch.setitem(written_out.WORDS, r"^class Renamed\(Gone\):", "")
+    monkeypatch.setattr(written_out, "SET_BY_TESTS", {"FRAME", "REMOVED_CONSTANT"})
+    with pytest.raises(SystemExit, match=r"(?s)class Renamed.*REMOVED_CONSTANT") as stopped:
+        build.write_copies(tmp_path)
+    assert "FRAME" not in str(stopped.value)
+    assert list(tmp_path.iterdir()) == []
