@@ -1,29 +1,50 @@
-"""Extras: what to type when a feature needs packages that are not installed.
+"""Extras: the command that installs the optional dependencies of a feature.
 
-    how_to_add("lab")        "pipx runpip learnetcd install 'learnetcd[lab]'"
+    how_to_add("tls")     in a clone      /venv/bin/python -m pip install -e '/src/learnetcd[tls]'
+                          from a wheel    /venv/bin/python -m pip install 'cryptography>=42'
 
-`pyproject.toml` lists the extras: `dask`, `tls`, `lab`, `book`, `site`. Only an error message needs
-this module, so import it where the message is written.
+learnetcd is not on a package index, so the command never asks an installer for it by name: that
+would fail, or install an unrelated package. `pyproject.toml` lists the extras.
 """
 
+import re
 import shlex
 import sys
+from importlib import metadata
 from importlib.util import find_spec
 from pathlib import Path
 
+CLONE = Path(__file__).parents[1]
+"""The root of the repository, if learnetcd runs from a clone."""
+
 
 def how_to_add(extra: str) -> str:
-    """The command that adds an extra, by the program that installed learnetcd.
+    """Return the shell command that installs an extra into the running environment."""
+    return shlex.join([*installer(), *install_arguments(extra)])
 
-    No package index has learnetcd. Each of these programs finds it where it is installed already.
-    """
-    environment, python = Path(sys.prefix), shlex.quote(sys.executable)
+
+def installer() -> list[str]:
+    """Return the install command that manages this environment."""
+    environment = Path(sys.prefix)
     if (environment / "pipx_metadata.json").exists():
-        installer = f"pipx runpip {environment.name} install"
-    elif (environment / "uv-receipt.toml").exists():
-        installer = "uv tool install"
-    elif find_spec("pip"):
-        installer = f"{python} -m pip install"
-    else:
-        installer = f"uv pip install --python {python}"
-    return f"{installer} 'learnetcd[{extra}]'"
+        return ["pipx", "runpip", environment.name, "install"]
+    if find_spec("pip"):
+        return [sys.executable, "-m", "pip", "install"]
+    return ["uv", "pip", "install", "--python", sys.executable]
+
+
+def install_arguments(extra: str) -> list[str]:
+    """Name the clone if there is one, and otherwise the packages that the extra consists of."""
+    if (CLONE / "packaging/build_hook.py").is_file():
+        return ["-e", f"{CLONE}[{extra}]"]
+    return requirements(extra) or [f".[{extra}]"]
+
+
+def requirements(extra: str) -> list[str]:
+    """Return the requirements of an extra; none if learnetcd was copied instead of installed."""
+    try:
+        declared = metadata.requires("learnetcd") or []
+    except metadata.PackageNotFoundError:
+        return []
+    marker = re.compile(rf"""extra == ['"]{re.escape(extra)}['"]""")
+    return [line.partition(";")[0].strip() for line in declared if marker.search(line)]

@@ -1,40 +1,89 @@
-"""The command that adds an extra fits the program that installed learnetcd."""
+"""Installation advice works without a package index that has learnetcd."""
 
+import re
+import shlex
+import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
 
-from learnetcd import widgets
+from learnetcd import extras, widgets
 from learnetcd.extras import how_to_add
+from tests.places import ROOT
+
+EXTRAS = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"][
+    "optional-dependencies"
+]
+INSTALL_BY_NAME = re.compile(
+    r"""(?:pip|pipx|tool)\s+install\s+(?:-\S+\s+)*['"]?learnetcd(?![\w/.-])(?!\S*\s*@)"""
+    r"""|(?<![\w/.])learnetcd\[[\w,{}]+\](?!\s*@)"""
+)
+
+
+@pytest.fixture
+def from_a_wheel(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(extras, "CLONE", tmp_path)
+
+
+@pytest.mark.usefixtures("from_a_wheel")
+@pytest.mark.parametrize(
+    ("marker_file", "has_pip", "installer"),
+    [
+        ("pipx_metadata.json", True, "pipx runpip learnetcd install"),
+        ("uv-receipt.toml", False, "uv pip install --python '/my venv/bin/python'"),
+        ("pyvenv.cfg", True, "'/my venv/bin/python' -m pip install"),
+    ],
+)
+def test_the_command_uses_the_installer_of_the_environment(
+    marker_file: str, has_pip: bool, installer: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+):
+    environment = tmp_path / "learnetcd"
+    environment.mkdir()
+    (environment / marker_file).touch()
+    monkeypatch.setattr(sys, "prefix", str(environment))
+    monkeypatch.setattr(sys, "executable", "/my venv/bin/python")
+    monkeypatch.setattr(extras, "find_spec", lambda name: has_pip)
+    assert how_to_add("tls") == f"{installer} {shlex.join(EXTRAS['tls'])}"
+
+
+def test_a_clone_installs_the_extra_from_its_own_folder():
+    assert shlex.split(how_to_add("lab"))[-2:] == ["-e", f"{ROOT}[lab]"]
+
+
+@pytest.mark.usefixtures("from_a_wheel")
+@pytest.mark.parametrize("extra", EXTRAS)
+def test_a_wheel_installs_the_dependencies_of_the_extra_and_never_itself(extra: str):
+    arguments = extras.install_arguments(extra)
+    assert arguments == extras.requirements(extra)
+    assert not any(argument.startswith("learnetcd") for argument in arguments)
 
 
 @pytest.mark.parametrize(
-    ("left_by_the_installer", "typed"),
+    ("advice", "is_by_name"),
     [
-        ("pipx_metadata.json", "pipx runpip learnetcd install 'learnetcd[tls]'"),
-        ("uv-receipt.toml", "uv tool install 'learnetcd[tls]'"),
-        ("pyvenv.cfg", "'/my venv/bin/python' -m pip install 'learnetcd[tls]'"),
+        ("pip install learnetcd", True),
+        ("uv tool install -U 'learnetcd'", True),
+        ("Install `learnetcd[lab]` on the hub", True),
+        ("pip install 'learnetcd[lab] @ git+URL'", False),
+        ("pip install 'learnetcd-0.2.0-py3-none-any.whl[lab]'", False),
+        ("pip install -e '/src/learnetcd[lab]'", False),
     ],
 )
-def test_an_extra_is_added_by_what_has_installed_us(
-    left_by_the_installer: str, typed: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-):
-    """Each was tried after an installation from a wheel that was gone, and from a checkout."""
-    environment = tmp_path / "learnetcd"
-    environment.mkdir()
-    (environment / left_by_the_installer).touch()
-    monkeypatch.setattr(sys, "prefix", str(environment))
-    monkeypatch.setattr(sys, "executable", "/my venv/bin/python")
-    monkeypatch.setattr("learnetcd.extras.find_spec", lambda name: name == "pip")
-    assert how_to_add("tls") == typed
+def test_the_search_below_recognizes_an_installation_by_name(advice: str, is_by_name: bool):
+    assert bool(INSTALL_BY_NAME.search(advice)) == is_by_name
 
 
-def test_an_environment_without_pip_was_made_by_uv(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(sys, "prefix", "/venv")
-    monkeypatch.setattr(sys, "executable", "/venv/bin/python")
-    monkeypatch.setattr("learnetcd.extras.find_spec", lambda name: None)
-    assert how_to_add("lab") == "uv pip install --python /venv/bin/python 'learnetcd[lab]'"
+def test_no_doc_or_message_installs_learnetcd_by_name():
+    listing = ["git", "ls-files", "*.py", "*.md", "*.txt", "*.ipynb", "*.js", "*.html", ":!tests"]
+    names = subprocess.run(listing, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    found = [
+        f"{name}: {match[0]}"
+        for name in names.splitlines()
+        for match in INSTALL_BY_NAME.finditer((ROOT / name).read_text("utf-8"))
+    ]
+    assert found == []
 
 
 def test_a_widget_without_its_packages_says_how_to_add_them(monkeypatch: pytest.MonkeyPatch):
