@@ -49,7 +49,7 @@ def run(args: Namespace) -> int:
 
 def refuse_unless_ours(out: Path) -> None:
     """Refuse to write without the extra, or into a folder with other things in it."""
-    needs("book", "sphinx", "myst_nb", "furo", "anywidget")
+    needs("book", "sphinx", "myst_nb", "furo", "anywidget", "griffe")
     if out.is_dir() and any(out.iterdir()) and not (out / ".buildinfo").is_file():
         raise UserError(f"{out} is a folder with other things in it; name another one.")
 
@@ -76,6 +76,7 @@ def make(out: Path, *, has_python: bool = False) -> None:
 def write_source(source: Path, *, has_python: bool) -> None:
     """A folder as Sphinx wants it: settings, pages, style sheets and scripts."""
     from learnetcd.widgets import looks  # of the extra `book`, as what needs it
+    from learnetcd_book import api_reference
 
     shutil.copytree(HERE / "pages", source)
     shutil.copy(HERE / "conf.py", source)
@@ -85,6 +86,7 @@ def write_source(source: Path, *, has_python: bool) -> None:
     texts = {
         **dict(on_all_cores(page, numbers)),
         **registers.lists(),
+        **api_reference.pages(),
         **(scene_pages.pages() if has_python else {"lists/start.md": "", "lists/files.md": ""}),
         **{f"_static/runs/{name}.js": text for name, text in runs.items()},
         "_static/widget.css": looks.style_sheet(),

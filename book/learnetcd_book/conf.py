@@ -8,6 +8,9 @@ copyright = "the learnetcd authors"
 extensions = ["myst_nb"]
 exclude_patterns = ["lists"]  # the pages include them
 nitpicky = True  # a link without a target stops the build
+nitpick_ignore_regex = [("py:(class|obj|data)", ".*")]  # signatures also name types not listed
+add_module_names = False
+toc_object_entries_show_parents = "hide"
 
 # --- how it looks ---------------------------------------------------------------------------------
 
@@ -24,6 +27,6 @@ html_show_sourcelink = False
 
 myst_enable_extensions = ["deflist"]
 myst_heading_anchors = 3
-suppress_warnings = ["myst.iref_ambiguous"]
+suppress_warnings = ["myst.iref_ambiguous", "ref.python"]
 
 nb_execution_mode = "off"  # the cells of a page come with their outputs

@@ -1,0 +1,53 @@
+"""The API reference lists the whole public interface, as Python sees it at run time."""
+
+import inspect
+import re
+from importlib import import_module
+
+import pytest
+
+from learnetcd_book import api_reference
+
+
+@pytest.fixture(scope="module")
+def pages() -> dict[str, str]:
+    return api_reference.pages()
+
+
+def listed(page: str, kinds: str) -> set[str]:
+    return set(re.findall(rf"^`+\{{py:(?:{kinds})\}} (\w+)", page, re.MULTILINE))
+
+
+@pytest.mark.parametrize("name", api_reference.PUBLIC)
+def test_a_page_lists_what_its_module_exports(pages: dict[str, str], name: str):
+    module = import_module(name)
+    names = listed(pages[f"{name}.md"], "class|function|data")
+    assert names
+    assert all(hasattr(module, one) and not one.startswith("_") for one in names)
+    defined_here = {
+        one
+        for one, value in vars(module).items()
+        if (inspect.isclass(value) or inspect.isfunction(value))
+        and value.__module__ == name
+        and not one.startswith("_")
+    }
+    assert names >= set(getattr(module, "__all__", defined_here))
+
+
+def test_a_class_is_listed_with_the_methods_that_it_inherits(pages: dict[str, str]):
+    from learnetcd.session.session import Session
+
+    methods = {name for name, _ in inspect.getmembers(Session, inspect.isfunction)}
+    public = {name for name in methods if not name.startswith("_")}
+    assert public - vars(Session).keys()
+    assert public <= listed(pages["learnetcd.session.session.md"], "method")
+
+
+def test_a_method_has_its_signature_and_its_docstring(pages: dict[str, str]):
+    from learnetcd.client.v3 import Client
+
+    page = pages["learnetcd.client.v3.md"]
+    match = re.search(r"\{py:method\} get\((.*)\) -> .*\n:async:\n\n(.*)", page)
+    assert match[2] == Client.get.__doc__.splitlines()[0]
+    assert re.findall(r"(\w+):", match[1]) == list(inspect.signature(Client.get).parameters)[1:]
+    assert ", *, " in match[1]
