@@ -20,6 +20,7 @@ The same scene, seed and acts give the same pictures and the same sentences on e
 | `views` | what a screen can show, as plain values |
 | `build_views` | how those values are computed from a run |
 | `explain` | answers to *why* |
+| `stage` | a run as beats: one picture and one caption at a time |
 | `figures` | pictures of a run |
 | `controller` | the keys and commands that all screens share |
 | `real` | sessions over real servers |

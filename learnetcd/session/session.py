@@ -31,6 +31,7 @@ from learnetcd.session.queries import Queries
 from learnetcd.session.run_tree import History, Origin, begin
 from learnetcd.session.student_code.adapters import with_student_code
 from learnetcd.session.student_code.file import StudentCode
+from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.language import library
@@ -116,6 +117,23 @@ class Session(Queries):
         if timeline.is_played:
             timeline.seek(timeline.length)
         return Session(history)
+
+    @property
+    def history(self) -> History:
+        """The current history. Hold `lock` while you read it, and do not change it."""
+        return self._history
+
+    @property
+    def steps_ahead(self) -> int:
+        """The number of recorded steps that going forward would repeat."""
+        return self._steps_ahead
+
+    @locked
+    def execute(self, decisions: list[Decision]) -> None:
+        """Execute some decisions as one move, which `back` or `undo` takes back as a whole."""
+        with self._move(Grain.CHANGE):
+            self._later_ms = 0
+            self._carry_out(decisions)
 
     @property
     def played_to(self) -> int:

@@ -1,4 +1,41 @@
 """The stage: a run as a sequence of beats, each with one picture and one caption.
 
-Modules, in reading order: `model`.
+The terminal and the browser draw the same beats, which are computed from the session's real run.
+
+Modules, in reading order: `model`, `frames`, `steps`, `spans`, `captions`, `reasons`, `scripts`,
+`beats`, `stage`.
 """
+
+from learnetcd.session.stage.model import (
+    CLIENT,
+    Beat,
+    Client,
+    Flight,
+    Frame,
+    Link,
+    Member,
+    Message,
+    Meter,
+    StageView,
+    Stop,
+    Tile,
+    to_json,
+)
+from learnetcd.session.stage.stage import Stage
+
+__all__ = [
+    "CLIENT",
+    "Beat",
+    "Client",
+    "Flight",
+    "Frame",
+    "Link",
+    "Member",
+    "Message",
+    "Meter",
+    "Stage",
+    "StageView",
+    "Stop",
+    "Tile",
+    "to_json",
+]

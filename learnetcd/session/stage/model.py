@@ -21,6 +21,7 @@ MAX_CAPTION_WORDS = 16
 
 Layer = Literal["timers", "votes", "logs", "client", "disks"]
 EntryState = Literal["memory", "disk", "committed"]
+ClientState = Literal["waiting", "ok", "failed", "unknown", "watching"]
 Fate = Literal["arrives", "lost", "travels"]
 MessageKind = Literal[
     "vote-request",
@@ -137,7 +138,7 @@ class Client:
     member: int
     request: str
     """`put x=1`."""
-    state: Literal["waiting", "ok", "failed", "unknown", "watching"]
+    state: ClientState
     response: str
     """`OK`, the value that was read, or the error; empty while the client waits."""
 

@@ -1,0 +1,178 @@
+"""Beats: a span of steps as frames, flights and words."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from learnetcd.core.raft.quorum import majority
+from learnetcd.core.tracing.elections import BecameLeader
+from learnetcd.session.stage.captions import Words, voters_of
+from learnetcd.session.stage.frames import (
+    client_of,
+    clip,
+    frame_of,
+    latest_clients,
+    message_of,
+    short_text,
+    vote_meter,
+)
+from learnetcd.session.stage.model import CLIENT, Beat, Fate, Flight, Frame, Message
+from learnetcd.session.stage.spans import Span
+from learnetcd.session.stage.steps import Step
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.decisions import Campaign, Drop, Submit
+
+LOST_AT = 0.5
+"""Where on its link a lost message disappears, unless it is already past that point."""
+
+ROUTINE = ("heartbeat", "heartbeat-reply")
+
+
+@dataclass(slots=True)
+class _Leg:
+    """A flight before its times are known. Wave n+1 leaves when wave n has arrived."""
+
+    message: Message
+    wave: int
+    start: float
+    end: float
+    fate: Fate = "travels"
+
+
+def beat_of(span: Span, words: Words) -> Beat:
+    """The beat of a span."""
+    before, after = frame_of(span.before), _frame_after(span)
+    ready = _frame_at_cause(span, before)
+    return replace(
+        still_beat(after, words),
+        first=span.steps[0].number,
+        waited_ms=ready.now_ms - before.now_ms,
+        before=before,
+        ready=ready,
+        flights=_flights(span, before, after),
+    )
+
+
+def still_beat(frame: Frame, words: Words) -> Beat:
+    """A beat in which nothing moves."""
+    return Beat(
+        first=frame.step + 1,
+        last=frame.step,
+        kind=words.kind,
+        caption=words.caption,
+        why=words.why,
+        citation=words.citation,
+        label=words.label,
+        focus=words.focus,
+        waited_ms=0,
+        before=frame,
+        ready=frame,
+        after=frame,
+        flights=(),
+    )
+
+
+def _frame_after(span: Span) -> Frame:
+    """The frame after a span. It still shows a winner's votes and the response to any client."""
+    frame = frame_of(span.after)
+    for step in span.steps:
+        for member, event in step.events:
+            if isinstance(event, BecameLeader):
+                slots = voters_of(span.after, member)
+                won = vote_meter(member, slots, majority(slots), event.voters)
+                frame = replace(frame, meters=(won, *frame.meters))
+    if answered := [client_of(record) for _, record in _responses(span)]:
+        others = [client for client in frame.clients if client.id != answered[-1].id]
+        frame = replace(frame, clients=latest_clients([*others, answered[-1]]))
+    return frame
+
+
+def _frame_at_cause(span: Span, before: Frame) -> Frame:
+    """The frame before a span, with the timers as they are when its cause happens."""
+    heartbeats = [step for step in span.steps if step.sent] or span.steps
+    cause = span.causes[0] if span.causes else heartbeats[-1]
+    world = span.before.fork()
+    for step in span.steps[: cause.number - span.steps[0].number]:
+        world.decide(step.decision)
+    timers = {member.id: member for member in frame_of(world, cause.at_ms - world.now).members}
+    forced = {step.decision.member for step in span.causes if isinstance(step.decision, Campaign)}
+    members = tuple(
+        replace(member, timer=0.0, timer_ms=0)
+        if member.id in forced
+        else replace(member, timer=timers[member.id].timer, timer_ms=timers[member.id].timer_ms)
+        for member in before.members
+    )
+    return replace(before, now_ms=cause.at_ms, members=members)
+
+
+def _responses(span: Span) -> list[tuple[int, ClientRecord]]:
+    """The clients that received something during a span, each with the step in which it did."""
+    found = []
+    for record in span.after.clients.latest(20):
+        earlier = span.before.clients.get(record.request_id)
+        client = client_of(record)
+        if client.response and (earlier is None or client_of(earlier).response != client.response):
+            step = record.answered_in if not record.notices else span.steps[-1].number
+            found.append((max(step, span.steps[0].number), record))
+    return found
+
+
+def _flights(span: Span, before: Frame, after: Frame) -> tuple[Flight, ...]:
+    legs = {one.id: _Leg(one, 0, one.position, one.position) for one in before.messages}
+    next_wave: dict[int, int] = {}  # by member: the wave of whatever it sends next
+    responses = _responses(span)
+    hidden = _earlier_heartbeats(span)
+    for step in span.steps:
+        if isinstance(step.decision, Submit):
+            request = _client_message(span.after.clients[step.decision.request_id], "request")
+            legs[request.id] = _Leg(request, 0, 0.0, 1.0, "arrives")
+            next_wave[request.receiver] = 1
+        if step.packet and (leg := legs.get(message_of(step.packet, step.at_ms).id)):
+            _finish(leg, step)
+            if leg.fate == "arrives" and (step.cause or not span.causes):
+                next_wave[step.packet.receiver] = leg.wave + 1
+        for packet in step.sent:
+            message = message_of(packet, step.at_ms)
+            if message.id not in hidden:
+                wave = 0 if not span.causes and message.kind == "heartbeat" else None
+                wave = next_wave.get(packet.sender, 0) if wave is None else wave
+                legs[message.id] = _Leg(message, wave, 0.0, 0.0)
+        for record in (record for number, record in responses if number == step.number):
+            response = _client_message(record, "response")
+            wave = next_wave.get(record.member, 0)
+            fate: Fate = "lost" if record.outcome == "unknown" else "arrives"
+            legs[response.id] = _Leg(response, wave, 0.0, LOST_AT if fate == "lost" else 1.0, fate)
+    resting = {message.id: message for message in after.messages}
+    for message in resting.values():
+        leg = legs.setdefault(message.id, _Leg(message, 0, 0.0, 0.0))
+        leg.message, leg.end = message, message.position
+    shown = [leg for leg in legs.values() if leg.fate != "travels" or leg.message.id in resting]
+    waves = 1 + max((leg.wave for leg in shown), default=0)
+    return tuple(
+        Flight(leg.message, leg.wave / waves, (leg.wave + 1) / waves, leg.start, leg.end, leg.fate)
+        for leg in shown
+    )
+
+
+def _finish(leg: _Leg, step: Step) -> None:
+    if isinstance(step.decision, Drop):
+        leg.fate, leg.end = "lost", max(LOST_AT, leg.start)
+    else:
+        leg.fate, leg.end = "arrives", 1.0
+
+
+def _earlier_heartbeats(span: Span) -> set[str]:
+    """The ids of all heartbeats but the last on each link: a long wait shows only one round."""
+    sent = [message_of(packet, 0) for step in span.steps for packet in step.sent]
+    routine = [message for message in sent if message.kind in ROUTINE]
+    last = {(message.sender, message.receiver): message.id for message in routine}
+    return {message.id for message in routine} - set(last.values())
+
+
+def _client_message(record: ClientRecord, kind: str) -> Message:
+    client = client_of(record)
+    name = f"{kind}-{client.id}"
+    if kind == "request":
+        label = clip(short_text(client.request))
+        return Message(name, "request", CLIENT, client.member, label, client.request)
+    return Message(name, "response", client.member, CLIENT, clip(client.response), client.response)

@@ -1,0 +1,157 @@
+"""Reasons: the rule behind each kind of beat, and where the Raft paper states it."""
+
+from __future__ import annotations
+
+_ONE_VOTE = (
+    "A member votes at most once per term, and only for a candidate whose log is at least as up to "
+    "date as its own. It writes the vote to disk first, so a crash cannot make it vote twice."
+)
+_MAJORITY_OF_VOTES = (
+    "A candidate needs votes from a majority of all members, including those that are down. Any "
+    "two majorities share a member, and that member votes only once, so a term has at most one "
+    "leader."
+)
+_MAJORITY_OF_COPIES = (
+    "An entry is committed once the leader knows that a majority has it on disk. Every future "
+    "leader needs a vote from one of those members, so the entry can never be lost."
+)
+_LOG_MATCHING = (
+    "Each append names the entry that precedes it. A follower accepts the append only if it has "
+    "that entry, so the leader goes back until the logs match and replicates from there."
+)
+_SNAPSHOT = (
+    "A snapshot contains the whole store at one index, so the entries up to that index can be "
+    "discarded. A follower that needs discarded entries receives the snapshot instead."
+)
+
+REASONS: dict[str, tuple[str, str]] = {
+    "start": (
+        "Every member starts as a follower with a random election timeout. The first one to time "
+        "out starts an election, and the randomness makes a tie unlikely.",
+        "Raft §5.2",
+    ),
+    "heartbeat": (
+        "The leader sends heartbeats much more often than the election timeout. Each one resets a "
+        "follower's timer, so no election starts while the leader is reachable.",
+        "Raft §5.2",
+    ),
+    "timeout": (
+        "A member that hears from no leader for a whole election timeout assumes that there is "
+        "none. It becomes a candidate in the next term and asks the others for their votes.",
+        "Raft §5.2",
+    ),
+    "vote": (_ONE_VOTE, "Raft §5.2, §5.4.1"),
+    "vote-denied": (_ONE_VOTE, "Raft §5.2, §5.4.1"),
+    "late-vote": (
+        "A candidate wins as soon as it has a majority. It never waits for the rest, so a slow or "
+        "dead member cannot hold up an election.",
+        "Raft §5.2",
+    ),
+    "vote-ignored": (
+        "A member that has recently heard from a leader ignores vote requests. This keeps a member "
+        "with a bad connection from disrupting a healthy cluster.",
+        "Raft §6",
+    ),
+    "vote-counted": (_MAJORITY_OF_VOTES, "Raft §5.2"),
+    "defeat": (_MAJORITY_OF_VOTES, "Raft §5.2"),
+    "elected": (_MAJORITY_OF_VOTES, "Raft §5.2"),
+    "follow": (
+        "A new leader announces itself with its first message. Members accept any leader whose "
+        "term is at least their own, and reset their election timers.",
+        "Raft §5.2",
+    ),
+    "step-down": (
+        "A higher term means that a newer election has started, so the old leader becomes a "
+        "follower. With CheckQuorum, a leader also steps down when a majority stops responding.",
+        "Raft §5.1",
+    ),
+    "request": (
+        "Only the leader appends to the log, so followers forward writes to it. The client gets no "
+        "response to a write until it is committed. A local read skips all this and may be stale.",
+        "Raft §5.3, §8",
+    ),
+    "append": (
+        "The leader decides the order of all entries. An entry that is only in the leader's log "
+        "can still be lost, so it is not committed yet.",
+        "Raft §5.3",
+    ),
+    "stored": (
+        "A follower acknowledges an entry only after syncing it to disk. The leader counts the "
+        "copy when the acknowledgement arrives, not before.",
+        "Raft §5.3",
+    ),
+    "ack": (_MAJORITY_OF_COPIES, "Raft §5.3"),
+    "commit": (_MAJORITY_OF_COPIES, "Raft §5.3, §5.4"),
+    "held-back": (
+        "An entry from an earlier term can be overwritten even when a majority has it. A leader "
+        "commits it only indirectly, by committing a later entry from its own term.",
+        "Raft §5.4.2, Figure 8",
+    ),
+    "commit-learned": (
+        "Only the leader counts acknowledgements. Its later messages carry the commit index, which "
+        "tells the followers which entries they can apply.",
+        "Raft §5.3",
+    ),
+    "response": (
+        "A member responds to a write after applying the committed entry to its store. A timeout "
+        "is not a failure: the entry may be in a log and commit later.",
+        "Raft §5.3, §8",
+    ),
+    "overwrite": (
+        "Where two logs conflict, the leader's wins. That is safe because an elected leader has "
+        "every committed entry, so the discarded entries were never committed.",
+        "Raft §5.3, §5.4",
+    ),
+    "mismatch": (_LOG_MATCHING, "Raft §5.3"),
+    "retry": (_LOG_MATCHING, "Raft §5.3"),
+    "snapshot": (_SNAPSHOT, "Raft §7"),
+    "snapshot-sent": (_SNAPSHOT, "Raft §7"),
+    "compact": (_SNAPSHOT, "Raft §7"),
+    "sync": (
+        "A write is durable only after fsync returns. Votes and acknowledgements are promises, so "
+        "they wait for the sync.",
+        "Raft Figure 2",
+    ),
+    "crash": (
+        "A crash erases memory, but the term, the vote and the log are on disk. The other members "
+        "are not notified: they only notice that messages stop. A majority can continue alone.",
+        "Raft §5.5",
+    ),
+    "restart": (
+        "A member always restarts as a follower. The leader then sends it whatever it missed.",
+        "Raft §5.5",
+    ),
+    "partition": (
+        "Messages across a broken link are lost. Only a side with a majority of the members can "
+        "elect a leader or commit an entry.",
+        "Raft §5.2, §5.3",
+    ),
+    "heal": (
+        "Every message carries its sender's term. Members with an older term catch up as soon as "
+        "they hear from the other side.",
+        "Raft §5.1",
+    ),
+    "lost": (
+        "The sender is not told that a message was lost. Raft recovers by retrying: a leader sends "
+        "its entries again, and a candidate times out and starts another election.",
+        "Raft §5.1, §5.5",
+    ),
+    "notify": ("A member notifies its watchers when it applies a committed change.", ""),
+    "expire": (
+        "Only the leader's clock decides when a TTL ends. The deletion goes through the log, so "
+        "all members delete the key at the same index.",
+        "",
+    ),
+    "membership": (
+        "A membership change is a log entry like any other. It changes which members count toward "
+        "a majority.",
+        "Raft §6",
+    ),
+    "read-index": (
+        "A leader may have been replaced without knowing it. Before a linearizable read, it checks "
+        "that a majority still follows it.",
+        "Raft §8",
+    ),
+    "violation": ("Raft's safety rules exist to make this impossible.", "Raft Figure 3"),
+}
+"""(reason, citation) by the kind of beat."""

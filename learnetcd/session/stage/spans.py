@@ -1,0 +1,131 @@
+"""Spans: how the steps of a run are divided into beats.
+
+    heartbeat  sync | S1 votes  sync  S3 votes  sync | ballot arrives: S2 leads | ...
+    waiting           one cause, twice, and its local work
+
+A span starts with routine steps, continues through its first cause and any repetitions of that
+cause, and ends when the members involved have finished their disk writes. The same function divides
+a recorded run and decides how far "Next" goes at the end of one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+
+from learnetcd.core.tracing.replication import HeartbeatHeard
+from learnetcd.session.stage.steps import ACTIONS, MINOR, Step, Tracer
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Campaign, Decision, FireTimer
+from learnetcd.simulator.world import World
+
+TOGETHER_MS = 60
+"""Repetitions of a cause within this time share a beat."""
+
+CLIENT_WAIT_MS = 8_000
+"""How far to look ahead while a client waits: longer than the request timeout."""
+
+MAX_STEPS = 1_500
+"""The longest span."""
+
+
+@dataclass(frozen=True, slots=True)
+class Span:
+    """The steps of one beat, and the worlds before and after them."""
+
+    before: World
+    steps: tuple[Step, ...]
+    after: World
+
+    @property
+    def causes(self) -> list[Step]:
+        """The steps that the caption is about: the first cause and its repetitions."""
+        caused = [step for step in self.steps if step.cause]
+        return [step for step in caused if _is_repetition(caused[0], step)]
+
+
+def recorded_span(world: World, recorded: Iterable[Decision], *, shows_disks: bool) -> Span:
+    """The first beat of some recorded decisions, which start at `world`."""
+    tracer = Tracer(world, shows_disks=shows_disks)
+    steps = _first_beat(map(tracer.step, recorded), tracer)
+    after = world.fork()
+    for step in steps:
+        after.decide(step.decision)
+    return Span(world, tuple(steps), after)
+
+
+def next_decisions(world: World, *, shows_disks: bool) -> list[Decision]:
+    """The decisions of the next beat, if the cluster runs on its own from `world`."""
+    tracer = Tracer(world, shows_disks=shows_disks)
+    steps = _first_beat(_free_run(tracer), tracer)
+    if not any(step.cause for step in steps):
+        steps = _one_heartbeat(steps)
+    return [step.decision for step in steps]
+
+
+def _free_run(tracer: Tracer) -> Iterator[Step]:
+    """Run long enough for any election timer to fire, or for a waiting client to time out."""
+    world = tracer.world
+    configs = [world.config(member) for member in world.member_ids]
+    limit_ms = 2 * max(config.election_ticks * config.tick_ms for config in configs) + TOGETHER_MS
+    if any(record.outcome == "pending" for record in world.clients.latest(20)):
+        limit_ms = max(limit_ms, CLIENT_WAIT_MS)
+    until = world.now + limit_ms
+    while world.now <= until and (decision := world.next_decision()) is not None:
+        yield tracer.step(decision)
+
+
+def _first_beat(run: Iterator[Step], tracer: Tracer) -> list[Step]:
+    steps: list[Step] = []
+    for step in run:
+        if step.cause and _is_action(step) and any(one.has(HeartbeatHeard) for one in steps):
+            return steps  # the wait is a beat of its own, because it did not cause the action
+        steps.append(step)
+        if step.cause:
+            return steps + _rest_of_beat(step, run, tracer)
+        if len(steps) == MAX_STEPS:
+            break
+    return steps
+
+
+def _rest_of_beat(first: Step, run: Iterator[Step], tracer: Tracer) -> list[Step]:
+    """The steps after the first cause that belong to its beat."""
+    assert first.cause is not None
+    members, seen, length = [first.cause.member], [], 0
+    is_busy = _has_local_work(tracer.world, members)
+    for step in run:
+        seen.append(step)
+        if step.at_ms > first.at_ms + TOGETHER_MS:
+            break
+        if step.cause and _is_repetition(first, step):
+            members.append(step.cause.member)
+        elif step.cause and step.cause.kind not in MINOR:
+            break
+        elif step.cause or not is_busy:
+            is_busy = False
+            continue
+        length, is_busy = len(seen), _has_local_work(tracer.world, members)
+    return seen[:length]
+
+
+def _one_heartbeat(steps: list[Step]) -> list[Step]:
+    """Cut a run in which nothing happens after one round of heartbeats."""
+    timers = [at for at, step in enumerate(steps) if isinstance(step.decision, FireTimer)]
+    sending = [at for at in timers if steps[at].sent] or timers
+    return steps[: sending[1]] if len(sending) > 1 else steps
+
+
+def _is_action(step: Step) -> bool:
+    return type(step.decision) in ACTIONS or isinstance(step.decision, Campaign)
+
+
+def _is_repetition(first: Step, step: Step) -> bool:
+    one, other = first.cause, step.cause
+    assert one is not None
+    assert other is not None
+    return (one.kind, one.subject) == (other.kind, other.subject)
+
+
+def _has_local_work(world: World, members: list[int]) -> bool:
+    known = [member for member in members if member in world.member_ids]
+    return world_queries.local_work(world, known) is not None

@@ -1,0 +1,212 @@
+"""Steps: what happened in one decision of a run, and whether it deserves a beat.
+
+Most steps are routine: a heartbeat, a disk sync, a late acknowledgement. A step that deserves a
+beat has a `Cause`. If several things happen in one step, the first in `KINDS` is its cause.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from dataclasses import dataclass
+
+from learnetcd.core.raft.messages import AppendEntries, Heartbeat, HeartbeatReply
+from learnetcd.core.tracing import TraceEvent, clients, elections, membership, storage, v3
+from learnetcd.core.tracing import replication as log
+from learnetcd.simulator import decisions, world_queries
+from learnetcd.simulator.decisions import Decision
+from learnetcd.simulator.network import Packet
+from learnetcd.simulator.sentences import act_sentence
+from learnetcd.simulator.world import World
+
+ACTIONS: dict[type[Decision], str] = {
+    decisions.Submit: "request",
+    decisions.Crash: "crash",
+    decisions.Restart: "restart",
+    decisions.Cut: "partition",
+    decisions.Heal: "heal",
+    **dict.fromkeys(
+        (
+            *(decisions.Pause, decisions.Resume, decisions.StartMember, decisions.Transfer),
+            *(decisions.Hold, decisions.Release, decisions.Duplicate, decisions.LoseNext),
+            *(decisions.FailDisk, decisions.Skew, decisions.SetRule, decisions.Cancel),
+            *(decisions.HoldGate, decisions.OpenGate),
+        ),
+        "action",
+    ),
+}
+"""The kind of beat for each thing that a user or a script can do to the cluster."""
+
+KINDS: dict[type[TraceEvent], str] = {
+    storage.MemberPanicked: "event",
+    elections.BecameLeader: "elected",
+    elections.LeaderSteppedDown: "step-down",
+    elections.ElectionStarted: "timeout",
+    log.EntryCommitted: "commit",
+    log.EntriesRemoved: "overwrite",
+    log.SnapshotAccepted: "snapshot",
+    log.SnapshotSent: "snapshot-sent",
+    elections.VoteGranted: "vote",
+    elections.VoteRefused: "vote-denied",
+    elections.CandidateIgnored: "vote-ignored",
+    elections.ElectionLost: "defeat",
+    elections.VoteCounted: "vote-counted",
+    log.EntriesAccepted: "stored",
+    log.AppendRefused: "mismatch",
+    log.NextIndexMovedBack: "retry",
+    log.CommitHeldBack: "held-back",
+    log.MatchAdvanced: "ack",
+    log.LeaderAppended: "append",
+    clients.RequestTimedOut: "response",
+    clients.RequestAnswered: "response",
+    clients.WatcherTold: "notify",
+    v3.V3WatcherTold: "notify",
+    clients.WatchLost: "event",
+    storage.KeysExpired: "expire",
+    v3.LeaseEnded: "expire",
+    v3.KeysCompacted: "event",
+    membership.ConfigurationChanged: "membership",
+    membership.ChangeRefused: "event",
+    membership.ReadIndexGiven: "read-index",
+    elections.TimeoutNowSent: "event",
+    storage.SnapshotSaved: "compact",
+    elections.LeaderLearned: "follow",
+    log.CommitLearned: "commit-learned",
+    storage.LogSynced: "sync",
+}
+"""The kind of beat for each trace event that deserves one, the most important first."""
+
+RANKS = {event: rank for rank, event in enumerate(KINDS)}
+
+MINOR = frozenset({"vote-counted", "ack", "follow", "commit-learned", "late-vote", "compact"})
+"""These get a beat of their own, unless they happen in the middle of another one."""
+
+
+@dataclass(frozen=True, slots=True)
+class Cause:
+    """The reason why a step deserves a beat."""
+
+    kind: str
+    member: int
+    event: TraceEvent | None = None
+    subject: Hashable = None
+    """Causes of the same kind and subject share a beat: two votes for one candidate."""
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """One decision and its effects."""
+
+    number: int
+    at_ms: int
+    decision: Decision
+    events: tuple[tuple[int, TraceEvent], ...]
+    """(member, trace event)."""
+    packet: Packet | None
+    """The message that arrived or was lost."""
+    sent: tuple[Packet, ...]
+    sentence: str
+    """What Inspect says about an action."""
+    cause: Cause | None
+
+    def has(self, kind: type[TraceEvent]) -> bool:
+        """Whether an event of this class happened."""
+        return any(isinstance(event, kind) for _, event in self.events)
+
+
+class Tracer:
+    """Executes decisions on a copy of a world, and reports each as a `Step`."""
+
+    def __init__(self, world: World, *, shows_disks: bool) -> None:
+        """Start from a copy of `world`. With `shows_disks`, a disk sync deserves a beat."""
+        self._events: list[tuple[int, TraceEvent]] = []
+        self._shows_disks = shows_disks
+        self.world = world.fork(tracer=lambda member, event: self._events.append((member, event)))
+
+    def step(self, decision: Decision) -> Step:
+        """Execute one decision."""
+        world, self._events = self.world, []
+        packet = None
+        if isinstance(decision, decisions.Deliver | decisions.Drop):
+            key = (decision.sender, decision.receiver, decision.number, decision.copy)
+            packet = world.network.packets.get(key)
+        is_drop = isinstance(decision, decisions.Drop)
+        is_manual = is_drop and not world_queries.happens_by_itself(world, decision)
+        sentence = act_sentence(world, decision) if type(decision) in ACTIONS else ""
+        violated = len(world.judge.violations) if world.judge else 0
+        world.decide(decision)
+        cause = self._cause(decision)
+        if world.judge and len(world.judge.violations) > violated:
+            cause = Cause("violation", world.judge.violations[-1].member, subject=world.step)
+        elif is_drop and packet and (is_manual or self._is_missed(packet)):
+            cause = Cause("lost", packet.sender, subject=(packet.sender, type(packet.message)))
+        sent = tuple(one for one in world.packets() if one.sent_in == world.step)
+        events = tuple(self._events)
+        return Step(world.step, world.now, decision, events, packet, sent, sentence, cause)
+
+    def _is_missed(self, packet: Packet) -> bool:
+        """Whether the loss of a message is news.
+
+        It is not for a heartbeat, for a dead receiver, or if the sender can do without that link.
+        """
+        message, world = packet.message, self.world
+        if packet.link in world.cuts and _has_quorum(world, packet.sender):
+            return False
+        is_empty = isinstance(message, AppendEntries) and not message.entries
+        is_routine = is_empty or isinstance(message, Heartbeat | HeartbeatReply)
+        return not is_routine and world.alive(packet.receiver)
+
+    def _cause(self, decision: Decision) -> Cause | None:
+        if kind := ACTIONS.get(type(decision)):
+            return Cause(kind, world_queries.member_of(decision), subject=self.world.step)
+        notable = [
+            (member, event)
+            for member, event in self._events
+            if type(event) in KINDS and not self._is_routine(member, event)
+        ]
+        if not notable:
+            return None
+        member, event = min(notable, key=lambda one: RANKS[type(one[1])])
+        kind = KINDS[type(event)]
+        if isinstance(event, elections.VoteGranted):
+            is_late = world_queries.role_name(self.world, event.candidate) == "leader"
+            kind = "late-vote" if is_late else kind
+        return Cause(kind, member, event, self._subject(member, event))
+
+    def _is_routine(self, member: int, event: TraceEvent) -> bool:
+        match event:
+            case log.EntriesAccepted():
+                return event.last < event.first or bool(event.already_there)
+            case log.MatchAdvanced():
+                is_late = event.match_index <= world_queries.commit_index(self.world, member)
+                return is_late or event.member == member
+            case elections.VoteCounted():
+                return event.voter == member or not event.granted
+            case storage.LogSynced():
+                return not self._shows_disks
+            case _:
+                return False
+
+    def _subject(self, member: int, event: TraceEvent) -> Hashable:
+        match event:
+            case elections.ElectionStarted():
+                return self.world.now, event.pre_vote
+            case elections.VoteGranted():
+                return event.candidate, event.term
+            case elections.VoteRefused() | elections.ElectionLost():
+                return event.term
+            case elections.LeaderLearned() | elections.CandidateIgnored() | log.AppendRefused():
+                return event.leader
+            case log.EntriesAccepted():
+                return event.leader, event.last
+            case log.MatchAdvanced() | log.NextIndexMovedBack() | elections.VoteCounted():
+                return member
+            case log.CommitLearned() | storage.SnapshotSaved() | storage.KeysExpired():
+                return None
+            case membership.ConfigurationChanged() | v3.LeaseEnded() | v3.KeysCompacted():
+                return None
+            case _:
+                return self.world.step
+
+
+def _has_quorum(world: World, member: int) -> bool:
+    return world.alive(member) and world_queries.reaches_a_quorum(world, member)
