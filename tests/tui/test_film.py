@@ -99,7 +99,7 @@ def test_a_screen_offers_a_film_of_itself(tmp_path: Path, monkeypatch: pytest.Mo
 
 
 def test_of_a_long_run_the_screen_films_the_end(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr("learnetcd_tui.app.LATEST_FILMED", 10)
+    monkeypatch.setattr("learnetcd_tui.shell.LATEST_FILMED", 10)
     app = Application(Controller(shared()), light=False)
     cast = app.filmed(app.controller.session, 25)
     assert cast == film(Session.load(shared().share_code()), 16, 25)

@@ -17,7 +17,7 @@ import pytest
 
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
-from learnetcd_tui import app
+from learnetcd_tui import app, shell
 from learnetcd_tui.recovery import keep
 from tests.processes import TIMEOUT_S
 from tests.tui.looks import screen_text
@@ -74,8 +74,8 @@ class Tmux:
     def process(self) -> int:
         """The number of our process, a child of the shell (or of `make`) in the pane."""
         command = [*self.command, "list-panes", "-F", "#{pane_pid}"]
-        shell = subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
-        children = ["pgrep", "-P", shell]
+        parent = subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
+        children = ["pgrep", "-P", parent]
         return int(subprocess.run(children, check=True, capture_output=True, text=True).stdout)
 
     def resize(self, width: int, height: int) -> None:
@@ -339,7 +339,7 @@ def test_a_terminal_that_takes_nothing_is_not_waited_for(monkeypatch: pytest.Mon
     async def lecture() -> None:
         application = app.Application(Controller(Session.open()))
         async with application.run_test(size=(80, 24)) as pilot:
-            monkeypatch.setattr(app, "TERMINAL", theirs)
+            monkeypatch.setattr(shell, "TERMINAL", theirs)
             await pilot.press("n")
             step = application.controller.session.view().step
             assert step > 0

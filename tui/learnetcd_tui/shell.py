@@ -1,0 +1,217 @@
+"""The shell of the TUI: it places the panes, draws them, and keeps the run when the process ends.
+
+    controller -> picture -> panes -> the rows that differ
+
+While the cluster runs, a timer advances it by some milliseconds and then draws once.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+from collections.abc import Callable, Sequence
+from functools import cache
+from importlib import import_module
+from pathlib import Path
+from select import select
+from time import monotonic
+
+from textual import events
+from textual.app import App, ComposeResult
+from textual.screen import Screen
+
+from learnetcd.session.controller.controller import Controller
+from learnetcd.session.session import Session
+from learnetcd_tui.contents import CONTENTS
+from learnetcd_tui.focus import Gaze
+from learnetcd_tui.guide import Guide, Lesson, no_lessons
+from learnetcd_tui.layout import Place, plan
+from learnetcd_tui.overlays.overlay import Overlay
+from learnetcd_tui.pane import Pane
+from learnetcd_tui.panes.members import heights_wanted
+from learnetcd_tui.panes.status import more_rows
+from learnetcd_tui.picture import Picture
+from learnetcd_tui.prompt import Prompt
+from learnetcd_tui.recovery import EXIT_CODES, keep
+
+PICTURES = "learnetcd.session.figures.exports"
+
+FRAMES_A_SECOND = 20
+"""How often the screen is drawn while the cluster runs by itself."""
+
+LONGEST_RUN = 0.03
+"""Seconds of a frame that go to the cluster when it runs as fast as possible."""
+
+LATEST_FILMED = 200
+"""So many steps a film by key goes back: it is made in two seconds. `learnetcd export` has time."""
+
+TERMINAL, BROWSER = 2, 1
+"""The streams through which Textual draws: errors for a terminal, output for a browser."""
+
+TIDY_EVERY = 1.0
+"""Seconds from one look for garbage to the next."""
+
+
+class Board(Screen[None]):
+    """The screen of the panes."""
+
+    def on_resize(self, event: events.Resize) -> None:
+        """Place everything anew."""
+        assert isinstance(self.app, Shell)
+        self.app.draw()
+
+
+class Shell(App[int]):
+    """The state of the TUI, and how it is drawn."""
+
+    TITLE = "learnetcd"
+    CSS = """
+    Board { layers: panes over; overflow: hidden; }
+    Pane { position: absolute; layer: panes; }
+    #over { layer: over; }
+    """
+    ENABLE_COMMAND_PALETTE = False
+
+    def __init__(
+        self,
+        controller: Controller,
+        *,
+        light: bool = False,
+        ascii_only: bool = False,
+        guide: Guide | None = None,
+        lessons: Callable[[], Sequence[Lesson]] = no_lessons,
+        is_new: bool = False,
+    ) -> None:
+        """Show a controller, with the guide of a lesson beside it if there is one.
+
+        `is_new`: the user asked for no special cluster, so the first screen shows where to begin.
+        """
+        super().__init__()
+        self.controller = controller
+        controller.film = self.filmed
+        controller.is_watched = True
+        self.board = Board()
+        self.panes = [Pane(content, CONTENTS) for content in CONTENTS.values()]
+        self.light = light
+        self.ascii_only = ascii_only
+        self.guide = guide
+        self.gaze = Gaze()
+        if guide is not None:
+            self.gaze.turn_to("guide")
+        elif is_new:
+            self.gaze.turn_to("start")
+        self.lessons = cache(lessons)
+        self.prompt = Prompt()
+        self.overlay: Overlay | None = None
+        """The open list or text over the panes; it takes the keys."""
+        self.picture: Picture | None = None
+        self.is_behind = False
+        """Whether the screen shows an older picture, because the terminal takes no more."""
+        self.last_frame = monotonic()
+        self.loop: asyncio.AbstractEventLoop | None = None
+        self.kept: Path | None = None
+        """The file with the unsaved run, after a signal or a second Ctrl+C."""
+
+    def compose(self) -> ComposeResult:
+        """Every pane."""
+        yield from self.panes
+
+    def get_default_screen(self) -> Board:
+        """The panes."""
+        return self.board
+
+    def on_mount(self) -> None:
+        """Begin."""
+        for pane in self.panes:
+            pane.ascii = self.ascii_only
+        self.set_interval(1 / FRAMES_A_SECOND, self.on_frame)
+        self.set_interval(TIDY_EVERY, self.tidy)
+        self.loop = asyncio.get_running_loop()
+        self.draw()
+        self.call_after_refresh(self.lessons)  # F1 names them, and must not wait for them
+        self.call_after_refresh(Session.scenes)  # S lists them
+        self.call_after_refresh(import_module, PICTURES)  # p draws with them, and must not wait
+        self.call_after_refresh(gc.freeze)  # all that is there now is there to stay; see `tidy`
+
+    def draw(self) -> None:
+        """Make a picture and let every pane show it."""
+        gaze, asking = self.gaze, self.prompt
+        state = self.controller.view_state()
+        if state.card != (self.picture.card if self.picture else None):
+            gaze.turn_to("quiz" if state.card else "")
+        if self.picture is not None and state.view != self.picture.view:
+            gaze.put_away("start")  # the user has begun
+        self.picture = picture = Picture.of(
+            state,
+            focus=gaze.focus,
+            jumping=gaze.jumping,
+            scroll=dict(gaze.scroll),
+            overlay=self.overlay,
+            prompt=(asking.key.label, asking.typed, asking.key.asks) if asking.key else None,
+            guide=self.guide,
+        )
+        width, height = self.size
+        guided = self.guide is not None
+        members = heights_wanted(len(picture.view.members), picture.view.proxy is not None)
+        gaze.plan = plan(width, height, members, gaze.recent, guided)
+        self.is_behind = self.terminal_is_slow()
+        if self.is_behind:
+            return
+        places = dict(gaze.plan.places)
+        if "status" in places and (more := more_rows(picture, width)):
+            places["status"] = Place(0, height - 2 - more, width, 1 + more)
+        if self.overlay is not None:
+            places["over"] = Place(0, 0, width, height)
+        uncovered = ("over",) if "over" in places else tuple(places)
+        for pane in self.panes:
+            pane.move(places.get(pane.content.name))
+            if pane.content.name in uncovered:
+                pane.show(self.picture, gaze.plan, self.light)
+
+    def on_frame(self) -> None:
+        """Let the cluster run on, if it runs."""
+        now = monotonic()
+        seconds, self.last_frame = min(0.25, now - self.last_frame), now
+        while self.controller.is_opening and monotonic() < now + LONGEST_RUN:
+            self.controller.play_on()
+            self.is_behind = True  # the progress was not drawn yet
+        if self.controller.running:
+            self.controller.pass_time(seconds)
+            while self.controller.pace.is_unbound and monotonic() < now + LONGEST_RUN:
+                self.controller.pass_time(seconds)
+            self.draw()
+        elif self.is_behind or self.controller.has_news():
+            self.draw()
+
+    def terminal_is_slow(self) -> bool:
+        """Whether the terminal takes no output now.
+
+        Textual queues thirty drawings and then blocks, and the cluster would stop with it.
+        """
+        return not select([], [BROWSER if self.is_web else TERMINAL], [], 0)[1]
+
+    def tidy(self) -> None:
+        """Collect garbage among new objects, and exempt the rest from later collections.
+
+        Otherwise the collector now and then goes through the whole past of the run, which is never
+        garbage. With a million objects, a key that is pressed then would wait 100 ms.
+        """
+        gc.collect()
+        gc.freeze()
+
+    def filmed(self, session: Session, last: int) -> str:
+        """A film of the steps before one: of a copy, so that this reader stays where they are."""
+        from learnetcd_tui.film import film  # here: the screen must not wait for it
+
+        copy = Session.load(session.share_code())
+        return film(copy, max(1, last - LATEST_FILMED + 1), last, light=self.light)
+
+    def end_by_signal(self, number: int) -> None:
+        """Keep what is not saved, give the terminal back, and end as a shell expects it."""
+        self.kept = keep(self.controller.session)
+        self.exit(EXIT_CODES[number])
+
+    def end_soon(self, number: int) -> None:
+        """The same, from a signal handler: not in the middle of something."""
+        if self.loop is not None:
+            self.loop.call_soon_threadsafe(self.end_by_signal, number)
