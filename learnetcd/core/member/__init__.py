@@ -47,6 +47,9 @@ messages of etcd, and so are the answers:
     what `buckets.load` gives, in `Stored.snapshot.v3`; that may be further than the snapshot.
     `DatabaseMeasured` tells it the size of the file, for the quota.
 
+    *Large requests.* `Config.step_work` bounds what one step does for compaction and watchers
+    (`v3_backlog`). A driver may execute a large entry in advance (`v3_execution`).
+
 To look at: `member.v3.store`, such as for a hash of the keys.
 
 Read `member` for the function itself, `clients` for what is done with a request, `proposing` and
@@ -54,6 +57,7 @@ Read `member` for the function itself, `clients` for what is done with a request
 
 Pages, in reading order: `namespace`, `request`, `command`, `inputs`, `effects`, `execution`,
 `cluster`, `version`, `watching`, `clients`, `proposing`, `saving`, `snapshots`, `expiry`; for the
-v3 interface `v3_words`, `v3_request`, `v3`, `v3_clients`, `v3_watching`, `leases`, `v3_apply`; then
-`apply`, `member`, `bootstrap`, `standalone`, `identity`.
+v3 interface `v3_words`, `v3_request`, `v3`, `v3_execution`, `v3_clients`, `v3_watching`, `leases`,
+`v3_backlog`, `v3_apply`; then `apply`, `member`, `bootstrap`,
+`standalone`, `identity`.
 """

@@ -36,6 +36,7 @@ from learnetcd.core.member.command import Command, Expiry, decode_command
 from learnetcd.core.member.effects import Apply, Effect
 from learnetcd.core.member.execution import for_client, result_of, without_secrets
 from learnetcd.core.member.request import AuthRequest, KeyRequest, request_id_of
+from learnetcd.core.member.v3_execution import Execution
 from learnetcd.core.member.v3_request import V3Command
 from learnetcd.core.raft.configuration import ConfigChange, ConfigChangeRefused, describe
 from learnetcd.core.raft.entry import Entry
@@ -55,14 +56,16 @@ def queue_up(member: Member, entries: tuple[Entry, ...], effects: list[Effect]) 
     effects.append(Apply(entries[-1].index))
 
 
-def apply_through(member: Member, through: int, effects: list[Effect]) -> None:
+def apply_through(
+    member: Member, through: int, effects: list[Effect], prepared: Execution | None = None
+) -> None:
     """Apply what waits, up to and including `through`."""
     queue = member.apply_queue
     end = min(through + 1, queue.end)
     if end <= queue.start:
         return  # a snapshot has overtaken them
     for entry in queue.slice(queue.start, end):
-        apply_entry(member, entry, effects)
+        apply_entry(member, entry, effects, prepared)
     leases.begin_if_elected(member, entry)
     queue.drop_before(end)
     member.raft.applied(member.applied_index)
@@ -70,11 +73,15 @@ def apply_through(member: Member, through: int, effects: list[Effect]) -> None:
     snapshots.take_if_due(member, effects)
 
 
-def apply_entry(member: Member, entry: Entry, effects: list[Effect]) -> None:
+def apply_entry(
+    member: Member, entry: Entry, effects: list[Effect], prepared: Execution | None = None
+) -> None:
     """Apply one entry, and answer the client that waits for it here."""
     member.applied_index = entry.index
     payload = entry.payload
-    if isinstance(payload, ConfigChange):
+    if prepared is not None and prepared.index == entry.index:
+        v3_apply.finish(member, entry, prepared, effects)
+    elif isinstance(payload, ConfigChange):
         apply_change(member, entry, payload, effects)
     elif payload:
         apply_payload(member, entry, payload, effects)

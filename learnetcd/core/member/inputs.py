@@ -10,6 +10,7 @@ Next page: `effects`.
 from __future__ import annotations
 
 from learnetcd.core.member.request import Request
+from learnetcd.core.member.v3_execution import Execution
 from learnetcd.core.raft.messages import Message
 from learnetcd.core.raft.rules import Rules
 from learnetcd.fast_dataclass import fast_dataclass
@@ -90,6 +91,8 @@ class ApplyDue(Timed):
     """The driver lets committed entries through to the store, up to and including `through`."""
 
     through: int
+    prepared: Execution | None = None
+    """One of these entries, if the driver has executed it in advance. It only saves time."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -43,6 +43,7 @@ from learnetcd.core.member import (
     proposing,
     saving,
     snapshots,
+    v3_backlog,
 )
 from learnetcd.core.member.clients import Waiting
 from learnetcd.core.member.effects import Effect, SendMessage
@@ -183,6 +184,7 @@ class Member:
         effects: list[Effect] = []
         raft = self.raft
         self.now_ms = input.at
+        self.v3.watchers.budget = self.config.step_work
         raft.elapse_to((input.at - self.started_at) // self.config.tick_ms)
         match input:
             case RequestSubmitted():
@@ -195,7 +197,7 @@ class Member:
             case WalSynced():
                 saving.synced(self, input.batch, effects)
             case ApplyDue():
-                apply.apply_through(self, input.through, effects)
+                apply.apply_through(self, input.through, effects, input.prepared)
             case TimerFired():
                 self._fire_what_is_due(effects)
             case RequestCancelled():
@@ -243,6 +245,7 @@ class Member:
         clients.expire(self, effects)
         clients.ask_again(self)
         expiry.propose_if_due(self)
+        v3_backlog.do_batch(self, effects)
 
     def _hand_out_work(self, effects: list[Effect]) -> None:
         """Turn the core's work into effects, until it has no more."""
@@ -261,6 +264,8 @@ class Member:
 
     def deadline(self) -> int | None:
         """When the driver must report `TimerFired` next, on the member's clock; None for never."""
+        if v3_backlog.is_pending(self):
+            return self.now_ms
         first = clients.deadline(self)
         if (tick := self.raft.deadline()) is not None:
             timer = self.started_at + tick * self.config.tick_ms

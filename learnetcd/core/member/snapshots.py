@@ -146,3 +146,4 @@ def restore(member: Member, snapshot: Snapshot, effects: list[Effect]) -> None:
     clients.answer_fresh_reads(member, effects)
     watching.catch_up(member, etcd_index, effects)
     v3_watching.notify(member, effects)
+    v3_watching.catch_up(member, effects)

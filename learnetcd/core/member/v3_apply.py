@@ -14,13 +14,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member import clients, leases, v3_clients, v3_watching
+from learnetcd.core.member import clients, leases, v3_backlog, v3_clients, v3_watching
 from learnetcd.core.member.effects import Effect, ForgetTokens, LearnToken
+from learnetcd.core.member.v3_execution import Execution, execute
 from learnetcd.core.member.v3_request import V3Command
-from learnetcd.core.mvcc.mvcc import Applied, Mvcc
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.tracing.storage import EntryApplied
-from learnetcd.core.tracing.v3 import KeysCompacted, LeaseEnded
+from learnetcd.core.tracing.v3 import BranchTaken
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.auth import (
     AuthDisableRequest,
@@ -30,8 +30,7 @@ from learnetcd.core.wire.rpcpb.auth import (
 )
 from learnetcd.core.wire.rpcpb.errors import NO_SPACE, Refused
 from learnetcd.core.wire.rpcpb.internal import InternalAuthenticateRequest
-from learnetcd.core.wire.rpcpb.kv import CompactionRequest
-from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
+from learnetcd.core.wire.rpcpb.kv import CompactionResponse
 
 if TYPE_CHECKING:
     from learnetcd.core.member.member import Member
@@ -39,16 +38,25 @@ if TYPE_CHECKING:
 
 def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect]) -> None:
     """Carry out a request of the v3 interface, unless the database had it at the start."""
-    store, request = member.v3.own_store(), command.request.message
+    store = member.v3.own_store()
     if entry.index <= store.consistent_index:
         member.trace(EntryApplied(entry.index, entry.term, command.request, None))
-        return
-    keys, records = keys_that_go(store, request), len(store.keys)
-    written = command.message()
-    applied = store.apply(written, entry.index)
-    result: Message | Refused | None = applied.answer
+    else:
+        finish(member, entry, execute(store, entry.index, command), effects)
+
+
+def finish(member: Member, entry: Entry, execution: Execution, effects: list[Effect]) -> None:
+    """Continue with the store of an executed command, and notify its client and the watchers."""
+    member.v3.store, member.v3.shares_store = execution.store, False
+    command, result = execution.command, execution.result
+    request, written = command.request.message, execution.written
     member.trace(EntryApplied(entry.index, entry.term, command.request, result))
-    tell_the_story(member, request, applied, keys, records)
+    if isinstance(execution.event, BranchTaken):
+        member.v3.last_branch = execution.event
+    if execution.event is not None:
+        member.trace(execution.event)
+    if isinstance(result, CompactionResponse):
+        v3_backlog.sweep(member)
     leases.note(member, request, result)
     if not isinstance(result, Refused):
         tell_of_tokens(request, result, effects)
@@ -58,18 +66,6 @@ def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect
         result = Refused(NO_SPACE)
     clients.answer_waiting(member, command.request_id, result, effects)
     v3_watching.notify(member, effects)
-
-
-def keys_that_go(store: Mvcc, request: Message) -> tuple[bytes, ...]:
-    """The keys of a lease that ends, or the deleted keys that a compaction leaves nothing of."""
-    if isinstance(request, LeaseRevokeRequest):
-        return tuple(store.leases.keys_of(request.ID))
-    if isinstance(request, CompactionRequest):
-        keys = store.keys
-        changes = keys.changes(keys.compact_revision + 1, request.revision)
-        deleted = (change for change in changes if change.is_tombstone)
-        return tuple(one.kv.key for one in deleted if keys.newest.get(one.kv.key) is one)
-    return ()
 
 
 def tell_of_tokens(request: Message, answer: Message | None, effects: list[Effect]) -> None:
@@ -82,19 +78,3 @@ def tell_of_tokens(request: Message, answer: Message | None, effects: list[Effec
             effects.append(ForgetTokens(request.name))
         case AuthDisableRequest():
             effects.append(ForgetTokens(None))
-
-
-def tell_the_story(
-    member: Member, request: Message, applied: Applied, keys: tuple[bytes, ...], records: int
-) -> None:
-    """Say what a reader wants to know of a change; `records`: how many there were before it."""
-    revision = member.v3.store.revision
-    if applied.branch is not None:
-        v3_clients.note_branch(member, applied.branch)
-    elif isinstance(applied.answer, Refused):
-        return
-    elif isinstance(request, LeaseRevokeRequest):
-        member.trace(LeaseEnded(request.ID, keys, revision))
-    elif isinstance(request, CompactionRequest):
-        forgotten = records - len(member.v3.store.keys)
-        member.trace(KeysCompacted(request.revision, revision, keys, forgotten))

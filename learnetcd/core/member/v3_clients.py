@@ -36,13 +36,14 @@ from learnetcd.core.member import clients, leases, proposing, v3_watching
 from learnetcd.core.member.command import remember
 from learnetcd.core.member.effects import Effect
 from learnetcd.core.member.request import Outcome, V3Answer
+from learnetcd.core.member.v3_execution import branch_taken
 from learnetcd.core.member.v3_request import Logged, V3Command, V3Request
-from learnetcd.core.mvcc import access, alarms
+from learnetcd.core.mvcc import access, alarms, work
 from learnetcd.core.mvcc.checks import check, check_account, check_alarm
+from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.mvcc.transaction import Branch, only_reads
 from learnetcd.core.raft.replication import ProposalRefused
 from learnetcd.core.tracing.clients import LocalReadAnswered
-from learnetcd.core.tracing.v3 import BranchTaken
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import (
     NO_SPACE,
@@ -109,7 +110,9 @@ def submit(member: Member, request_id: int, request: V3Request, effects: list[Ef
             case RangeRequest():
                 is_read = True
             case TxnRequest():
-                is_read = only_reads(message) or names_a_revision(message)
+                # The driver checks the revisions of a large transaction, outside its event loop.
+                is_checked = names_a_revision(message) and not is_large(member, message)
+                is_read = only_reads(message) or is_checked
             case _:
                 is_read = False
     except Refused as refused:
@@ -151,36 +154,38 @@ def answer_at_once(
 
 def read(member: Member, request: V3Request) -> Message | Refused:
     """Look into this member's own store, if the client may."""
-    store, message = member.v3.store, request.message
+    result, branch = read_from(member.v3.store, request)
+    if branch is not None:
+        member.v3.last_branch = branch_taken(branch)
+        member.trace(member.v3.last_branch)
+    return result
 
-    def look() -> Message:
-        check_access(member, request)
+
+def read_from(store: Mvcc, request: V3Request) -> tuple[Message | Refused, Branch | None]:
+    """The result of a read, and the branch that it took if it is a transaction."""
+    message = request.message
+    try:
+        check_access(store, request)
         if isinstance(message, RangeRequest):
-            return store.range(message)
-        assert isinstance(message, TxnRequest), f"{message} reads nothing"
-        applied = store.txn(message)
-        note_branch(member, applied.branch)
-        if isinstance(applied.answer, Refused):
-            raise applied.answer
-        assert applied.answer is not None, "a transaction has an answer"
-        return applied.answer
-
-    return attempt(look)
+            return store.range(message), None
+    except Refused as refused:
+        return refused.with_traceback(None), None
+    assert isinstance(message, TxnRequest), f"{message} reads nothing"
+    applied = store.txn(message)
+    assert applied.answer is not None, "a transaction has an answer"
+    return applied.answer, applied.branch
 
 
-def check_access(member: Member, request: V3Request) -> None:
+def check_access(store: Mvcc, request: V3Request) -> None:
     """Refuse what the client may not read or watch, by the roles that it has now."""
-    store = member.v3.store
     caller = access.known_as(store.accounts, request.caller.name)
     access.check(store.accounts, store.leases, caller, request.message)
 
 
-def note_branch(member: Member, branch: Branch | None) -> None:
-    """Say how a transaction chose its branch, and keep that for people who look at the store."""
-    assert branch is not None, "a transaction takes one, also if it is refused then"
-    comparisons = tuple(reason for one in branch.comparisons for reason in one.reasons())
-    member.v3.last_branch = BranchTaken(comparisons, branch.succeeded)
-    member.trace(member.v3.last_branch)
+def is_large(member: Member, message: Message) -> bool:
+    """Whether a request needs more work than one step may do."""
+    limit = member.config.step_work
+    return work.estimate(member.v3.store, message, limit) > limit
 
 
 def attempt(action: Callable[[], Message]) -> Message | Refused:

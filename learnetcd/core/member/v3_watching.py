@@ -9,7 +9,8 @@
 A client of gRPC has many watchers on one stream, with ids of its own. The driver knows which
 request belongs to which of them.
 
-In a step of a member, watchers get all that the store has. So between two steps none is behind.
+A step delivers as many events as `config.step_work` allows. Watchers that remain behind get the
+rest in later steps (`v3_backlog`); the answer about progress does not cover them.
 
 Source: etcd 3.4 etcdserver/api/v3rpc/watch.go; see `learnetcd.core.mvcc.watch`.
 """
@@ -23,7 +24,9 @@ from learnetcd.core.member.effects import Effect, NotifyV3Watcher, Reply
 from learnetcd.core.member.request import Outcome, V3Answer
 from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.member.v3_words import response_in_words
+from learnetcd.core.mvcc.revision import Revision
 from learnetcd.core.mvcc.watch import Notice
+from learnetcd.core.tracing import discard
 from learnetcd.core.tracing.clients import WatchBegan
 from learnetcd.core.tracing.v3 import V3WatcherTold
 from learnetcd.core.wire.rpcpb.values import ResponseHeader
@@ -32,6 +35,9 @@ from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
 if TYPE_CHECKING:
     from learnetcd.core.member.member import Member
 
+SMALL_SHARE = 10
+"""A new watcher catches up at once if that needs no more than a tenth of a step's work."""
+
 
 def take(member: Member, request_id: int, request: V3Request, effects: list[Effect]) -> None:
     """Let a client watch, or tell it how far the store is; `Refused` if it can't watch this."""
@@ -39,8 +45,9 @@ def take(member: Member, request_id: int, request: V3Request, effects: list[Effe
     if not isinstance(request.message, WatchCreateRequest):
         clients.reply(member, request_id, request, WatchResponse(header), effects)
         return
-    v3_clients.check_access(member, request)
     v3 = member.v3
+    v3_clients.check_access(v3.store, request)
+    is_alone = not v3.watchers.some_are_behind
     v3.watchers.watch(request_id, request.message, v3.store.keys)
     created = WatchResponse(header, created=True)
     waits = V3Answer(
@@ -51,7 +58,11 @@ def take(member: Member, request_id: int, request: V3Request, effects: list[Effe
     )
     effects.append(Reply(request_id, waits))
     member.trace(WatchBegan(request_id, request))
-    catch_up(member, effects)
+    # Otherwise it waits for the timer, so that watchers that resume together share their batches.
+    if is_alone and v3.watchers.some_are_behind:
+        missed = v3.store.keys.records.count(Revision(request.message.start_revision))
+        if missed <= member.config.step_work // SMALL_SHARE:
+            catch_up(member, effects)
 
 
 def notify(member: Member, effects: list[Effect]) -> None:
@@ -59,13 +70,12 @@ def notify(member: Member, effects: list[Effect]) -> None:
     watchers = member.v3.watchers
     for notice in watchers.notify(member.v3.store.keys):
         tell_one(member, notice, effects)
-    catch_up(member, effects)
 
 
 def catch_up(member: Member, effects: list[Effect]) -> None:
-    """Tell watchers what they missed, until none is behind."""
+    """Tell watchers what they missed, until none is behind or the budget is spent."""
     watchers = member.v3.watchers
-    while watchers.some_are_behind:
+    while watchers.some_are_behind and watchers.budget > 0:
         for notice in watchers.catch_up(member.v3.store.keys):
             tell_one(member, notice, effects)
 
@@ -81,4 +91,5 @@ def tell_one(member: Member, notice: Notice, effects: list[Effect]) -> None:
         response = WatchResponse(header, events=notice.events)
     is_over = response.canceled
     effects.append(NotifyV3Watcher(notice.watcher_id, response, is_over))
-    member.trace(V3WatcherTold(notice.watcher_id, response_in_words(response)))
+    if member.tracer is not discard:  # the words cost more than the notice
+        member.trace(V3WatcherTold(notice.watcher_id, response_in_words(response)))

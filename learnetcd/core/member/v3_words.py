@@ -9,7 +9,8 @@ The texts are for sentences. They are no language: nothing reads them back.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
+from typing import TypeVar
 
 from learnetcd.core.mvcc.key_range import end_of_prefix
 from learnetcd.core.mvcc.rules import TARGETS, shown
@@ -50,6 +51,9 @@ from learnetcd.core.wire.rpcpb.watch import (
     WatchResponse,
 )
 from learnetcd.text import id_text, printable
+
+MOST_LISTED = 1000
+Item = TypeVar("Item")
 
 SIGNS = {
     CompareResult.EQUAL: "=",
@@ -197,7 +201,7 @@ def content_in_words(message: Message | None) -> str:
     """What an answer says, without its header."""
     match message:
         case RangeResponse():
-            return ", ".join(map(pair_in_words, message.kvs)) or f"{message.count} keys"
+            return listed(message.kvs, pair_in_words) or f"{message.count} keys"
         case DeleteRangeResponse():
             return f"{message.deleted} deleted"
         case TxnResponse():
@@ -213,9 +217,15 @@ def content_in_words(message: Message | None) -> str:
         case WatchResponse(canceled=True):
             return f"what was before revision {message.compact_revision} is forgotten"
         case WatchResponse():
-            return ", ".join(map(event_in_words, message.events)) or "ok"
+            return listed(message.events, event_in_words) or "ok"
         case _:
             return "ok"
+
+
+def listed(items: Sequence[Item], describe: Callable[[Item], str]) -> str:
+    """`a=1, b=2`; of very many items only the first ones, and how many more there are."""
+    more = f" and {len(items) - MOST_LISTED} more" if len(items) > MOST_LISTED else ""
+    return ", ".join(map(describe, items[:MOST_LISTED])) + more
 
 
 def part_in_words(part: ResponseOp) -> str:

@@ -90,10 +90,12 @@ def changes(store: Mvcc, since: Mvcc | None = None) -> list[BucketWrite]:
         if (alarm in store.alarms) != (alarm in since.alarms):
             value = b"" if alarm in store.alarms else None
             writes.append(BucketWrite(ALARM, alarm.encode(), value))
-    if keys.compact_revision != before.compact_revision:
+    is_newer = keys.compact_revision != before.compact_revision
+    if is_newer or before.is_compacting:
         compacted = Revision(keys.compact_revision).stored()
         writes.append(BucketWrite(META, SCHEDULED_COMPACTION, compacted))
-        writes.append(BucketWrite(META, FINISHED_COMPACTION, compacted))
+        if not keys.is_compacting:
+            writes.append(BucketWrite(META, FINISHED_COMPACTION, compacted))
     writes += changes_of_accounts(store.accounts, since.accounts)
     writes.append(BucketWrite(META, CONSISTENT_INDEX, UNSIGNED.pack(store.consistent_index)))
     return writes
@@ -169,6 +171,6 @@ def restore_compaction(keys: KeySpace, meta: Mapping[bytes, bytes]) -> None:
     )
     keys.compact_revision = finished.main
     # Compaction may have removed the newest records: tombstones. Their revisions are used up.
-    keys.revision = max(keys.revision, finished.main)
+    keys.revision = max(keys.revision, finished.main, scheduled.main)
     if scheduled > finished:
         keys.compact(scheduled.main)

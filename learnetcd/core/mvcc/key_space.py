@@ -20,21 +20,20 @@ its newest, and each record says which one was there before it. So a read walks 
 record to the first that is old enough; to read a key as it is now takes no step.
 
 *Compaction* at revision C forgets the past before C: what a read at C or later can't see goes away.
-Of each key it leaves the newest record up to C, unless that is a tombstone.
+Of each key it leaves the newest record up to C, unless that is a tombstone. It has two phases:
+`begin_compaction` makes the older revisions unreadable at once, and `sweep` removes their records,
+in batches if there are many.
 
 Memory grows with the records that are kept: some 250 bytes for each, besides its key and value.
 
 Source: etcd 3.4 mvcc/index.go, mvcc/key_index.go, mvcc/kvstore.go, mvcc/kvstore_txn.go.
-
-Differs: etcd removes old records in the background, a thousand every 10 ms. Here they are gone when
-the request is answered. Reads and watchers see no difference; HashKV does for that moment, if no
-key is left.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from hashlib import blake2b
+from itertools import islice
 
 from learnetcd.core.mvcc.key_range import KeyRange
 from learnetcd.core.mvcc.revision import Revision
@@ -69,7 +68,7 @@ class KeySpace:
 
     Invariants: the newest record of the index has no successor; a record's `previous` is older than
     itself; no revision is above `revision`, except in an open transaction; what compaction at
-    `compact_revision` removes is not there.
+    `compact_revision` removes is not there, unless `is_compacting`.
     """
 
     __slots__ = (
@@ -77,9 +76,11 @@ class KeySpace:
         "_checksum",
         "_summed",
         "compact_revision",
+        "key_count",
         "newest",
         "records",
         "revision",
+        "unswept",
     )
 
     def __init__(self) -> None:
@@ -88,6 +89,10 @@ class KeySpace:
         """That of the last transaction that changed something."""
         self.compact_revision = NEVER_COMPACTED
         """The oldest revision that can be read."""
+        self.unswept: Revision | None = None
+        """Where the sweep of a compaction continues; None if no compaction is in progress."""
+        self.key_count = 0
+        """How many keys exist now."""
         self.records: SortedMap[Revision, Record] = SortedMap()
         self.newest: SortedMap[bytes, Record] = SortedMap()
         """The index: the newest record of each key."""
@@ -109,7 +114,7 @@ class KeySpace:
         """Find a key as it was at a revision, or as it is now."""
         record = self.newest.get(key)
         if record is not None and revision is not None:
-            record = self._back_to(revision, record)
+            record = self.back_to(revision, record)
         return None if record is None or record.is_tombstone else record.kv
 
     def in_range(self, keys: KeyRange, revision: int | None = None) -> list[KeyValue]:
@@ -117,10 +122,10 @@ class KeySpace:
         newest = (record for _, record in self.newest.items(*keys))
         if revision is None or revision == self.current_revision:
             return [record.kv for record in newest if record.kv.version]
-        then = (self._back_to(revision, record) for record in newest)
+        then = (self.back_to(revision, record) for record in newest)
         return [record.kv for record in then if record is not None and record.kv.version]
 
-    def _back_to(self, revision: int, record: Record | None) -> Record | None:
+    def back_to(self, revision: int, record: Record | None) -> Record | None:
         """Walk back from a key's record to the one that was its newest at a revision."""
         while record is not None and record.revision.main > revision:
             record = None if record.previous is None else self.records.get(record.previous)
@@ -172,11 +177,16 @@ class KeySpace:
     def _add(self, kv: KeyValue, before: Record | None) -> None:
         revision = Revision(kv.mod_revision, self._changes)
         self._changes += 1
-        self._keep(Record(revision, kv, None if before is None else before.revision))
+        self._keep(revision, kv, before)
 
-    def _keep(self, record: Record) -> None:
-        self.records[record.revision] = record
-        self.newest[record.kv.key] = record
+    def _keep(self, revision: Revision, kv: KeyValue, before: Record | None) -> None:
+        record = Record(revision, kv, None if before is None else before.revision)
+        self.records[revision] = record
+        self.newest[kv.key] = record
+        if before is not None and not before.is_tombstone:
+            self.key_count -= 1
+        if not record.is_tombstone:
+            self.key_count += 1
 
     def finish(self) -> bool:
         """End the transaction: say whether it changed something. If so, it has its revision."""
@@ -188,23 +198,65 @@ class KeySpace:
 
     def restore(self, revision: Revision, kv: KeyValue) -> None:
         """Take back a record that was saved. They must come in the order of their revisions."""
-        before = self.newest.get(kv.key)
-        self._keep(Record(revision, kv, None if before is None else before.revision))
+        self._keep(revision, kv, self.newest.get(kv.key))
         self.revision = revision.main
 
     # -- compaction ---------------------------------------------------------------------------
 
     def compact(self, revision: int) -> None:
         """Forget what only a read before `revision` can see."""
-        # The last compaction left one record of each key. So only what came since can replace some.
-        since = list(self.changes(self.compact_revision + 1, revision))
+        self.begin_compaction(revision)
+        self.sweep()
+
+    def begin_compaction(self, revision: int) -> None:
+        """Make the revisions before `revision` unreadable. Their records stay until `sweep`."""
+        if self.unswept is None:
+            # The last compaction left one record of each key. Only newer ones can replace some.
+            self.unswept = Revision(self.compact_revision + 1)
         self.compact_revision = revision
-        for record in since:
+
+    @property
+    def is_compacting(self) -> bool:
+        """Whether `sweep` has something to do."""
+        return self.unswept is not None
+
+    def sweep(self, limit: int | None = None, keep: int | None = None) -> tuple[int, list[bytes]]:
+        """Continue a compaction with up to `limit` records, all older than revision `keep`.
+
+        Return how many records were removed, and the keys of which nothing is left.
+        """
+        if self.unswept is None:
+            return 0, []
+        end = Revision(self.compact_revision + 1)
+        stop = end if keep is None else min(end, Revision(keep))
+        batch = [record for _, record in islice(self.records.items(self.unswept, stop), limit)]
+        if batch:
+            self.unswept = Revision(batch[-1].revision.main, batch[-1].revision.sub + 1)
+        if next(self.records.items(self.unswept, end), None) is None:
+            self.unswept = None
+        count, gone = len(self.records), []
+        for record in batch:
             replaced = None if record.previous is None else self.records.get(record.previous)
             if replaced is not None:
                 self._forget(replaced)
             if record.is_tombstone:
+                if self.newest.get(record.kv.key) is record:
+                    gone.append(record.kv.key)
                 self._forget(record)
+        return count - len(self.records), gone
+
+    def has_changes_from(self, revision: int) -> bool:
+        """Whether compaction has not yet removed any record of this revision or a later one."""
+        is_unswept = self.unswept is not None and self.unswept <= Revision(revision)
+        return is_unswept or revision > self.compact_revision
+
+    def swept(self) -> KeySpace:
+        """The key space as it will be when the compaction in progress has finished."""
+        if not self.is_compacting:
+            return self
+        copy = self.fork()
+        copy.sweep()
+        return copy
 
     def _forget(self, record: Record) -> None:
         del self.records[record.revision]
@@ -225,6 +277,8 @@ class KeySpace:
         It is made of the sum of all records, each as a number of 128 bits. So it only has to add
         what came since it was last asked for.
         """
+        if self.is_compacting:
+            return self.swept().digest()  # members sweep at different times
         self._checksum += sum(map(checksum_of, self.changes(self._summed + 1)))
         self._summed = self.revision
         content = f"{self.revision} {self.compact_revision} {self._checksum % (1 << 128)}"
@@ -236,6 +290,8 @@ class KeySpace:
         copy = KeySpace.__new__(KeySpace)
         copy.revision = self.revision
         copy.compact_revision = self.compact_revision
+        copy.unswept = self.unswept
+        copy.key_count = self.key_count
         copy.records = self.records.fork()
         copy.newest = self.newest.fork()
         copy._changes = 0

@@ -90,6 +90,10 @@ class Leases:
         """The keys that end with a lease, in the order of their names."""
         return [key for (_, key), _ in self.attached.items((lease_id, b""), (lease_id + 1, b""))]
 
+    def key_count(self, lease_id: int) -> int:
+        """How many keys end with a lease."""
+        return self.attached.count((lease_id, b""), (lease_id + 1, b""))
+
     def attach(self, lease_id: int, key: bytes) -> None:
         """Let a key end with a lease."""
         self.attached[lease_id, key] = True

@@ -110,8 +110,11 @@ class Mvcc:
 
     # -- from the log -------------------------------------------------------------------------
 
-    def apply(self, request: InternalRaftRequest, index: int) -> Applied:
-        """Carry out the request of the log entry with this index."""
+    def apply(self, request: InternalRaftRequest, index: int, *, sweep: bool = True) -> Applied:
+        """Carry out the request of the log entry with this index.
+
+        With `sweep=False` a compaction only begins, and the caller continues it by `keys.sweep`.
+        """
         self.pass_by(index)
         try:
             if self.accounts.enabled:
@@ -120,6 +123,8 @@ class Mvcc:
                 self._check_alarms(request)
             if request.txn is not None:
                 return self.txn(request.txn)
+            if request.compaction is not None:
+                return Applied(self.compact(request.compaction, sweep=sweep))
             return Applied(self._answer(request, index))
         except RefusedByRule as error:
             # An answer is kept for long, and a traceback would keep the whole member with it.
@@ -131,13 +136,11 @@ class Mvcc:
         self.consistent_index = index
 
     def _answer(self, request: InternalRaftRequest, index: int) -> Message | None:
-        """Carry out any request but a transaction."""
+        """Carry out any request but a transaction or a compaction."""
         if request.put is not None:
             return self.put(request.put)
         if request.delete_range is not None:
             return self.delete_range(request.delete_range)
-        if request.compaction is not None:
-            return self.compact(request.compaction)
         if request.lease_grant is not None:
             return self.grant(request.lease_grant)
         if request.lease_revoke is not None:
@@ -188,11 +191,13 @@ class Mvcc:
         check_puts(self.keys, self.leases, branch)
         check_reads(self.keys, branch)
 
-    def compact(self, request: CompactionRequest) -> CompactionResponse:
+    def compact(self, request: CompactionRequest, *, sweep: bool = True) -> CompactionResponse:
         """Forget the past before a revision, which must be there and not forgotten yet."""
         facts = RevisionFacts(request.revision, self.revision, self.keys.compact_revision)
         require(COMPACT, facts)
-        self.keys.compact(request.revision)
+        self.keys.begin_compaction(request.revision)
+        if sweep:
+            self.keys.sweep()
         return CompactionResponse(self._header())
 
     # -- leases -------------------------------------------------------------------------------

@@ -43,7 +43,9 @@ def read_range(key_space: KeySpace, request: RangeRequest) -> RangeResponse:
     count = len(kvs)
     if request.count_only:
         return RangeResponse(header, count=count)
-    kvs = in_order([kv for kv in kvs if passes(request, kv)], request)
+    if has_bounds(request):
+        kvs = [kv for kv in kvs if passes(request, kv)]
+    kvs = in_order(kvs, request)
     limit = request.limit if request.limit > 0 else len(kvs)
     shown = kvs[:limit]
     if request.keys_only:

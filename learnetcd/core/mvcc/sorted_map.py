@@ -95,6 +95,17 @@ class SortedMap(Generic[Key, Value]):
                 return
             at = 0
 
+    def count(self, low: Key, high: Key | None = None) -> int:
+        """How many keys `items(low, high)` gives, found without visiting them."""
+        first = bisect_right(self._starts, low)
+        last = len(self._rows) - 1 if high is None else bisect_right(self._starts, high)
+        if last < first:
+            return 0
+        keys = self._rows[last].keys
+        end = len(keys) if high is None else bisect_left(keys, high)
+        whole_rows = sum([len(row.keys) for row in self._rows[first:last]])
+        return max(0, whole_rows + end - bisect_left(self._rows[first].keys, low))
+
     # -- writing ------------------------------------------------------------------------------
 
     def __setitem__(self, key: Key, value: Value) -> None:

@@ -107,6 +107,9 @@ class Config:
     """The largest entry that a request of the v3 interface may need."""
     kept_events: int = 1000
     """How many events the v2 store keeps for watchers that come late: 1000 in etcd, and at most."""
+    step_work: int = UNLIMITED
+    """How many records one step may handle for compaction, and for v3 watchers; the rest follows in
+    later steps. A server also runs every request that needs more outside its event loop."""
 
     def __post_init__(self) -> None:
         """Refuse knobs that can't work together."""
@@ -117,6 +120,8 @@ class Config:
                 f"election_ticks is {self.election_ticks}, expected more than "
                 f"heartbeat_ticks ({self.heartbeat_ticks}): followers must not give up between"
             )
+        if self.step_work <= 0:
+            raise ValueError(f"step_work is {self.step_work}, expected at least 1")
         if not 1 <= self.kept_events <= 1000:
             raise ValueError(f"kept_events is {self.kept_events}, expected 1 to 1000")
         if self.read_option is ReadOption.LEASE and not self.check_quorum:

@@ -265,6 +265,7 @@ def sort_effects(step: Step, effects: Iterable[Effect]) -> int:
                 step.notices = (*step.notices, effect)
             case NotifyV3Watcher():
                 step.v3_notices = (*step.v3_notices, effect)
+                aspects |= WATCHED
             case SaveSnapshot(own=False):
                 step.disk.write(effect)
                 step.snapshot = effect.snapshot

@@ -23,6 +23,7 @@ from __future__ import annotations
 
 from learnetcd.core.member.effects import NotifyWatcher
 from learnetcd.core.member.namespace import outside
+from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.core.store.event import Event
 from learnetcd.core.store.watch import Watcher
 from learnetcd.core.tracing import member_name
@@ -141,11 +142,13 @@ class CompleteWatches(Invariant):
     def _check_v3(self, step: Step) -> str:
         keys, before = step.member.v3.store.keys, self.wanted.get(step.id, {})
         after = self.wanted[step.id] = {}
-        for watcher, _ in step.member.v3.watchers.progress_of_all():
+        for watcher, seen in step.member.v3.watchers.progress_of_all():
             self.checked += 1
             first = before.get(watcher.id) or first_wanted(step, keys)
-            after[watcher.id] = max(first, keys.revision + 1)
-            if found := wrongly_told(step, watcher, first, keys):
+            # A member that limits the work of a step may deliver the rest in later steps.
+            last = keys.revision if step.member.config.step_work == UNLIMITED else seen
+            after[watcher.id] = max(first, last + 1)
+            if found := wrongly_told(step, watcher, first, keys, last):
                 return found
         return ""
 

@@ -60,15 +60,16 @@ def first_wanted(step: Step, keys: KeySpace) -> int:
     return keys.revision + 1
 
 
-def wrongly_told(step: Step, watcher: Watcher, first: int, keys: KeySpace) -> str:
-    """What is wrong with the events of this step for a watcher that wants those from `first` on."""
+def wrongly_told(step: Step, watcher: Watcher, first: int, keys: KeySpace, last: int) -> str:
+    """What is wrong with the events of this step for a watcher that wants `first` to `last`."""
     told = [
         (event.type, event.kv)
         for notice in step.v3_notices
         if notice.request_id == watcher.id
         for event in notice.response.events
     ]
-    changes = (event_of(record) for record in keys.changes(first) if record.kv.key in watcher.keys)
+    records = keys.changes(first, last)
+    changes = (event_of(record) for record in records if record.kv.key in watcher.keys)
     wanted = [(event.type, event.kv) for event in changes if event.type not in watcher.unwanted]
     if told == wanted:
         return ""

@@ -5,7 +5,7 @@
     S11 to S33    of the store, and of the answers to clients     `store_mutants`, `server_mutants`
     A01 to A10    of accounts                                     `access_mutants`
     P01 to P05    of the proxy                                    `access_mutants`
-    V01 to V27    of the v3 store                                 `v3_mutants`
+    V01 to V30    of the v3 store                                 `v3_mutants`
 
 `mutant` says what a mutant is, and `runner` how the checks look for it.
 """

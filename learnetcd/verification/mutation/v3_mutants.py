@@ -1,4 +1,4 @@
-"""Mutants of the v3 store: V01 to V27.
+"""Mutants of the v3 store: V01 to V30.
 
 Each breaks a promise that programs build on: a lock has one owner, an address goes with the program
 that wrote it, a revision can be read until it is compacted. Each page of `core.mvcc` that decides
@@ -85,8 +85,8 @@ V3_MUTANTS = (
         (
             Edit(
                 "core.mvcc.mvcc",
-                "self.keys.compact(request.revision)",
-                "self.keys.compact(self.revision)",
+                "self.keys.begin_compaction(request.revision)",
+                "self.keys.begin_compaction(self.revision)",
             ),
         ),
         hint=NO_RUN,
@@ -420,6 +420,33 @@ V3_MUTANTS = (
                 "self.fall_behind(watcher_id, keys.revision + 1)",
             ),
         ),
+        hint=NO_RUN,
+        tests=OF_THE_V3_STORE,
+    ),
+    Mutant(
+        "V28",
+        "short-reach",
+        "skips a subtree of watchers although one of its ranges contains the key",
+        WATCHES,
+        (Edit("core.mvcc.interval_tree", "max(reach, child.reach)", "reach"),),
+        hint=NO_RUN,
+        tests=OF_THE_V3_STORE,
+    ),
+    Mutant(
+        "V29",
+        "lingering-watcher",
+        "keeps a cancelled watcher of a single key in its index",
+        WATCHES,
+        (Edit("core.mvcc.watcher_group", "        del of_key[watcher.id]\n", ""),),
+        hint=NO_RUN,
+        tests=OF_THE_V3_STORE,
+    ),
+    Mutant(
+        "V30",
+        "cheap-revocation",
+        "ignores the keys of a lease when it estimates a revocation: heartbeats stop",
+        SERVICE,
+        (Edit("core.mvcc.work", "store.leases.key_count(operation.ID)", "0"),),
         hint=NO_RUN,
         tests=OF_THE_V3_STORE,
     ),

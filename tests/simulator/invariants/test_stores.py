@@ -93,10 +93,10 @@ def told_after(make_stage, change, **options):
     for value in (b"1", b"2"):
         stage.ask(1, V3Request(PutRequest(b"a", value)))
         stage.settle()
-    kept = WatcherHub._notices
+    kept = WatcherHub._deliver
     with pytest.MonkeyPatch.context() as patched:
         patched.setattr(
-            WatcherHub, "_notices", lambda *them, **how: change(kept(*them, **how)), raising=True
+            WatcherHub, "_deliver", lambda *them, **how: change(kept(*them, **how)), raising=True
         )
         stage.ask(1, V3Request(WatchCreateRequest(b"a", **options)))
         stage.ask(1, V3Request(PutRequest(b"b", b"3")))

@@ -1,0 +1,50 @@
+"""The backlog: work on the v3 store that a member spreads over many steps.
+
+    ApplyDue      compact revision 90,000     older revisions can't be read; 2,000 records are swept
+    TimerFired                                2,000 more records
+    ...           heartbeats, other clients
+    TimerFired                                the last records
+
+While a member computes, it sends no heartbeats. So one step does at most `config.step_work` units
+of this work: it sweeps compacted records, and it syncs watchers that are behind. As long as work
+remains, `Member.deadline()` is now, and each `TimerFired` does another batch. The batches are
+counted in records, not in time, so a replay does the same.
+
+Source: etcd 3.4 mvcc/kvstore_compaction.go; mvcc/watchable_store.go, syncWatchersLoop.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.core.member import v3_watching
+from learnetcd.core.member.effects import Effect
+from learnetcd.core.tracing.v3 import KeysCompacted
+
+if TYPE_CHECKING:
+    from learnetcd.core.member.member import Member
+
+
+def is_pending(member: Member) -> bool:
+    """Whether the next timer has a batch to do."""
+    return member.v3.watchers.some_are_behind or may_sweep(member)
+
+
+def do_batch(member: Member, effects: list[Effect]) -> None:
+    """Do the next batch of each kind of work."""
+    if may_sweep(member):
+        sweep(member)
+    v3_watching.catch_up(member, effects)
+
+
+def may_sweep(member: Member) -> bool:
+    """Whether compacted records remain, and the store is free to change."""
+    # A driver may be executing the next entry on a fork, which then replaces the store.
+    return member.v3.store.keys.is_compacting and not len(member.apply_queue)
+
+
+def sweep(member: Member) -> None:
+    """Remove a batch of compacted records, except those that a watcher is still reading."""
+    keys = member.v3.own_store().keys
+    removed, gone = keys.sweep(member.config.step_work, member.v3.watchers.oldest_wanted())
+    member.trace(KeysCompacted(keys.compact_revision, keys.revision, tuple(gone), removed))

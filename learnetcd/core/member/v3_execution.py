@@ -1,0 +1,56 @@
+"""Executing a command on the v3 store: the part of applying an entry that can be slow.
+
+    execution = execute(store, index, command)
+
+This depends on nothing but its arguments. A member usually does it while it applies the entry. For
+an entry that deletes 100,000 keys, a server does it in advance, in a thread and on a fork of the
+store, and passes the result in with `ApplyDue`. The member's effects are the same either way, so a
+recording need not say which way it was.
+"""
+
+from __future__ import annotations
+
+from learnetcd.core.member.v3_request import V3Command
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.mvcc.transaction import Branch
+from learnetcd.core.tracing.v3 import BranchTaken, LeaseEnded
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import Refused
+from learnetcd.core.wire.rpcpb.internal import InternalRaftRequest
+from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest
+from learnetcd.fast_dataclass import fast_dataclass
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Execution:
+    """A command that was executed."""
+
+    index: int
+    """Of its log entry."""
+    command: V3Command
+    written: InternalRaftRequest
+    """The command as the log has it."""
+    store: Mvcc
+    """The store after the command."""
+    result: Message | Refused | None
+    event: BranchTaken | LeaseEnded | None
+    """For the trace."""
+
+
+def execute(store: Mvcc, index: int, command: V3Command) -> Execution:
+    """Change a store by the command of a log entry. A compaction is only begun."""
+    request, written = command.request.message, command.message()
+    leased = store.leases.keys_of(request.ID) if isinstance(request, LeaseRevokeRequest) else []
+    applied = store.apply(written, index, sweep=False)
+    event: BranchTaken | LeaseEnded | None = None
+    if applied.branch is not None:
+        event = branch_taken(applied.branch)
+    elif isinstance(request, LeaseRevokeRequest) and not isinstance(applied.answer, Refused):
+        event = LeaseEnded(request.ID, tuple(leased), store.revision)
+    return Execution(index, command, written, store, applied.answer, event)
+
+
+def branch_taken(branch: Branch) -> BranchTaken:
+    """Explain how a transaction chose its branch."""
+    comparisons = tuple(reason for one in branch.comparisons for reason in one.reasons())
+    return BranchTaken(comparisons, branch.succeeded)

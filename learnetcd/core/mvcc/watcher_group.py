@@ -1,0 +1,84 @@
+"""A watcher group: watchers, indexed by the keys that they watch.
+
+    group.add(Watcher(7, key_range(b"/jobs/", b"/jobs0"), ...))
+    group.watching(b"/jobs/1")      [watcher 7]
+    group.watching(b"/users/1")     []
+
+A watcher of a single key is found in a dictionary, and a watcher of a range in an interval tree. So
+a write never looks at the watchers of other keys.
+
+Source: etcd 3.4 mvcc/watcher_group.go.
+"""
+
+from __future__ import annotations
+
+from learnetcd.core.mvcc import interval_tree
+from learnetcd.core.mvcc.interval_tree import Interval, Tree
+from learnetcd.core.mvcc.key_range import KeyRange
+from learnetcd.core.wire.rpcpb.values import EventType
+from learnetcd.fast_dataclass import fast_dataclass
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Watcher:
+    """A client that waits for events."""
+
+    id: int
+    """Chosen by the caller, for the notices."""
+    keys: KeyRange
+    unwanted: frozenset[EventType]
+    prev_kv: bool
+    """Whether each event is to say what was there before."""
+
+
+class WatcherGroup:
+    """The index of a hub's watchers."""
+
+    __slots__ = ("_added", "_by_key", "_by_number", "_intervals", "_tree")
+
+    def __init__(self) -> None:
+        """Begin without watchers."""
+        self._by_key: dict[bytes, dict[int, Watcher]] = {}
+        self._tree: Tree | None = None
+        self._added = 0
+        """Range watchers are numbered in the order in which they were added."""
+        self._by_number: dict[int, Watcher] = {}
+        self._intervals: dict[int, Interval] = {}
+        """By watcher id."""
+
+    def add(self, watcher: Watcher, *, is_range: bool) -> None:
+        """Add a watcher of one key, or of a range."""
+        if not is_range:
+            self._by_key.setdefault(watcher.keys.low, {})[watcher.id] = watcher
+            return
+        self._added += 1
+        self._by_number[self._added] = watcher
+        interval = self._intervals[watcher.id] = Interval(watcher.keys, self._added)
+        self._tree = interval_tree.inserted(self._tree, interval)
+
+    def remove(self, watcher: Watcher) -> None:
+        """Remove a watcher, which must be in the group."""
+        interval = self._intervals.pop(watcher.id, None)
+        if interval is not None:
+            del self._by_number[interval.number]
+            self._tree = interval_tree.removed(self._tree, interval)
+            return
+        of_key = self._by_key[watcher.keys.low]
+        del of_key[watcher.id]
+        if not of_key:
+            del self._by_key[watcher.keys.low]
+
+    def watching(self, key: bytes) -> list[Watcher]:
+        """The watchers of exactly this key, then those of ranges; in each part the oldest first."""
+        numbers = sorted(interval_tree.containing(self._tree, key))
+        return [*self._by_key.get(key, {}).values(), *[self._by_number[one] for one in numbers]]
+
+    def fork(self) -> WatcherGroup:
+        """Copy it, for time travel."""
+        copy = WatcherGroup.__new__(WatcherGroup)
+        copy._by_key = {key: of_key.copy() for key, of_key in self._by_key.items()}
+        copy._tree = self._tree
+        copy._added = self._added
+        copy._by_number = self._by_number.copy()
+        copy._intervals = self._intervals.copy()
+        return copy
