@@ -26,66 +26,38 @@ Left out: broken rules (no server runs with one), a change of the profile, and n
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import NoReturn
 
-from learnetcd.core.member.inputs import (
-    RequestSubmitted,
-)
 from learnetcd.core.member.member import Member
-from learnetcd.core.member.request import Request
-from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.server.local.temporary_folder import LentFolder
 from learnetcd.server.server import config_of
 from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd.server.stepped.held_cluster import HeldCluster
 from learnetcd.server.stepped.held_folder import proxy_settings, settings_in
-from learnetcd.session.branching import Branching
 from learnetcd.session.lock import locked
+from learnetcd.session.real.live_stepping import LiveStepping
 from learnetcd.session.real.live_views import LiveDetails
-from learnetcd.session.real.lockstep import Lockstep, Noted, as_decisions, followed
+from learnetcd.session.real.lockstep import Lockstep
 from learnetcd.session.run_tree import History, Origin
 from learnetcd.session.session import Session
-from learnetcd.session.views import Choice, ClusterView, ProxyView
-from learnetcd.simulator import grains
-from learnetcd.simulator.decisions import (
-    Crash,
-    Decision,
-    Drop,
-    FailDisk,
-    Impossible,
-    PassTime,
-    Restart,
-    SetProfile,
-    SetRule,
-    StartMember,
-    Submit,
-)
+from learnetcd.session.views import ClusterView, ProxyView
 from learnetcd.simulator.digest import mark_of_members
 from learnetcd.simulator.disks.initial_disk import InitialDisk
 from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.language.scene_file import Scene
-from learnetcd.simulator.live_recorder import decision_of, knobs_of
+from learnetcd.simulator.live_recorder import knobs_of
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline
-from learnetcd.simulator.words import request_text
 
 MOST_STEPS_TO_BE_READY = 1000
 """The usual number is about a hundred."""
 
-NO_WAY_BACK = (
-    "Real members can't go back. Their past can be opened as a simulated run, in which you can "
-    "step back, branch and ask why: that is the key v."
-)
 
-
-class LiveSession(Session):
+class LiveSession(LiveStepping):
     """Real members that move only when the user steps them."""
 
     def __init__(
@@ -106,12 +78,11 @@ class LiveSession(Session):
         if folder is None:
             self._lent = LentFolder()
             folder = self._lent.path
-        self._at_the_door: list[tuple[int, RequestSubmitted]] = []
+        self._at_the_door = []
         self._seen_door: list[int] = []
         self._seen_proxy: ProxyView | None = None
         self._has_news = False
         self._trouble = ""
-        """What went wrong between two acts; the next act raises it."""
         try:
             settings = settings_in(Path(folder), size, profile)
         except UserError:
@@ -269,33 +240,6 @@ class LiveSession(Session):
             return None  # the members have stopped: the next act raises it
 
     @locked
-    def choices(self) -> tuple[Choice, ...]:
-        """What can happen next: waiting requests first, held ones last."""
-        first = self._door()
-        held = [one for one in self._at_the_door if one not in first and self._world.alive(one[0])]
-        return (
-            *(taking(*one) for one in first),
-            *super().choices(),
-            *(replace(taking(*one), text=f"held: {taking(*one).text}") for one in held),
-        )
-
-    @locked
-    def at_the_door(self) -> tuple[RequestSubmitted, ...]:
-        """The requests that wait at the members' gates, in the order of arrival."""
-        self._catch_up()
-        return tuple(request for _, request in self._at_the_door)
-
-    def _door(self) -> list[tuple[int, RequestSubmitted]]:
-        """The waiting requests whose member can take them."""
-        world = self._world
-        return [
-            (member, one)
-            for member, one in self._at_the_door
-            if world.alive(member) and not world.paused(member)
-            if "received" not in world.machine(member).held
-        ]
-
-    @locked
     def live_mark(self) -> str:
         """A checksum of the state of the real members; that of the simulated copy is the same."""
         return mark_of_members(self._members(), None)
@@ -303,192 +247,3 @@ class LiveSession(Session):
     def _members(self) -> list[Member]:
         servers = (place.server for place in self._cluster.places.values())
         return [server.driver.member for server in servers if server is not None]
-
-    # -- going on -------------------------------------------------------------------------------
-
-    @locked
-    def advance(self, ms: int) -> None:
-        """Let `ms` of the members' time pass, with all that is due in it."""
-        self._raise_trouble()
-        super().advance(ms)
-
-    def _next_decision(self) -> Decision | None:
-        """A waiting request goes first: its client has waited while the cluster stood still."""
-        self._catch_up()
-        for member, one in self._door():
-            return Submit(member, one.request_id, one.request)
-        return super()._next_decision()
-
-    def _plan(self, grain: Grain) -> list[Decision]:
-        return self._waiting_request(grain) or super()._plan(grain)
-
-    def _plan_change(self) -> tuple[list[Decision], str]:
-        if request := self._waiting_request(Grain.CHANGE):
-            return request, request[0].text()
-        return super()._plan_change()
-
-    def _waiting_request(self, grain: Grain) -> list[Decision]:
-        """The decisions with which a member takes the request that waits first, if there is one."""
-        self._catch_up()
-        for member, one in self._door():
-            taken: Decision = Submit(member, one.request_id, one.request)
-            trial = self._world.fork()
-            trial.decide(taken)
-            rest = [] if grain is Grain.EFFECT else grains.plan_after_act(trial, member)
-            return [taken, *rest]
-        return []
-
-    def _carry_out(self, decisions: list[Decision]) -> None:
-        """Carry out the decisions; stop at a planned one that has become impossible."""
-        for place, decision in enumerate(decisions):
-            try:
-                self._decide(decision)
-            except Impossible:
-                if place == 0:
-                    raise
-                return
-
-    @contextmanager
-    def _move(self, grain: Grain | None) -> Iterator[None]:
-        """Make the block one move. Real members have no undo."""
-        self._raise_trouble()
-        self._catch_up()
-        before, step = self._world.fork(), self._timeline.step
-        yield
-        if self._timeline.step != step and grain is not None:
-            self._before = before
-            self._history.stop(grain)
-
-    def _raise_trouble(self) -> None:
-        trouble, self._trouble = self._trouble, ""
-        if trouble:
-            raise UserError(trouble)
-
-    def _remember(self, start: object) -> None:
-        """Real members have no undo."""
-
-    def _numbered(self, decisions: list[Decision]) -> list[Decision]:
-        """Give the requests of a scene numbers that no other client has."""
-        return [
-            replace(one, request_id=next(self._cluster.request_ids))
-            if isinstance(one, Submit)
-            else one
-            for one in decisions
-        ]
-
-    def _submit(self, member: int, request: Request, *first: Decision) -> int:
-        number = next(self._cluster.request_ids)
-        with self.lock:
-            self._act(*first, Submit(member, number, request), member=member)
-        return number
-
-    # -- one step -------------------------------------------------------------------------------
-
-    def _decide(self, decision: Decision, verb: str = "") -> None:
-        """Let the members do it, then the simulated copy."""
-        refuse_what_no_server_does(decision)
-        trial, told = self._world.fork(), Noted()
-        trial.observer = lambda world, member, input, effects: told.append((member, input))
-        trial.decide(decision)  # an impossible decision must fail before the members move
-        wanted, decision = decision, self._lockstep.do(decision, self._world, trial, told)
-        noted = self._lockstep.notes()
-        if told and not noted and not isinstance(decision, Crash | Restart | Drop):
-            raise UserError(
-                f"{member_name(told[0][0])} was not told {decision.text()!r}: "
-                "its machine does not answer."
-            )
-        if wanted != decision and trial.now > self._world.now:
-            self._take_in(PassTime(trial.now), verb)  # a lost message took its time, too
-        came = as_decisions(decision, noted)
-        trial.observer = None
-        for one in came:
-            self._take_in(one, verb, trial if came == [wanted] else None)
-        self._lockstep.compare({member for member, _ in noted}, self._world)
-
-    def _catch_up(self) -> None:
-        """Take over what no step decides: clients that left, peers that could not be reached."""
-        cluster, world = self._cluster, self._world
-        for member, place in cluster.places.items():
-            if place.failure is not None and world.alive(member):
-                self._decide(Crash(member))
-                raise UserError(f"{member_name(member)} has stopped: {place.failure}")
-        for member, about in self._thread.do(cluster.by_themselves):
-            decision = decision_of(member, about)
-            try:
-                self._decide(decision)
-            except Impossible:
-                # The simulated copy does not wait for it: nothing comes of it.
-                if not self._world.paused(member):
-                    self._thread.do(cluster.forget, member, about)
-        self._at_the_door = self._thread.do(cluster.at_the_door)
-
-    def _record_what_followed(self) -> None:
-        """Record what members did at their start that the simulated copy does not do by itself."""
-        for decision in followed(self._lockstep.notes()):
-            self._take_in(decision, "")
-
-    # -- what real members can't do -------------------------------------------------------------
-
-    def seek(self, step: int) -> None:
-        """Refuse: real members can't go back."""
-        no_way_back()
-
-    def back(self, grain: Grain = Grain.MESSAGE) -> None:
-        """Refuse: real members can't go back."""
-        no_way_back()
-
-    def undo(self) -> None:
-        """Refuse: real members can't go back."""
-        no_way_back()
-
-    def redo(self) -> None:
-        """Refuse: real members can't go back."""
-        no_way_back()
-
-    def switch(self, name: str) -> None:
-        """Refuse: real members have one history."""
-        no_way_back()
-
-    def turn_to(self, other: Branching) -> None:
-        """Refuse: real members have one history."""
-        no_way_back()
-
-    def set_profile(self, name: str) -> None:
-        """Refuse: real members keep their profile."""
-        refuse_what_no_server_does(SetProfile(name))
-
-
-def taking(member: int, request: RequestSubmitted) -> Choice:
-    """The choice to let a member take a waiting request."""
-    who, number = member_name(member), request.request_id
-    taken = Submit(member, number, request.request)
-    return Choice(f"{who} takes c{number}: {request_text(request.request)}", taken, 0)
-
-
-def no_way_back() -> NoReturn:
-    """Raise the error for all moves into the past."""
-    raise UserError(NO_WAY_BACK)
-
-
-def refuse_what_no_server_does(decision: Decision) -> None:
-    """Raise a `UserError` for a decision that only a simulated cluster can carry out."""
-    match decision:
-        case SetRule():
-            raise UserError(
-                "No server runs with a broken rule. Open the past of this run (the key v), and "
-                "switch rules off there."
-            )
-        case SetProfile():
-            raise UserError("Real members keep the profile with which they were started.")
-        case FailDisk():
-            raise UserError(
-                "The disks of real members can't be made to fail. Open the past of this run (the "
-                "key v), and try it there."
-            )
-        case StartMember():
-            raise UserError(
-                "A live session can't start a new machine. Choose the number of members at the "
-                "start: --live --size 5."
-            )
-        case _:
-            pass

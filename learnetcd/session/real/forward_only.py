@@ -1,0 +1,91 @@
+"""Forward-only sessions: the operations that real members cannot perform.
+
+A simulated run can be rewound, branched and given broken rules. Real members have written to real
+files and responded to real clients, so each of these operations raises a `UserError` that points to
+the alternative: open the run so far as a simulated session.
+"""
+
+from __future__ import annotations
+
+from typing import NoReturn
+
+from learnetcd.errors import UserError
+from learnetcd.session.branching import Branching
+from learnetcd.session.session import Session
+from learnetcd.simulator.decisions import (
+    Decision,
+    FailDisk,
+    SetProfile,
+    SetRule,
+    StartMember,
+)
+from learnetcd.simulator.grains import Grain
+
+NO_WAY_BACK = (
+    "Real members can't go back. Their past can be opened as a simulated run, in which you can "
+    "step back, branch and ask why: that is the key v."
+)
+
+
+class ForwardOnlySession(Session):
+    """A session with a single history that only grows."""
+
+    def seek(self, step: int) -> None:
+        """Refuse: real members can't go back."""
+        no_way_back()
+
+    def back(self, grain: Grain = Grain.MESSAGE) -> None:
+        """Refuse: real members can't go back."""
+        no_way_back()
+
+    def undo(self) -> None:
+        """Refuse: real members can't go back."""
+        no_way_back()
+
+    def redo(self) -> None:
+        """Refuse: real members can't go back."""
+        no_way_back()
+
+    def switch(self, name: str) -> None:
+        """Refuse: real members have one history."""
+        no_way_back()
+
+    def turn_to(self, other: Branching) -> None:
+        """Refuse: real members have one history."""
+        no_way_back()
+
+    def set_profile(self, name: str) -> None:
+        """Refuse: real members keep their profile."""
+        refuse_what_no_server_does(SetProfile(name))
+
+    def _remember(self, start: object) -> None:
+        """Real members have no undo."""
+
+
+def no_way_back() -> NoReturn:
+    """Raise the error for all moves into the past."""
+    raise UserError(NO_WAY_BACK)
+
+
+def refuse_what_no_server_does(decision: Decision) -> None:
+    """Raise a `UserError` for a decision that only a simulated cluster can carry out."""
+    match decision:
+        case SetRule():
+            raise UserError(
+                "No server runs with a broken rule. Open the past of this run (the key v), and "
+                "switch rules off there."
+            )
+        case SetProfile():
+            raise UserError("Real members keep the profile with which they were started.")
+        case FailDisk():
+            raise UserError(
+                "The disks of real members can't be made to fail. Open the past of this run (the "
+                "key v), and try it there."
+            )
+        case StartMember():
+            raise UserError(
+                "A live session can't start a new machine. Choose the number of members at the "
+                "start: --live --size 5."
+            )
+        case _:
+            pass

@@ -1,0 +1,204 @@
+"""Live stepping: choosing the next step of real members, and applying it.
+
+Two things differ from a simulated session. Real clients send requests at any time, and these wait
+at the members' gates until a step admits them. And each decision is applied twice: first to the
+members, then to their simulated copy (`lockstep`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+
+from learnetcd.core.member.inputs import (
+    RequestSubmitted,
+)
+from learnetcd.core.member.request import Request
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.server.stepped.cluster_thread import ClusterThread
+from learnetcd.server.stepped.held_cluster import HeldCluster
+from learnetcd.session.lock import locked
+from learnetcd.session.real.forward_only import ForwardOnlySession, refuse_what_no_server_does
+from learnetcd.session.real.lockstep import Lockstep, Noted, as_decisions, followed
+from learnetcd.session.views import Choice
+from learnetcd.simulator import grains
+from learnetcd.simulator.decisions import (
+    Crash,
+    Decision,
+    Drop,
+    Impossible,
+    PassTime,
+    Restart,
+    Submit,
+)
+from learnetcd.simulator.grains import Grain
+from learnetcd.simulator.live_recorder import decision_of
+from learnetcd.simulator.words import request_text
+
+
+class LiveStepping(ForwardOnlySession):
+    """The stepping half of a `LiveSession`, which starts the members and sets these attributes."""
+
+    _cluster: HeldCluster
+    _thread: ClusterThread
+    _lockstep: Lockstep
+    _at_the_door: list[tuple[int, RequestSubmitted]]
+    """The requests that wait at the gates, each with its member, in order of arrival."""
+    _trouble: str
+    """An error that occurred between two actions; the next action raises it."""
+
+    @locked
+    def choices(self) -> tuple[Choice, ...]:
+        """What can happen next: waiting requests first, held ones last."""
+        first = self._door()
+        held = [one for one in self._at_the_door if one not in first and self._world.alive(one[0])]
+        return (
+            *(taking(*one) for one in first),
+            *super().choices(),
+            *(replace(taking(*one), text=f"held: {taking(*one).text}") for one in held),
+        )
+
+    @locked
+    def at_the_door(self) -> tuple[RequestSubmitted, ...]:
+        """The requests that wait at the members' gates, in the order of arrival."""
+        self._catch_up()
+        return tuple(request for _, request in self._at_the_door)
+
+    def _door(self) -> list[tuple[int, RequestSubmitted]]:
+        """The waiting requests whose member can take them."""
+        world = self._world
+        return [
+            (member, one)
+            for member, one in self._at_the_door
+            if world.alive(member) and not world.paused(member)
+            if "received" not in world.machine(member).held
+        ]
+
+    # -- going on -------------------------------------------------------------------------------
+
+    @locked
+    def advance(self, ms: int) -> None:
+        """Let `ms` of the members' time pass, with all that is due in it."""
+        self._raise_trouble()
+        super().advance(ms)
+
+    def _next_decision(self) -> Decision | None:
+        """A waiting request goes first: its client has waited while the cluster stood still."""
+        self._catch_up()
+        for member, one in self._door():
+            return Submit(member, one.request_id, one.request)
+        return super()._next_decision()
+
+    def _plan(self, grain: Grain) -> list[Decision]:
+        return self._waiting_request(grain) or super()._plan(grain)
+
+    def _plan_change(self) -> tuple[list[Decision], str]:
+        if request := self._waiting_request(Grain.CHANGE):
+            return request, request[0].text()
+        return super()._plan_change()
+
+    def _waiting_request(self, grain: Grain) -> list[Decision]:
+        """The decisions with which a member takes the request that waits first, if there is one."""
+        self._catch_up()
+        for member, one in self._door():
+            taken: Decision = Submit(member, one.request_id, one.request)
+            trial = self._world.fork()
+            trial.decide(taken)
+            rest = [] if grain is Grain.EFFECT else grains.plan_after_act(trial, member)
+            return [taken, *rest]
+        return []
+
+    def _carry_out(self, decisions: list[Decision]) -> None:
+        """Carry out the decisions; stop at a planned one that has become impossible."""
+        for place, decision in enumerate(decisions):
+            try:
+                self._decide(decision)
+            except Impossible:
+                if place == 0:
+                    raise
+                return
+
+    @contextmanager
+    def _move(self, grain: Grain | None) -> Iterator[None]:
+        """Make the block one move. Real members have no undo."""
+        self._raise_trouble()
+        self._catch_up()
+        before, step = self._world.fork(), self._timeline.step
+        yield
+        if self._timeline.step != step and grain is not None:
+            self._before = before
+            self._history.stop(grain)
+
+    def _raise_trouble(self) -> None:
+        trouble, self._trouble = self._trouble, ""
+        if trouble:
+            raise UserError(trouble)
+
+    def _numbered(self, decisions: list[Decision]) -> list[Decision]:
+        """Give the requests of a scene numbers that no other client has."""
+        return [
+            replace(one, request_id=next(self._cluster.request_ids))
+            if isinstance(one, Submit)
+            else one
+            for one in decisions
+        ]
+
+    def _submit(self, member: int, request: Request, *first: Decision) -> int:
+        number = next(self._cluster.request_ids)
+        with self.lock:
+            self._act(*first, Submit(member, number, request), member=member)
+        return number
+
+    # -- one step -------------------------------------------------------------------------------
+
+    def _decide(self, decision: Decision, verb: str = "") -> None:
+        """Let the members do it, then the simulated copy."""
+        refuse_what_no_server_does(decision)
+        trial, told = self._world.fork(), Noted()
+        trial.observer = lambda world, member, input, effects: told.append((member, input))
+        trial.decide(decision)  # an impossible decision must fail before the members move
+        wanted, decision = decision, self._lockstep.do(decision, self._world, trial, told)
+        noted = self._lockstep.notes()
+        if told and not noted and not isinstance(decision, Crash | Restart | Drop):
+            raise UserError(
+                f"{member_name(told[0][0])} was not told {decision.text()!r}: "
+                "its machine does not answer."
+            )
+        if wanted != decision and trial.now > self._world.now:
+            self._take_in(PassTime(trial.now), verb)  # a lost message took its time, too
+        came = as_decisions(decision, noted)
+        trial.observer = None
+        for one in came:
+            self._take_in(one, verb, trial if came == [wanted] else None)
+        self._lockstep.compare({member for member, _ in noted}, self._world)
+
+    def _catch_up(self) -> None:
+        """Take over what no step decides: clients that left, peers that could not be reached."""
+        cluster, world = self._cluster, self._world
+        for member, place in cluster.places.items():
+            if place.failure is not None and world.alive(member):
+                self._decide(Crash(member))
+                raise UserError(f"{member_name(member)} has stopped: {place.failure}")
+        for member, about in self._thread.do(cluster.by_themselves):
+            decision = decision_of(member, about)
+            try:
+                self._decide(decision)
+            except Impossible:
+                # The simulated copy does not wait for it: nothing comes of it.
+                if not self._world.paused(member):
+                    self._thread.do(cluster.forget, member, about)
+        self._at_the_door = self._thread.do(cluster.at_the_door)
+
+    def _record_what_followed(self) -> None:
+        """Record what members did at their start that the simulated copy does not do by itself."""
+        for decision in followed(self._lockstep.notes()):
+            self._take_in(decision, "")
+
+
+def taking(member: int, request: RequestSubmitted) -> Choice:
+    """The choice to let a member take a waiting request."""
+    who, number = member_name(member), request.request_id
+    taken = Submit(member, number, request.request)
+    return Choice(f"{who} takes c{number}: {request_text(request.request)}", taken, 0)
