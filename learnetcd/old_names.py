@@ -168,6 +168,8 @@ MOVED = {
     "server.held_folder": "server.stepped.held_folder",
     "server.held_cluster": "server.stepped.held_cluster",
     "server.cluster_thread": "server.stepped.cluster_thread",
+    "server.v3.database": "server.database",
+    "server.v3.tokens": "server.tokens",
     "server.v3.asking": "server.v3.member_requests",
     "server.v3.queues": "server.v3.lock_service",
     "session.reader": "session.navigation",

@@ -48,6 +48,7 @@ simulator/disks/disk_faults  simulator/disks/file_disk  simulator/disks/initial_
 simulator/histories/linearizability  simulator/machine  simulator/world_queries  simulator/network
 simulator/request_words  simulator/setup  simulator/timeline  simulator/world
 simulator/histories/history  simulator/interventions  simulator/invariants/*  server/http/connection
+server/http/buffered_socket  server/http/pending_request
 server/http/capture  server/http/reader  server/http/writer  server/transport/link
 server/member_driver  server/http/poller  server/observe/trace_fanout
 verification/model/model_checker  verification/model/moves

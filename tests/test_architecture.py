@@ -319,6 +319,18 @@ def test_no_import_points_against_the_arrows():
     assert imports_against_the_arrows(ROOT) == []
 
 
+def test_only_the_modules_that_assemble_a_server_import_its_v3_api():
+    """`server.v3` builds on the rest of `server`, so any other import of it would be a cycle."""
+    importers = {
+        found.path
+        for found in imports(ROOT)
+        if found.path.startswith("learnetcd/server/")
+        and not found.path.startswith("learnetcd/server/v3/")
+        and f"{found.imported}.".startswith("learnetcd.server.v3.")
+    }
+    assert importers == {"learnetcd/server/server.py", "learnetcd/server/stepped/held_cluster.py"}
+
+
 def test_the_pure_packages_know_no_clock_chance_file_or_socket():
     assert impure_imports(ROOT) == []
 

@@ -15,7 +15,6 @@ import os
 import sys
 from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from learnetcd import __version__
 from learnetcd.core.raft.overrides import OURS, Overrides
@@ -24,18 +23,18 @@ from learnetcd.resource_limits import what_ran_out
 from learnetcd.server import journal
 from learnetcd.server.bootstrap.discovery import ClusterIsFull
 from learnetcd.server.data_directory import is_proxy_wanted
+from learnetcd.server.failures import first_cause
 from learnetcd.server.notify import tell_systemd_ready
 from learnetcd.server.observe.recording import Recorder, Start, Write
+from learnetcd.server.observe.trace_stream import Words
 from learnetcd.server.options.configuration import read_settings
 from learnetcd.server.options.help import help_text
 from learnetcd.server.options.setting_sources import WrongUsage
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.server import Server, end_by, serve_until_ended
 from learnetcd.server.transport.peers import Removed
+from learnetcd.server.v2proxy import proxy
 from learnetcd.text import printable_lines, read_text
-
-if TYPE_CHECKING:
-    from learnetcd.server.observe.trace_stream import Words
 
 HELP = {"--help", "-help", "-h"}
 VERSION = {"--version", "-version"}
@@ -92,7 +91,7 @@ def serve_until_stopped(
     for warning in warnings:
         journal.warn(warning)
     try:
-        ended_by = serve_member_or_proxy(settings, parts)
+        ended_by = serve_unwrapping_errors(settings, parts)
     except Removed as error:
         journal.warn(str(error))
         return 0  # after a 1, systemd would start it again
@@ -118,10 +117,18 @@ def serve_until_stopped(
     return 0
 
 
+def serve_unwrapping_errors(settings: Settings, parts: Overrides) -> int:
+    """Serve; if a task fails, raise its own exception instead of a group of exceptions."""
+    try:
+        return serve_member_or_proxy(settings, parts)
+    except ExceptionGroup as group:
+        raise first_cause(group) from group
+
+
 def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
     """Run a member, or a proxy; or a proxy because the cluster is full."""
     if is_proxy_wanted(settings):
-        return serve_proxy(settings)
+        return proxy.serve_until_ended(settings)
     try:
         if settings.record:
             return serve_and_record(settings)
@@ -130,22 +137,14 @@ def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
         if settings.discovery_fallback == "exit":
             raise
         journal.warn(f"{full} Until then, this is a proxy (--discovery-fallback).")
-        return serve_proxy(settings)
-
-
-def serve_proxy(settings: Settings) -> int:
-    """Run a proxy."""
-    from learnetcd.server.v2proxy import proxy  # only proxies load it
-
-    return proxy.serve_until_ended(settings)
+        return proxy.serve_until_ended(settings)
 
 
 def words_of(settings: Settings) -> Words | None:
     """The texts of the trace stream, if there is one."""
     if not settings.trace_stream:
         return None
-    # Only servers with a trace stream load these.
-    from learnetcd.server.observe.trace_stream import Words
+    # The session and the simulator would add almost half to the start of every server.
     from learnetcd.session.real.member_status import status_of
     from learnetcd.simulator.sentences import event_sentence
 

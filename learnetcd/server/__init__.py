@@ -17,6 +17,6 @@ is a timer, a message comes from a socket, and a write ends in a file that must 
 | `local` | a cluster of processes on this machine |
 | `stepped` | real members that the user steps |
 
-Modules, in reading order: `clock`, `journal`, `data_directory`, `waiting_client`, `group_commit`,
-`purging`, `gates`, `member_driver`, `notify`, `server`.
+Modules, in reading order: `clock`, `journal`, `failures`, `data_directory`, `waiting_client`,
+`group_commit`, `database`, `tokens`, `purging`, `gates`, `member_driver`, `notify`, `server`.
 """

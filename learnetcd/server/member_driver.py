@@ -6,7 +6,7 @@
 
 This is the loop of the simulator, but with a real disk, clock and network. One thread steps the
 member, so no lock is needed. What waits for the disk runs in other threads, and its end comes back
-as an input: see `group_commit` for the log, and `v3.database` for snapshots and the v3 store.
+as an input: see `group_commit` for the log, and `database` for snapshots and the v3 store.
 
 **In order.** Effects stand in one queue and are carried out one after the other. An effect may
 cause the next input at once (`Apply` does); the effects of that input go to the end of the queue.
@@ -60,11 +60,11 @@ from learnetcd.core.store.errors import RAFT_INTERNAL, EtcdError
 from learnetcd.etcd.api.meters import Meters
 from learnetcd.etcd.disk.storage import Storage
 from learnetcd.server.clock import Clock
+from learnetcd.server.database import V3Database
 from learnetcd.server.gates import Gate, Gates
 from learnetcd.server.group_commit import GroupCommit
 from learnetcd.server.purging import DiskUse, keep_purging
-from learnetcd.server.v3.database import V3Database
-from learnetcd.server.v3.tokens import Tokens
+from learnetcd.server.tokens import Tokens
 from learnetcd.server.waiting_client import ON_QUESTION, Question, V3Watcher, WaitingClient
 
 WALL_CLOCK_APART_MS = 100
@@ -114,12 +114,12 @@ class MemberDriver:
         """The error that stopped the member."""
         self.observer = observer
         """Called with each input before the member gets it."""
+        self.meters = meters or Meters()
         self.database = V3Database(self)
         self.tokens = tokens or Tokens()
         """What clients of the v3 API show in place of their passwords."""
         self._disk_use = disk_use or DiskUse()
-        self._meters = meters or Meters()
-        self._group_commit = GroupCommit(self, self._meters)
+        self._group_commit = GroupCommit(self, self.meters)
         self._clock = clock or Clock()
         self._request_ids = request_ids
         self._clients: dict[int, WaitingClient] = {}
@@ -348,7 +348,7 @@ class MemberDriver:
                 self.gates.due.then(self.fire_timer, deadline)
                 deadline = self.member.deadline()
             self._read_wall_clock()
-            self._meters.refresh_leader(self.member)
+            self.meters.refresh_leader(self.member)
             wait_ms = tick_ms if deadline is None else min(deadline - now, tick_ms)
             await self._clock.sleep(max(wait_ms, 1))
 

@@ -24,7 +24,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 from functools import partial
 from itertools import count
-from typing import TYPE_CHECKING, cast
+from typing import cast
 from urllib.parse import urlsplit
 
 import trio
@@ -50,6 +50,7 @@ from learnetcd.server.bootstrap import attributes, preflight
 from learnetcd.server.bootstrap.preflight import Cluster
 from learnetcd.server.clock import Clock
 from learnetcd.server.data_directory import Data, is_first_start, make_data, open_data
+from learnetcd.server.failures import log_failed_request
 from learnetcd.server.gates import Gates
 from learnetcd.server.http.client import HttpClient
 from learnetcd.server.http.explain_header import Explaining
@@ -59,19 +60,20 @@ from learnetcd.server.observe import leadership
 from learnetcd.server.observe.process_metrics import usage
 from learnetcd.server.observe.recording import Start, record_nothing
 from learnetcd.server.observe.trace_fanout import TraceFanout
+from learnetcd.server.observe.trace_stream import TraceStream, Words
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.purging import DiskUse
 from learnetcd.server.secure.passwords import Bcrypt
 from learnetcd.server.secure.tls import Tls
 from learnetcd.server.secure.tls_settings import clients_files, peers_files, secured
+from learnetcd.server.tokens import TTL_S, Tokens
 from learnetcd.server.transport.peers import Peers
 from learnetcd.server.v3.compacting import keep_compacting
+from learnetcd.server.v3.gateway import Gateway
+from learnetcd.server.v3.grpc_connection import GrpcConnection
+from learnetcd.server.v3.handlers import V3Api
 from learnetcd.server.v3.keepalive import rules_of
-from learnetcd.server.v3.loading import LateV3Api
-from learnetcd.server.v3.tokens import TTL_S, Tokens
-
-if TYPE_CHECKING:
-    from learnetcd.server.observe.trace_stream import Words
+from learnetcd.server.v3.service import Service
 
 ENDINGS = (signal.SIGTERM, signal.SIGINT)
 CLIENT_PORT, PEER_PORT = 2379, 2380
@@ -124,7 +126,8 @@ class Server:
     peers: Peers
     clients_server: HttpServer
     peers_server: HttpServer
-    v3_api: LateV3Api
+    v3_api: V3Api
+    v3_service: Service
 
 
 def ignore_start(server: Server) -> None:
@@ -265,18 +268,19 @@ def assemble(
     explaining = Explaining(api.handle, listening)
     handle: Handle = explaining.handle
     if settings.trace_stream:
-        from learnetcd.server.observe.trace_stream import TraceStream  # only such servers load it
-
         assert words is not None, "a trace stream needs its texts"
         handle = TraceStream(explaining.handle, driver, listening, words, settings, facts).handle
     clients_server = HttpServer(handle, driver, tls=clients_tls)
-    v3_api = LateV3Api(clients_server, peers, facts, explaining)
-    clients_server.load_handlers = v3_api.load
-    clients_server.largest_message = settings.max_request_bytes + AROUND_REQUEST
-    clients_server.keepalive = rules_of(settings)
     clients_server.descriptors = descriptors_for_clients()
+    v3_api = V3Api(driver, peers, facts, clients_server.slow_workers)
+    largest_message = settings.max_request_bytes + AROUND_REQUEST
+    v3_service = Service(v3_api.handlers, facts.meters, largest_message, rules_of(settings))
+    clients_server.connect_http2 = partial(GrpcConnection, v3_service)
+    gateway = Gateway(v3_service, clients_server, facts.origins, explaining)
     # The answer may be a stream, a type that the API does not know.
-    api.elsewhere = cast("Elsewhere", v3_api.handle)
+    api.elsewhere = cast("Elsewhere", gateway.handle)
+    peers_server = HttpServer(peers.handle, driver, None, peers_tls)
+    peers_server.on_failure = partial(fail_peer_request, driver)
     driver.in_batch = clients_server.poller.in_batch
     return Server(
         settings,
@@ -285,9 +289,18 @@ def assemble(
         driver,
         peers,
         clients_server,
-        peers_server=HttpServer(peers.handle, driver, None, peers_tls),
-        v3_api=v3_api,
+        peers_server,
+        v3_api,
+        v3_service,
     )
+
+
+def fail_peer_request(driver: MemberDriver, path: str, error: Exception) -> None:
+    """Stop the member if it could not take in a Raft message or store a snapshot."""
+    if path in {"/raft", "/raft/snapshot"}:
+        driver.fail(error)
+    else:
+        log_failed_request(path, error)
 
 
 def birth_at(now_ns: int, member_id: int) -> Birth:

@@ -23,6 +23,7 @@ from math import sqrt
 
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import NO_MEMBER
+from learnetcd.core.wire.rpcpb.errors import Code, Status
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -63,6 +64,37 @@ def fsync_histogram() -> Histogram:
 def request_histogram() -> Histogram:
     """From half a millisecond to 2 s, as etcd has it."""
     return Histogram(0.0005, 13)
+
+
+class CallCounts:
+    """The calls of one gRPC method, including those that came through the JSON gateway."""
+
+    def __init__(self) -> None:
+        """Begin at zero."""
+        self.started = 0
+        self.handled: Counter[Code] = Counter()
+        self.received = 0
+        self.sent = 0
+        self.received_bytes = 0
+        self.sent_bytes = 0
+        self.duration = Histogram(0.005, 11)
+        # Prometheus's default buckets, which do not double.
+        self.duration.bounds = (0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0)
+
+    def note_received(self, size: int, messages: int = 1) -> None:
+        """Count request messages of `size` bytes in all."""
+        self.received += messages
+        self.received_bytes += size
+
+    def note_sent(self, size: int) -> None:
+        """Count a response message."""
+        self.sent += 1
+        self.sent_bytes += size
+
+    def note_end(self, status: Status | None, seconds: float) -> None:
+        """Count a finished call; it has no status if the client canceled it."""
+        self.handled[Code.CANCELED if status is None else status.code] += 1
+        self.duration.observe(seconds)
 
 
 class Deliveries:
@@ -126,6 +158,8 @@ class Meters:
     leader_since_ns: int = 0
     """Since when, by the wall clock."""
     leader_changes: int = 0
+    calls: dict[tuple[str, str], CallCounts] = field(default_factory=dict)
+    """By the path of a gRPC method and its type, such as `unary`."""
 
     def answered(self, method: str, status: int, seconds: float) -> None:
         """A request about a key was answered, after so long."""

@@ -54,6 +54,14 @@ class FrameReader:
         """Whether no byte of a next message is there."""
         return not self._buffer
 
+    @property
+    def missing(self) -> int:
+        """How many bytes the next message still lacks; 0 if its length has not arrived."""
+        if len(self._buffer) < HEAD.size:
+            return 0
+        length: int = HEAD.unpack_from(self._buffer)[1]
+        return max(HEAD.size + length - len(self._buffer), 0)
+
     def next(self) -> bytes | None:
         """Take the next message, if all of it is there; `Refused` if it can't be taken."""
         if len(self._buffer) < HEAD.size:

@@ -142,6 +142,7 @@ ALL = (
     call("v3electionpb.Election/Resign", election.ResignRequest, "election/resign"),
     # Health
     call("grpc.health.v1.Health/Check", health.HealthCheckRequest),
+    call("grpc.health.v1.Health/Watch", health.HealthCheckRequest, many=Many.ANSWERS),
 )
 
 METHODS = {method.path: method for method in ALL}

@@ -36,6 +36,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import journal
 from learnetcd.server.bootstrap.discovery import register_and_wait
 from learnetcd.server.bootstrap.resolving import lead_to_the_same, places, wait_for_addresses
+from learnetcd.server.bootstrap.srv import members_from_srv
 from learnetcd.server.http.client import HttpClient, NoAnswer
 from learnetcd.server.options.settings import InitialMember, Settings
 from learnetcd.server.secure.tls import Tls
@@ -67,8 +68,6 @@ async def find_cluster(settings: Settings) -> Cluster:
             replace(settings, initial_cluster=members, initial_cluster_token=settings.discovery)
         )
     if settings.discovery_srv:
-        from learnetcd.server.bootstrap.srv import members_from_srv  # only such members load it
-
         settings = replace(settings, initial_cluster=await members_from_srv(settings))
     cluster = new_cluster(settings)
     await check_that_id_is_new(cluster, settings)

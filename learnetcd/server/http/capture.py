@@ -5,7 +5,7 @@
 
 `learnetcd serve` captures nothing. A session that shows HTTP makes its server use this class.
 
-Of a call of gRPC only the headers are kept: a message has one form, so it can be written again.
+Of a gRPC call only the headers are kept (`v3.capture`).
 
 Passwords are left out of the copies: a whole room may see the screen.
 
@@ -19,13 +19,11 @@ import re
 import socket
 from collections.abc import Mapping
 from dataclasses import dataclass
-from functools import partial
 from typing import TYPE_CHECKING, TypeVar
 
-from learnetcd.core.wire.proto3 import Message
+from learnetcd.etcd.api.http import Submission
 from learnetcd.server.http.connection import Connection
 from learnetcd.server.http.reader import Received
-from learnetcd.server.v3.call import Call, Handler
 from learnetcd.server.waiting_client import ON_QUESTION
 
 if TYPE_CHECKING:
@@ -44,8 +42,6 @@ class Exchange:
     response: bytes = b""
 
 
-SECRETS = ("authorization", "token")
-"""Headers of gRPC that let their reader in."""
 HEADER = re.compile(rb"(?im)^(authorization:)[^\r\n]*")
 ACCOUNTS = re.compile(rb"(?s)^([A-Z]+ /v(?:2|3|3beta)/auth/.*?\r?\n\r?\n).+")
 
@@ -69,18 +65,9 @@ class Capture:
         """Keep an exchange, and drop the oldest."""
         keep(self.exchanges, request_id, exchange)
 
-    def listening(self, handlers: Mapping[str, Handler]) -> dict[str, Handler]:
-        """The same handlers of gRPC; the headers of their calls are kept."""
-        return {path: partial(self._answer, handler) for path, handler in handlers.items()}
-
-    async def _answer(self, handler: Handler, call: Call) -> Message | None:
-        if ":path" in call.metadata:  # not a call of the gateway: that is an exchange
-            headers = {
-                name: "(not shown)" if name in SECRETS else value
-                for name, value in call.metadata.items()
-            }
-            ON_QUESTION.set(lambda request_id, _: keep(self.calls, request_id, headers))
-        return await handler(call)
+    def note_call(self, request_id: int, headers: Mapping[str, str]) -> None:
+        """Keep the headers of a gRPC call, and drop the oldest."""
+        keep(self.calls, request_id, headers)
 
 
 Kept = TypeVar("Kept")
@@ -96,8 +83,6 @@ def keep(kept: dict[int, Kept], request_id: int, new: Kept) -> None:
 class CapturingConnection(Connection):
     """A connection that keeps its bytes."""
 
-    __slots__ = ("_capture", "_exchange", "_request")
-
     def __init__(self, capture: Capture, server: HttpServer, connected: socket.socket) -> None:
         """Serve the client as usual."""
         self._capture = capture
@@ -109,15 +94,19 @@ class CapturingConnection(Connection):
         self._request = (self._request + data)[:MOST_BYTES]
         super()._take(data)
 
-    def _begin(self, received: Received) -> None:
+    def _start(self, received: Received) -> None:
         self._exchange, self._request = Exchange(without_secrets(self._request)), b""
-        exchange, before = self._exchange, self._request_id
+        exchange = self._exchange
         # The gateway asks the member in a task that begins now, with this context.
         asking = ON_QUESTION.set(lambda request_id, _: self._capture.note(request_id, exchange))
-        super()._begin(received)
+        super()._start(received)
         ON_QUESTION.reset(asking)
-        if self._request_id != before:
-            self._capture.note(self._request_id, exchange)
+
+    def _submit(self, submission: Submission) -> int:
+        exchange = self._exchange
+        request_id = super()._submit(submission)
+        self._capture.note(request_id, exchange)
+        return request_id
 
     def _send(self, data: bytes) -> None:
         self._exchange.response = (self._exchange.response + data)[:MOST_BYTES]

@@ -1,26 +1,20 @@
-"""Connection: one client, its requests, and the answers that it still waits for.
+"""Connection: one HTTP/1.1 client, and its requests in order.
 
-               +------------------------------------------------------+
-    bytes ---> | reader ---> the API ---> the member ...  ... answer  | ---> bytes
-               |            (may know)                    (may come)  |
-               +------------------------------------------------------+
+    BufferedSocket ---> reader ---> the handler ---> a response ---> writer ---> BufferedSocket
+                                         |               ^
+                                         +--> PendingRequest, a Stream, or slow work in a thread
 
-A connection reads whenever bytes arrive, even while a request is unanswered. So it notices at once
-when the client goes away. No task waits for an answer: the member, or another part, calls `replied`
-when it has one, and the answer leaves at once or together with others (`poller`). So a read from
-the member's own store goes from socket to socket in one call, and a connection that waits for an
-event costs no more than an idle one.
+A connection reads whenever bytes arrive, even during a request, so it notices at once when the
+client goes away. No task waits for a response. A local read goes from socket to socket in one call,
+and a connection that waits for an event costs no more than an idle one.
 
-**One request at a time.** A client may send many requests without waiting (*pipelining*). They are
-answered in order: the second one starts after the first one is answered, because it may want to see
-the effect of the first.
+**One request at a time.** A client may send many requests without waiting (*pipelining*). Each
+starts after the response to the one before it is sent, because it may depend on that one. This also
+keeps a client that does not read from filling our memory.
 
-**Slow readers.** Bytes that the socket does not take at once wait here, and the client's next
-request waits for them. A client that watches a stream and lets a hundred events pile up gets no
-more events, as in etcd. So no client can fill our memory.
+**Bugs.** An exception in a handler fails its request with status 500 (see `server.failures`).
 
-Source: Go's net/http server.go (one goroutine reads ahead while another answers); etcd 3.4
-etcdserver/api/v2http/client.go, handleKeyWatch; store/watcher.go for the hundred events.
+Source: Go's net/http server.go (one goroutine reads ahead while another responds).
 """
 
 from __future__ import annotations
@@ -32,20 +26,19 @@ from typing import TYPE_CHECKING
 
 import trio
 
-from learnetcd.core.member.request import Answer, Outcome
-from learnetcd.core.store.event import Event
+from learnetcd.etcd.api import responses
 from learnetcd.etcd.api.http import Headers, HttpResponse, Result, SlowWork, Submission
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.http import writer
+from learnetcd.server.http.buffered_socket import BufferedSocket
+from learnetcd.server.http.pending_request import PendingRequest
 from learnetcd.server.http.reader import HttpReader, NotHttp, Received, SpeaksHttp2
 
 if TYPE_CHECKING:
     from learnetcd.server.http.server import HttpServer
 
-READ_BYTES = 1 << 16
 READ_AHEAD_BYTES = 1 << 16
 """How much of a client's next requests is read while it waits for an answer."""
-MOST_UNSENT_EVENTS = 100
 
 HEAD_S = 10
 """The time for the head of a request, from its first byte on."""
@@ -57,10 +50,6 @@ TAKING_S = 60
 """The time for the client to take some bytes of an answer."""
 LINGER_S = 1
 """The time for the client to close, after the last answer."""
-
-
-STOPPED = "etcdserver: server stopped"
-"""The answer to waiting clients when the server stops (etcdserver/errors.go)."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -88,113 +77,66 @@ class Stream:
 class Connection:
     """One client of the server."""
 
-    __slots__ = (
-        "_has_client_finished",
-        "_is_advancing",
-        "_is_listening",
-        "_is_waiting_for_room",
-        "_is_watching",
-        "_received",
-        "_request_id",
-        "_server",
-        "_socket",
-        "_stream",
-        "_submission",
-        "_taken",
-        "_unsent",
-        "certificate_name",
-        "ends",
-        "is_closed",
-        "reader",
-        "since",
-    )
-
     def __init__(self, server: HttpServer, connected: socket.socket) -> None:
-        """Serve the client behind a non-blocking socket."""
-        self._server = server
+        """Serve the client of a non-blocking socket."""
         self.certificate_name = ""
         """The common name of the client's certificate, if a valid one was shown."""
-        self._socket = connected
         self.reader = HttpReader(server.largest_body)
-        self.since = server.now
-        """Since when we wait for the client: for a request, for the rest of one, for its end."""
-        self._received: Received | None = None
-        """The request that is being answered."""
-        self._submission: Submission | None = None
-        """The request to the member that came out of it, with its id."""
-        self._request_id = 0
-        self._stream: Stream | None = None
-        """The component that writes the answer, if there is one."""
-        self._taken: trio.Event | None = None
-        """Set when the client has taken everything, if a task waits for that."""
-        self._is_watching = False
-        """Whether the answer has begun, and goes on with the next event."""
-        self._unsent: list[bytes] = []
-        """Bytes to send at the end of the round, and bytes that the socket did not take yet."""
-        self._is_waiting_for_room = False
-        """Whether a task waits until the socket takes more."""
         self.ends = False
         """Whether this was the last request: the connection ends when everything is sent."""
         self.is_closed = False
+        self._server = server
+        self._active_at = server.now
+        self._received: Received | None = None
+        """The request in progress."""
+        self._pending: PendingRequest | None = None
+        """Set while that request waits for the member."""
+        self._stream: Stream | None = None
+        """Set while another component writes the response."""
+        self._has_begun = False
+        """Whether the head of a streamed response is sent."""
         self._is_advancing = False
-        self._is_listening = True
-        """Whether the poller calls us when bytes arrive."""
         self._has_client_finished = False
         """Whether the client has closed its side."""
-        server.poller.add(connected, self.readable)
+        self.transport = BufferedSocket(
+            server, connected, self._on_data, self.close, self._on_drained
+        )
 
-    # -- reading ------------------------------------------------------------------------------
+    # -- reading requests ---------------------------------------------------------------------
 
-    def readable(self) -> None:
-        """Read the bytes that have arrived; called by the poller."""
-        if self.is_closed:
-            return  # by a call earlier in this round
-        try:
-            data = self._socket.recv(READ_BYTES)
-        except BlockingIOError:
-            return
-        except OSError:
-            self.close()  # it went away
-            return
+    def _on_data(self, data: bytes) -> None:
         if not data:
             # The client may still read: `printf 'GET ...' | nc`.
             self._has_client_finished = True
-            self._stop_reading()
+            self._pause_reading()
         elif not self.ends:  # bytes after the last request are dropped
             self._take(data)
             if self.reader.size > READ_AHEAD_BYTES and self.is_answering:
-                self._stop_reading()
+                self._pause_reading()
 
     def _take(self, data: bytes) -> None:
-        if self.reader.is_between_requests or self._moves:
-            self.since = self._server.now
+        # A body of unlimited size may take any time, as long as it makes progress.
+        is_unlimited = self._server.largest_body is None and self.reader.has_head
+        if self.reader.is_between_requests or is_unlimited:
+            self._active_at = self._server.now
         self.reader.feed(data)
         self._advance()
 
-    @property
-    def _moves(self) -> bool:
-        """Whether only the next piece of a body has a time limit: the whole may take any time."""
-        return self._server.largest_body is None and self.reader.has_head
-
-    def _stop_reading(self) -> None:
-        """Stop reading until everything is answered; a watch ends here."""
-        if self._is_listening:
-            self._is_listening = False
-            self._server.poller.remove(self._socket)
+    def _pause_reading(self) -> None:
+        """Stop reading until all responses are sent; a watch ends here."""
+        self.transport.pause_reading()
         self._resume_or_close()
 
     def _resume_or_close(self) -> None:
-        """While we don't read: decide whether to read again, or to close."""
-        if self._is_listening or self.is_closed:
+        if self.transport.is_reading or self.is_closed:
             return
-        if self._is_watching or self._waits_without_end:
+        if self._has_begun or self._waits_without_end:
             self.close()
         elif not self.is_answering:
             if self._has_client_finished:
                 self.close()
             else:
-                self._is_listening = True
-                self._server.poller.add(self._socket, self.readable)
+                self.transport.resume_reading()
 
     @property
     def _waits_without_end(self) -> bool:
@@ -202,16 +144,19 @@ class Connection:
 
     @property
     def is_answering(self) -> bool:
-        """Whether a request is unanswered, or bytes are unsent."""
-        return self._received is not None or bool(self._unsent)
+        """Whether a request is in progress, or bytes are unsent."""
+        return self._received is not None or self.unsent > 0
 
-    # -- one request after the other ----------------------------------------------------------
+    def _on_drained(self) -> None:
+        is_idle = self._received is None and not self.reader.wants_to_be_told_to_continue
+        if is_idle and not self.ends:
+            self._advance()
 
     def _advance(self) -> None:
-        """Start the next request, and the one after it, as long as each is answered at once."""
+        """Start the next request, and the one after it, as long as each completes at once."""
         if self._is_advancing:
-            return  # called by an answer to one of these
-        if self.reader.is_between_requests and self._is_listening:
+            return  # called by the response to one of these
+        if self.reader.is_between_requests and self.transport.is_reading:
             return  # nothing is there, and the poller calls us when bytes arrive
         self._is_advancing = True
         try:
@@ -219,37 +164,44 @@ class Connection:
                 received = self.reader.next()
                 if received is None:
                     break
-                self._begin(received)
+                self._start(received)
             if self.reader.wants_to_be_told_to_continue:
                 self._send(writer.CONTINUE)
         except NotHttp as refused:
-            self.ends = True
-            if isinstance(refused, SpeaksHttp2) and self._server.has_handlers():
-                self._hand_over()
-            else:
-                self._send_refusal(refused.response)
+            self._reject(refused)
+        except Exception as error:
+            self.fail(error)
         finally:
             self._is_advancing = False
         self._resume_or_close()
 
-    def _hand_over(self) -> None:
-        """Leave the client to a connection that speaks HTTP/2."""
-        self._server.poller.remove(self._socket)
-        self.is_closed = True
-        self._server.nursery.start_soon(
-            self._server.speak_http2, self._socket, self.certificate_name, self.reader.unread
-        )
-        self._server.forget(self)
+    def _reject(self, refused: NotHttp) -> None:
+        """End the connection, or hand it over if the client speaks HTTP/2."""
+        if isinstance(refused, SpeaksHttp2) and self._server.connect_http2 is not None:
+            self.is_closed = self.ends = True
+            self._server.upgrade(self.transport.detach(), self.certificate_name, self.reader.unread)
+            self._server.forget(self)
+            return
+        self.ends = True
+        if refused.response is not None:
+            self._send(writer.whole(refused.response, None, keep_alive=False))
+        self._end_when_sent()
 
-    def _begin(self, received: Received) -> None:
+    # -- handling one request -----------------------------------------------------------------
+
+    def _start(self, received: Received) -> None:
         self._received = received
         request = received.request
         if self.certificate_name:
             request = replace(request, certificate_name=self.certificate_name)
-        self._continue_with(self._server.handle(request))
+        try:
+            self.continue_with(self._server.handle(request))
+        except Exception as error:
+            self.fail(error)
 
-    def _continue_with(self, result: Result | Stream) -> None:
-        """Send the response, or do the work that comes before it."""
+    def continue_with(self, result: Result | Stream) -> None:
+        """Send the response, or start the work that comes before it."""
+        self._pending = None
         if isinstance(result, HttpResponse):
             self.respond(result)
         elif isinstance(result, Stream):
@@ -261,204 +213,131 @@ class Connection:
         elif isinstance(result, SlowWork):
             self._server.nursery.start_soon(self._work, result)
         else:
-            self._ask(result)
+            self._submit(result)
 
-    def _ask(self, submission: Submission) -> None:
-        self._submission = submission
-        driver = self._server.driver
-        assert driver is not None, "only a server with a member submits requests"
-        self._request_id = driver.next_request_id()
-        driver.submit(self._request_id, submission.request, self, submission.timeout_ms)
-
-    def replied(self, answer: Answer) -> None:
-        """The member has answered: during `submit`, or later."""
-        assert self._submission is not None, "an answer without a request"
-        response = self._submission.respond(answer)
-        if answer.outcome is Outcome.WAITING:
-            assert isinstance(response, HttpResponse), "a watch starts with its head"
-            self.begin(response)
-        else:
-            self._submission = None
-            self._continue_with(response)
+    def _submit(self, submission: Submission) -> int:
+        """Submit a request to the member, and return its id."""
+        assert self._server.driver is not None, "only a server with a member submits requests"
+        pending = self._pending = PendingRequest(self, self._server.driver, submission)
+        pending.submit()
+        return pending.id
 
     async def _work(self, slow: SlowWork) -> None:
-        """Do slow work in a thread, then go on, if the client is still there."""
-        then = await trio.to_thread.run_sync(slow.work, limiter=self._server.slow_workers)
-        if not self.is_closed:
-            self._continue_with(then())
+        """Do slow work in a thread, then go on if the client is still there."""
+        path = self._path
+        try:
+            then = await trio.to_thread.run_sync(slow.work, limiter=self._server.slow_workers)
+            if not self.is_closed:
+                self.continue_with(then())
+        except Exception as error:
+            if self.is_closed:
+                self._server.on_failure(path, error)
+            else:
+                self.fail(error)
+
+    @property
+    def _path(self) -> str:
+        return "" if self._received is None else self._received.request.path
+
+    def fail(self, error: Exception) -> None:
+        """Report a bug, and respond with status 500; disconnect if it is too late for that."""
+        self._server.on_failure(self._path, error)
+        if self._received is None or self._has_begun:
+            self.close()
+        else:
+            self._cancel_pending()
+            self.respond(responses.message(500, "Internal Server Error"))
+
+    # -- responding ---------------------------------------------------------------------------
 
     def respond(self, response: HttpResponse) -> None:
         """Send a whole response, and go on; nothing, if the client has gone."""
         if self.is_closed:
             return
         assert self._received is not None, "a response to nothing"
-        keep_alive = self._keeps_alive()
+        keep_alive = self._received.keep_alive and not self._server.is_stopping
         self._send(writer.whole(response, self._received, keep_alive))
-        self._go_on(keep_alive)
-
-    def _keeps_alive(self) -> bool:
-        assert self._received is not None, "nothing was asked"
-        return self._received.keep_alive and not self._server.is_stopping
-
-    def _go_on(self, keep_alive: bool) -> None:
-        """The request is answered: start the next one, or end."""
-        self._received = self._submission = None
-        self._is_watching = False
-        if self._stream is not None:
-            self._end_stream()
-        self.since = self._server.now
-        if keep_alive:
-            self._advance()
-        else:
-            self.ends = True
-            self._end_when_sent()
-
-    # -- watching -----------------------------------------------------------------------------
+        self._complete(keep_alive)
 
     def begin(self, response: HttpResponse) -> None:
-        """Send the head, so that the client knows that its request has arrived; events follow."""
+        """Send the head of a streamed response; `write` and `finish` send the rest."""
         if self.is_closed:
             return
         assert self._received is not None, "a response to nothing"
-        self._is_watching = True
-        keep_alive = self._keeps_alive() and self._received.may_have_chunks
-        self._send(writer.head_of_chunks(response, self._received, keep_alive))
+        head = writer.head_of_chunks(response, self._received, self._outlives_stream())
+        self._has_begun = True
+        self._send(head)
 
-    def notified(self, event: Event | None, done: bool) -> None:
-        """An event for the watching client; None if the event was lost."""
-        assert self._submission is not None, "a notice without a watch"
-        assert self._submission.notice is not None, "a notice without a watch"
-        piece = None if event is None else self._submission.notice(event)
-        if piece is not None:
-            self._send_piece(piece)
-        if len(self._unsent) >= MOST_UNSENT_EVENTS:
-            self._send_some()  # all of them may be of this round
-        may_not_see_it = event is not None and piece is None
-        if (may_not_see_it or len(self._unsent) >= MOST_UNSENT_EVENTS) and not done:
-            self._cancel_request()
-            done = True
-        if done:
-            self.finish()
+    def write(self, piece: bytes) -> None:
+        """Send a piece of a streamed response."""
+        if self.is_closed:
+            return
+        assert self._received is not None, "a piece without a request"
+        self._send(writer.chunk(piece) if self._received.may_have_chunks else piece)
+
+    def finish(self) -> None:
+        """End a streamed response."""
+        if self.is_closed:
+            return
+        assert self._received is not None, "an end without a request"
+        keep_alive = self._outlives_stream()
+        if self._received.may_have_chunks:
+            self._send(writer.LAST_CHUNK)
+        self._complete(keep_alive)
+
+    def _outlives_stream(self) -> bool:
+        """Without chunks, only the end of the connection can end the body."""
+        received = self._received
+        assert received is not None, "there is no request"
+        return received.may_have_chunks and received.keep_alive and not self._server.is_stopping
 
     @property
     def unsent(self) -> int:
         """How many pieces the client has not taken yet."""
-        return len(self._unsent)
-
-    def write(self, piece: bytes) -> None:
-        """Send a piece of a stream."""
-        assert self._received is not None or self.is_closed, "a piece without a request"
-        if not self.is_closed:
-            self._send_piece(piece)
-
-    def _send_piece(self, piece: bytes) -> None:
-        assert self._received is not None, "a piece without a request"
-        has_chunks = self._received.may_have_chunks
-        self._send(writer.chunk(piece) if has_chunks else piece)
+        return self.transport.unsent_writes
 
     async def taken(self) -> None:
         """Wait until the client has taken everything, or is gone, so that nothing piles up."""
-        if self._unsent:
-            self._taken = self._taken or trio.Event()
-            await self._taken.wait()
+        await self.transport.drained()
 
-    def finish(self) -> None:
-        """End a streamed answer."""
-        if self.is_closed:
-            return
-        assert self._received is not None, "an end without a request"
-        has_chunks = self._received.may_have_chunks
-        keep_alive = has_chunks and self._keeps_alive()
-        if has_chunks:
-            self._send(writer.LAST_CHUNK)
-        self._go_on(keep_alive)
+    def _send(self, data: bytes) -> None:
+        self.transport.write(data)
+
+    def _complete(self, keep_alive: bool) -> None:
+        """The response is written: start the next request, or end."""
+        self._received = self._pending = None
+        self._has_begun = False
+        self._end_stream()
+        self._active_at = self._server.now
+        if keep_alive:
+            self._advance()
+        else:
+            self._end_when_sent()
 
     def _end_stream(self) -> None:
         stream, self._stream = self._stream, None
         if stream is not None:
             stream.ended(self)
 
-    # -- sending ------------------------------------------------------------------------------
-
-    def _send_refusal(self, response: HttpResponse | None) -> None:
-        if response is not None:
-            self._send(writer.whole(response, None, keep_alive=False))
-        self._end_when_sent()
-
-    def _send(self, data: bytes) -> None:
-        """Send this at the end of the round, after everything that is unsent."""
-        if self.is_closed:
-            return
-        self._unsent.append(data)
-        if len(self._unsent) == 1 and not self._is_waiting_for_room:
-            self._server.poller.at_the_end(self._send_all)
-
-    def _send_all(self) -> None:
-        """Send what the socket takes now; a task sends the rest."""
-        self._send_some()
-        if self._unsent:
-            self._is_waiting_for_room = True
-            self.since = self._server.now
-            self._server.nursery.start_soon(self._send_rest)
-        else:
-            self._after_sending()
-
-    def _send_some(self) -> None:
-        data = b"".join(self._unsent)
-        try:
-            sent = self._socket.send(data)
-        except BlockingIOError:
-            return
-        except OSError:
-            self.close()  # it went away
-            return
-        self._unsent = [data[sent:]] if sent < len(data) else []
-        self.since = self._server.now
-
-    async def _send_rest(self) -> None:
-        """Send the rest, as the socket takes it."""
-        while self._unsent:
-            try:
-                await trio.lowlevel.wait_writable(self._socket)
-            except trio.ClosedResourceError:
-                return
-            self._send_some()
-        self._is_waiting_for_room = False
-        self._after_sending()
-
-    def _after_sending(self) -> None:
-        """Everything is sent: start the next request if it is there, or end."""
-        if self._taken is not None:
-            self._taken.set()
-            self._taken = None
-        if self.ends:
-            self._end_when_sent()
-        elif self._received is None and not self.reader.wants_to_be_told_to_continue:
-            self._advance()
-
-    def _end_when_sent(self) -> None:
-        """Tell the client that nothing more comes. What it still sends is read and dropped.
-
-        If we closed at once, with unread bytes of the client, its machine would drop our last
-        bytes, too (RFC 9112 §9.6).
-        """
-        if self._unsent or self.is_closed:
-            return
-        self.since = self._server.now
-        try:
-            self._socket.shutdown(socket.SHUT_WR)
-        except OSError:
-            self.close()
+    def _cancel_pending(self) -> None:
+        pending, self._pending = self._pending, None
+        if pending is not None:
+            pending.cancel()
 
     # -- the end ------------------------------------------------------------------------------
 
     @property
+    def since(self) -> int:
+        """Since when we wait for the client: for a request, for the rest of one, for its end."""
+        return max(self._active_at, self.transport.sent_at)
+
+    @property
     def timeout_s(self) -> int | None:
         """How long the client may keep us waiting now; None while it waits for us."""
-        if self.ends:
-            return LINGER_S if not self._unsent else TAKING_S
-        if self._unsent:
+        if self.unsent:
             return TAKING_S
+        if self.ends:
+            return LINGER_S
         if self._received is not None:
             return None
         if self.reader.is_between_requests:
@@ -470,52 +349,41 @@ class Connection:
         self.close()
 
     def stop(self) -> None:
-        """End gently."""
-        if self._is_watching:
-            self._cancel_request()
+        """End gracefully."""
+        if self._has_begun:
+            self._cancel_pending()
             self.finish()
         elif self._waits_without_end:
             self.close()
         elif not self.is_answering and self.reader.is_between_requests:
-            self.close()  # no request is under way
+            self.close()  # no request is in progress
         elif self._received is None and not self.ends:
-            self.ends = True
             self._end_when_sent()
 
     def give_up(self) -> None:
-        """Answer an open request: the server stops, and its outcome is unknown."""
-        if self._submission is not None:
-            assert self._server.driver is not None, "it was asked"
-            self._server.driver.give_up(self._request_id, STOPPED)
+        """Fail a request that still waits for the member: the server stops."""
+        if self._pending is not None:
+            self._pending.give_up()
 
     @property
     def address(self) -> str:
         """The client's address; "" if it is gone already."""
         try:
-            return str(self._socket.getpeername()[0])
+            return str(self.transport.raw.getpeername()[0])
         except OSError:
             return ""
 
-    def _cancel_request(self) -> None:
-        """Cancel the request to the member."""
-        if self._submission is not None:
-            assert self._server.driver is not None, "it was asked"
-            self._server.driver.cancel(self._request_id)
+    def _end_when_sent(self) -> None:
+        self.ends = True
+        self.transport.shut_down()
 
     def close(self) -> None:
-        """Close at once, even if an answer is unsent."""
+        """Close at once, even if a response is unsent."""
         if self.is_closed:
             return
         self.is_closed = self.ends = True
         self._server.forget(self)
-        self._cancel_request()
-        self._submission = None
+        self._cancel_pending()
         self._end_stream()
         self._received = None
-        self._unsent.clear()
-        if self._taken is not None:
-            self._taken.set()
-        if self._is_listening:
-            self._server.poller.remove(self._socket)
-        trio.lowlevel.notify_closing(self._socket)
-        self._socket.close()
+        self.transport.close()

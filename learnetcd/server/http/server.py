@@ -18,24 +18,19 @@ import errno
 import socket
 import sys
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, TypeAlias
+from typing import Protocol, TypeAlias
 
 import trio
 
 from learnetcd.etcd.api.http import LARGEST_FORM, HttpRequest, Result
-from learnetcd.etcd.v3.frames import LARGEST_MESSAGE
 from learnetcd.server import journal
+from learnetcd.server.failures import log_failed_request
 from learnetcd.server.http.connection import Connection, Stream
 from learnetcd.server.http.poller import Poller
 from learnetcd.server.http.task_pool import TaskPool
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.secure.tls import NotTrusted, SecuredSocket, Tls, common_name
 from learnetcd.server.secure.tls_errors import why
-from learnetcd.server.v3.keepalive import Keepalive
-
-if TYPE_CHECKING:
-    from learnetcd.server.v3.call import Handler
-    from learnetcd.server.v3.grpc_connection import GrpcConnection
 
 LOOK_AROUND_S = 1
 ANSWERS_S = 1
@@ -52,6 +47,31 @@ NO_MORE_FILES = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 
 Handle: TypeAlias = "Callable[[HttpRequest], Result | Stream]"
 """Answers a request."""
+
+
+class Http2Connection(Protocol):
+    """What the server needs of a connection that speaks HTTP/2; see `Connection` for each part."""
+
+    since: int
+
+    @property
+    def timeout_s(self) -> float:
+        """How long the client may keep us waiting now."""
+
+    def take(self, data: bytes) -> None:
+        """Process bytes from the client."""
+
+    def time_is_up(self) -> None:
+        """The client has kept us waiting for too long."""
+
+    def stop(self) -> None:
+        """End gracefully."""
+
+    def give_up(self) -> None:
+        """Fail the requests in progress."""
+
+    def close(self) -> None:
+        """Close at once."""
 
 
 class HttpServer:
@@ -73,16 +93,15 @@ class HttpServer:
         self.driver = driver
         self.largest_body = largest_body
         self.tls = tls
-        self.handlers: dict[str, Handler] = {}
-        """The calls of gRPC that are answered, by path."""
-        self.load_handlers: Callable[[], None] = lambda: None
-        """Called before they are needed."""
-        self.largest_message = LARGEST_MESSAGE
-        """Bytes of a message of gRPC that a client may send."""
-        self.keepalive = Keepalive()
+        self.connect_http2: Callable[[HttpServer, socket.socket, str], Http2Connection] | None = (
+            None
+        )
+        """Makes the connection of an HTTP/2 client, given the name in its certificate."""
+        self.on_failure: Callable[[str, Exception], None] = log_failed_request
+        """Called with the path of a request whose handler raised an exception."""
         self.descriptors = sys.maxsize
         """Clients get the file descriptors below this number; the others are the member's."""
-        self.connections: dict[Connection | GrpcConnection, None] = {}
+        self.connections: dict[Connection | Http2Connection, None] = {}
         """In order of arrival."""
         self.now = 0
         """Seconds on a clock that moves once a second, when connections are checked."""
@@ -167,29 +186,18 @@ class HttpServer:
         if self.is_stopping:
             connection.stop()
         elif isinstance(connected, SecuredSocket):
-            connection.readable()  # the first request may have come with the last of the handshake
+            connection.transport.readable()  # a request may have come with the handshake
 
-    def has_handlers(self) -> bool:
-        """Whether it answers calls of gRPC; if not, HTTP/2 is not spoken."""
-        self.load_handlers()
-        return bool(self.handlers)
-
-    async def speak_http2(
-        self, connected: socket.socket, certificate_name: str, data: bytes
-    ) -> None:
+    def upgrade(self, connected: socket.socket, certificate_name: str, data: bytes) -> None:
         """Serve a client whose first bytes were those of HTTP/2."""
-        try:
-            grpc_connection = await trio.to_thread.run_sync(import_grpc)
-        except trio.Cancelled:
-            connected.close()  # or the client would wait for this server for ever
-            raise
-        connection = grpc_connection(self, connected, certificate_name)
+        assert self.connect_http2 is not None, "this server does not speak HTTP/2"
+        connection = self.connect_http2(self, connected, certificate_name)
         self.connections[connection] = None
         connection.take(data)
         if self.is_stopping:
             connection.stop()
 
-    def forget(self, connection: Connection | GrpcConnection) -> None:
+    def forget(self, connection: Connection | Http2Connection) -> None:
         """A connection has ended."""
         del self.connections[connection]
         if self.is_stopping and not self.connections:
@@ -227,16 +235,6 @@ class HttpServer:
     async def _wait_until_all_gone(self) -> None:
         if self.connections:
             await self._all_gone.wait()
-
-
-def import_grpc() -> type[GrpcConnection]:
-    """Import what speaks HTTP/2: many servers never need it.
-
-    It takes a moment, so it is work for a thread, and the other clients go on.
-    """
-    from learnetcd.server.v3.grpc_connection import GrpcConnection
-
-    return GrpcConnection
 
 
 class SecuredListener(socket.socket):

@@ -27,6 +27,7 @@ from typing import Any
 import trio
 
 from learnetcd.errors import UserError
+from learnetcd.server.failures import first_cause
 from learnetcd.server.http.client import ClientConnection, HttpClient, NoAnswer
 from learnetcd.server.secure.credentials import Credentials
 
@@ -109,7 +110,7 @@ class Attachment:
                     nursery.cancel_scope.cancel()
                 self._note_change(place, "it ended the connection")
             except* (NoAnswer, ValueError, TypeError, RecursionError) as problems:
-                self._note_change(place, str(first_of(problems)))
+                self._note_change(place, str(first_cause(problems)))
             place.watcher, place.wants_keys = 0, True
             await trio.sleep(RETRY_S)
 
@@ -212,11 +213,3 @@ async def lines(connection: ClientConnection) -> AsyncGenerator[bytes, None]:
                 yield line
         if len(begun) > LONGEST_LINE:
             raise NoAnswer(f"it sent a line of more than {LONGEST_LINE} bytes")
-
-
-def first_of(problems: BaseExceptionGroup[Any]) -> BaseException:
-    """The first of several errors: each of them is reason enough."""
-    problem: BaseException = problems
-    while isinstance(problem, BaseExceptionGroup):
-        problem = problem.exceptions[0]
-    return problem

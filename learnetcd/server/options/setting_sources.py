@@ -22,6 +22,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping, Sequence
 
+import yaml
+
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.options.environment_file import from_environment_file
@@ -246,8 +248,6 @@ def load_yaml(path: str, text: str) -> dict[object, object]:
         if HAS_VARIABLES.search(text)
         else ""
     )
-    import yaml  # slow to load, and rarely needed
-
     try:
         loaded = yaml.safe_load(text)
     except yaml.YAMLError as error:

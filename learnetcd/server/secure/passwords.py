@@ -18,6 +18,8 @@ etcdserver/api/v2auth/auth.go, passwordStore.
 
 from __future__ import annotations
 
+import bcrypt
+
 from learnetcd.core.mvcc.passwords import bytes_that_count
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import journal
@@ -32,14 +34,10 @@ class Bcrypt:
 
     def hashed(self, password: str) -> str:
         """The hash of a password, with a new salt."""
-        import bcrypt  # only servers with users load it
-
         return bcrypt.hashpw(bytes_that_count(password), bcrypt.gensalt(self.cost, b"2a")).decode()
 
     def matches(self, password: str, kept: str) -> bool:
         """Whether the hash belongs to this password."""
-        import bcrypt
-
         try:
             return bcrypt.checkpw(bytes_that_count(password), kept.encode())
         except ValueError:

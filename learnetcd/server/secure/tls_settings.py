@@ -20,6 +20,7 @@ from urllib.parse import urlsplit
 from learnetcd.errors import UserError
 from learnetcd.server import journal
 from learnetcd.server.options.settings import Settings
+from learnetcd.server.secure.certificates import make_self_signed
 from learnetcd.server.secure.tls import TlsFiles, client_context, server_context
 from learnetcd.server.secure.tls_errors import UnusableCertificate
 from learnetcd.server.secure.tls_trial import clients_refusal
@@ -100,8 +101,6 @@ def with_own_certificates(settings: Settings) -> Settings:
     """Make the certificates of `--auto-tls` and `--peer-auto-tls`, unless they exist."""
     if not (settings.auto_tls or settings.peer_auto_tls):
         return settings
-    from learnetcd.server.secure.certificates import make_self_signed  # only such servers load it
-
     fixtures = Path(settings.data_dir) / "fixtures"
     if settings.auto_tls and not settings.cert_file:
         hosts = sorted(hosts_of(settings.listen_client_urls + settings.advertise_client_urls))

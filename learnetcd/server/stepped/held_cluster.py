@@ -68,6 +68,7 @@ from learnetcd.server.server import Birth, Server
 from learnetcd.server.stepped.held_tasks import TaskAtWork, tasks_below
 from learnetcd.server.v2proxy import proxy as proxies
 from learnetcd.server.v2proxy.proxy import Proxy
+from learnetcd.server.v3.capture import capturing
 
 TIMEOUT_S = 10
 """The longest time that a disk or a socket of this machine may take."""
@@ -248,7 +249,7 @@ class HeldCluster:
 
         server = servers.assemble(settings, data, ports, place.gates, record, birth)
         server.clients_server.connect = partial(CapturingConnection, self.capture)
-        server.clients_server.handlers = self.capture.listening(server.v3_api.handlers)
+        server.v3_service.handlers = capturing(server.v3_service.handlers, self.capture)
         return server
 
     def _is_ready(self, place: Place) -> None:

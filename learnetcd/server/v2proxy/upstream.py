@@ -32,8 +32,9 @@ from urllib.parse import urlsplit
 import httptools
 import trio
 
+from learnetcd.server.http.buffered_socket import READ_BYTES
 from learnetcd.server.http.client import PORTS, NoAnswer, not_connected, within
-from learnetcd.server.http.connection import READ_BYTES, Connection
+from learnetcd.server.http.connection import Connection
 from learnetcd.server.http.response_reader import AnswerReader
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.options.settings import Settings

@@ -9,8 +9,9 @@
 
 | about | pages, in reading order |
 |---|---|
-| a call | `call` `grpc_call` `keepalive` `header_cache` `http2` `grpc_connection` `gateway` |
-| its answer | `member_requests` `tokens` `callers` `accounts` `leases` `watch` |
-| | `lock_service` `members` `maintenance` `handlers` `loading` |
-| without a client | `database` saves the keys; `compacting` forgets old revisions |
+| a call | `call` `service` `grpc_call` `keepalive` `header_cache` `http2` `grpc_connection` |
+| | `gateway` `capture` |
+| its answer | `member_requests` `callers` `accounts` `leases` `watch` `lock_service` `members` |
+| | `maintenance` `health` `handlers` |
+| without a client | `compacting` forgets old revisions |
 """

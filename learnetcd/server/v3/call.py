@@ -8,7 +8,8 @@
         return MemberListResponse(...)
 
 A handler returns its last answer, or None if it has sent all. Or it raises `Refused`; then the
-client gets that status. When the client leaves, or its time is up, the handler is cancelled.
+client gets that status. Any other exception is a bug, and the client gets the status INTERNAL. When
+the client leaves, or its time is up, the handler is cancelled.
 
 A client may speak gRPC (`grpc_call`) or send JSON (`gateway`). A handler does not see which.
 """
@@ -22,7 +23,10 @@ from typing import Self, TypeAlias, TypeVar
 import trio
 
 from learnetcd.core.wire.proto3 import Message
-from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
+from learnetcd.core.wire.rpcpb.errors import DONE, Code, Refused, Status
+from learnetcd.server.failures import first_cause, log_failed_request
+
+INTERNAL_ERROR = Status(Code.INTERNAL, "etcdserver: internal error; the server log has the cause")
 
 
 class Call(ABC):
@@ -70,6 +74,22 @@ class Call(ABC):
 
 Handler: TypeAlias = "Callable[[Call], Awaitable[Message | None]]"
 """Answers the calls of one method."""
+
+
+async def status_of(path: str, handling: Awaitable[None]) -> Status:
+    """Handle a call, and return the status that its client gets."""
+    status = DONE
+    try:
+        await handling
+    except* Refused as refusals:
+        refused = first_cause(refusals)
+        assert isinstance(refused, Refused), "the group has nothing else"
+        status = refused.status
+    except* Exception as bugs:
+        log_failed_request(path, bugs)
+        status = INTERNAL_ERROR
+    return status
+
 
 LARGE = 1 << 16
 """From so many bytes on, a request is read in a thread."""

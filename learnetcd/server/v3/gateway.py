@@ -22,7 +22,6 @@ import trio
 
 from learnetcd.core.member.request import Request
 from learnetcd.core.wire.proto3 import Message
-from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 from learnetcd.etcd.api import responses
 from learnetcd.etcd.api.cors import sharing
@@ -35,7 +34,8 @@ from learnetcd.etcd.v3.services import Method, path_of, unknown
 from learnetcd.server.http.connection import Connection, Stream
 from learnetcd.server.http.explain_header import REQUEST_HEADER, Explaining
 from learnetcd.server.http.server import HttpServer
-from learnetcd.server.v3.call import Call, read_aside
+from learnetcd.server.v3.call import Call, read_aside, status_of
+from learnetcd.server.v3.service import Service
 from learnetcd.server.waiting_client import ON_QUESTION
 
 METADATA = "grpc-metadata-"
@@ -56,8 +56,11 @@ ENDLESS = {
 class Gateway:
     """The pages below `/v3/` and `/v3beta/`."""
 
-    def __init__(self, server: HttpServer, origins: frozenset[str], explaining: Explaining) -> None:
-        """Answer by the handlers of the server; web pages of these origins may read the answers."""
+    def __init__(
+        self, service: Service, server: HttpServer, origins: frozenset[str], explaining: Explaining
+    ) -> None:
+        """Answer by the service's handlers; web pages of these origins may read the answers."""
+        self._service = service
         self._server = server
         self._explaining = explaining
         self._origins = origins
@@ -73,12 +76,13 @@ class Gateway:
             return responses.refusal(404, "Not Found")
         if request.method != "POST":
             return responses.refusal(405, "Method Not Allowed")
-        if method.path not in self._server.handlers:
+        if method.path not in self._service.handlers:
             return refusal(unknown(method.path))
-        longest = int(JSON_IS_LONGER * self._server.largest_message)
+        longest = int(JSON_IS_LONGER * self._service.largest_message)
         if len(request.body) > longest:
             return refusal(too_large(len(request.body), longest))
-        call = JsonCall(self._server, method, request, sharing(self._origins, request))
+        headers = sharing(self._origins, request)
+        call = JsonCall(self._service, self._server, method, request, headers)
         if REQUEST_HEADER in request.headers and not method.many:
             call.explaining = self._explaining
         is_endless = method.path in ENDLESS
@@ -95,7 +99,12 @@ class JsonCall(Call):
     """A call whose requests have all come."""
 
     def __init__(
-        self, server: HttpServer, method: Method, request: HttpRequest, headers: Headers
+        self,
+        service: Service,
+        server: HttpServer,
+        method: Method,
+        request: HttpRequest,
+        headers: Headers,
     ) -> None:
         """`headers`: more of them for the response."""
         self.metadata = {
@@ -106,10 +115,14 @@ class JsonCall(Call):
         if AUTHORIZATION in request.headers:
             self.metadata[AUTHORIZATION] = request.headers[AUTHORIZATION]
         self._server = server
+        self._service = service
+        self._counts = service.counts[method.path]
         self._method = method
         self._body = request.body
         self._requests: deque[Message] = deque()
         self._headers = headers
+        self._response: bytes | None = None
+        """The body of a response with one message."""
         self._scope = trio.CancelScope()
         """Cancelled when the call ends before its handler does."""
         self._ended_by: Status | None = None
@@ -135,21 +148,19 @@ class JsonCall(Call):
     async def _answer(self) -> None:
         if self.explaining is not None:
             ON_QUESTION.set(self._begin_story)
-        answer, status = None, errors.DONE
+        status, began = None, trio.current_time()
+        self._counts.started += 1
         with self._scope:
-            try:
-                await read_aside(self._read, self._body, self._server.slow_workers)
-                answer = await self._server.handlers[self._method.path](self)
-            except Refused as refused:
-                status = refused.status
+            status = await status_of(self._method.path, self._handle())
+        if self._scope.cancel_called:  # perhaps a moment after the handler was done
+            status = self._ended_by
+        self._counts.note_end(status, trio.current_time() - began)
         if self.explaining is not None:
             self._headers = (*self._headers, *self.explaining.header(self._stories))
-        if self._scope.cancel_called:  # perhaps a moment after the handler was done
-            if self._ended_by is None:
-                return
-            status = self._ended_by
-        if answer is not None:
-            self._connection.respond(self._head(to_json(answer).encode()))
+        if status is None:
+            return
+        if self._response is not None:
+            self._connection.respond(self._head(self._response))
         elif status.code is Code.OK:
             self._begin_once()
             self._connection.finish()
@@ -159,9 +170,17 @@ class JsonCall(Call):
         else:
             self._connection.respond(refusal(status, self._headers))
 
+    async def _handle(self) -> None:
+        await read_aside(self._read, self._body, self._server.slow_workers)
+        self._counts.note_received(len(self._body), len(self._requests))
+        answer = await self._service.handlers[self._method.path](self)
+        if answer is not None:
+            self._response = to_json(answer).encode()
+            self._counts.note_sent(len(self._response))
+
     def _read(self, body: bytes) -> None:
         """Keep the requests of a body up to an unreadable one; `Refused` if that is the first."""
-        method, largest = self._method, self._server.largest_message
+        method, largest = self._method, self._service.largest_message
         requests = all_from_json(method.request, body)
         try:
             self._requests.extend(requests if method.many else [next(requests, method.request())])
@@ -201,8 +220,10 @@ class JsonCall(Call):
 
     async def send(self, answer: Message) -> None:
         """Send a line, when the client has taken those before it."""
+        line = f'{{"result":{to_json(answer)}}}\n'.encode()
         self._begin_once()
-        self._connection.write(f'{{"result":{to_json(answer)}}}\n'.encode())
+        self._connection.write(line)
+        self._counts.note_sent(len(line))
         await self._connection.taken()
 
     def end(self, status: Status | None = None) -> None:

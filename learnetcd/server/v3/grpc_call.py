@@ -2,7 +2,8 @@
 
 **Flow control.** The client may send so many bytes as we have allowed, and we allow more only while
 a handler waits for a request. So a client that sends faster than its handler reads has to wait, and
-can't fill our memory.
+can't fill our memory. Once the prefix of a message tells its length, we allow all of the rest: with
+64 KiB at a time, a 1.4 MB put would take 22 round trips.
 
 Differs: a call whose time is up always ends with the status "deadline exceeded"; etcd often says
 "unknown", with the same text. The reason why a message can't be read is told in our own words, and
@@ -20,6 +21,7 @@ from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.protobuf import Malformed
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
+from learnetcd.etcd.api.meters import CallCounts
 from learnetcd.etcd.v3.frames import FrameReader, framed
 from learnetcd.etcd.v3.services import Method
 from learnetcd.server.v3.call import Call, read_aside
@@ -39,6 +41,7 @@ class GrpcCall(Call):
         "_connection",
         "_frames",
         "_unacknowledged",
+        "counts",
         "ended_by",
         "has_begun",
         "has_client_finished",
@@ -55,7 +58,9 @@ class GrpcCall(Call):
         method: Method,
         metadata: Mapping[str, str],
         largest_message: int,
+        counts: CallCounts,
     ) -> None:
+        self.counts = counts
         self._connection = connection
         self.stream_id = stream_id
         """The number of the call on its connection."""
@@ -94,7 +99,9 @@ class GrpcCall(Call):
                 raise Refused(Status(code, "unexpected EOF"))
             self._arrived = trio.Event()
             self.acknowledge()
+            self._connection.expect(self.stream_id, self._frames.missing)
             await self._arrived.wait()
+        self.counts.note_received(len(data))
         return await read_aside(self._decoded, data, self._connection.workers)
 
     def _decoded(self, data: bytes) -> Message:
@@ -127,8 +134,14 @@ class GrpcCall(Call):
 
     async def send(self, answer: Message) -> None:
         """Send one of many answers, as soon as the client has room for it."""
-        await self._connection.write(self, framed(answer.encode()))
+        await self.write(answer)
         self._connection.flush()
+
+    async def write(self, answer: Message) -> None:
+        """Like `send`, but the last bytes leave only with the connection's next `flush`."""
+        data = answer.encode()
+        await self._connection.write(self, framed(data))
+        self.counts.note_sent(len(data))
 
     def end(self, status: Status | None = None) -> None:
         """End the call before its handler does; without a status, the client has left it."""

@@ -5,7 +5,7 @@
     bytes <--- h2 <---------------------------------------------------+
 
 The library `h2` knows the protocol: it makes events out of bytes, and bytes out of what we want to
-say (`http2`). This page moves the bytes, and gives each call to its handler.
+say (`http2`). This module gives each call to its handler.
 
 Answers wait for two things: the client's window, the number of bytes that it allows us to send, and
 the socket. So a client that doesn't read costs us no more than one piece.
@@ -27,7 +27,6 @@ from __future__ import annotations
 import socket
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
 
 import trio
 from h2.errors import ErrorCodes
@@ -45,20 +44,19 @@ from h2.exceptions import ProtocolError
 
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Refused, Status
-from learnetcd.etcd.v3.frames import framed
 from learnetcd.etcd.v3.headers import as_text, is_grpc, timeout_s
 from learnetcd.etcd.v3.services import METHODS, unknown
-from learnetcd.server.http.connection import HEAD_S, LINGER_S, READ_BYTES, TAKING_S
-from learnetcd.server.v3.call import Handler
+from learnetcd.server.http.buffered_socket import BufferedSocket
+from learnetcd.server.http.connection import HEAD_S, LINGER_S, TAKING_S
+from learnetcd.server.http.server import HttpServer
+from learnetcd.server.v3.call import Handler, status_of
 from learnetcd.server.v3.grpc_call import GrpcCall
 from learnetcd.server.v3.http2 import Http2
 from learnetcd.server.v3.keepalive import PingCount
-
-if TYPE_CHECKING:
-    from learnetcd.server.http.server import HttpServer
+from learnetcd.server.v3.service import Service
 
 PIECE = 1 << 16
-"""So many bytes leave at a time."""
+"""So many bytes leave at a time, even if the client allows larger frames."""
 MOST_UNSENT = 1 << 20
 """More than this only piles up if a client asks and asks, and reads nothing."""
 
@@ -66,18 +64,12 @@ MOST_UNSENT = 1 << 20
 class GrpcConnection:
     """One client of the server."""
 
-    # fmt: off
-    __slots__ = (
-        "_h2", "_has_greeted", "_is_pinged", "_is_waiting_for_room", "_pings", "_room",
-        "_server", "_socket", "_unsent", "_written", "calls", "certificate_name", "ends",
-        "is_closed", "since", "workers",
-    )
-    # fmt: on
-
-    def __init__(self, server: HttpServer, connected: socket.socket, certificate_name: str) -> None:
-        """Serve the client behind a non-blocking socket."""
+    def __init__(
+        self, service: Service, server: HttpServer, connected: socket.socket, certificate_name: str
+    ) -> None:
+        """Serve the client of a non-blocking socket."""
+        self._service = service
         self._server = server
-        self._socket = connected
         self.certificate_name = certificate_name
         self.workers = server.slow_workers
         self._h2 = Http2()
@@ -88,38 +80,22 @@ class GrpcConnection:
         self._has_greeted = False
         """Whether the client's settings have arrived: the first that it must send."""
         self._is_pinged = False
-        self._pings = PingCount(server.keepalive)
+        self._pings = PingCount(service.keepalive)
         self._room = trio.lowlevel.ParkingLot()
-        """Calls that wait for the client's window or for the socket."""
+        """Calls that wait for the client's window."""
         self._written = 0
         """Bytes given to h2 since the last `flush`."""
-        self._unsent = b""
-        self._is_waiting_for_room = False
-        """Whether a task waits until the socket takes more."""
         self.ends = False
         """Whether we have said our last word."""
         self.is_closed = False
-        server.poller.add(connected, self.readable)
+        self.transport = BufferedSocket(server, connected, self.take, self.close)
 
     # -- reading ------------------------------------------------------------------------------
 
-    def readable(self) -> None:
-        """Read the bytes that have arrived; called by the poller."""
-        if self.is_closed:
-            return  # by a call earlier in this round
-        try:
-            data = self._socket.recv(READ_BYTES)
-        except BlockingIOError:
-            return
-        except OSError:
-            data = b""  # it went away
-        if data:
-            self.take(data)
-        else:
-            self.close()
-
     def take(self, data: bytes) -> None:
-        """Do what the client says."""
+        """Process bytes from the client; b"" if it has closed its side."""
+        if not data:
+            self.close()
         if self.ends:
             return  # it is late
         self.since = self._server.now
@@ -130,6 +106,9 @@ class GrpcConnection:
                     self._happened(event)
         except ProtocolError:
             self._break_off()  # h2 has written what was wrong
+        except Exception as error:
+            self._server.on_failure("", error)
+            self.close()
         else:
             self.flush()
 
@@ -166,6 +145,12 @@ class GrpcConnection:
             self._h2.acknowledge_received_data(size, stream_id)
             self.flush()
 
+    def expect(self, stream_id: int, size: int) -> None:
+        """Let the client send the remaining bytes of a message all at once."""
+        if size and not self.ends:
+            self._h2.widen_window(stream_id, size)
+            self.flush()
+
     # -- calls --------------------------------------------------------------------------------
 
     def _begin(self, stream_id: int, headers: dict[str, str], *, is_whole: bool) -> None:
@@ -175,15 +160,16 @@ class GrpcConnection:
             if seconds is None or not is_grpc(headers):
                 with suppress(ProtocolError):  # the client may have left it already
                     self._h2.reset_stream(stream_id, ErrorCodes.PROTOCOL_ERROR)
-            elif path not in self._server.handlers:
+            elif path not in self._service.handlers:
                 raise Refused(unknown(path))
             elif self._server.is_stopping:
                 raise Refused(errors.STOPPED)
             else:
-                server = self._server
-                call = GrpcCall(self, stream_id, METHODS[path], headers, server.largest_message)
-                job = partial(self._answer, call, server.handlers[path])
-                call.scope = server.tasks.start_soon(job, seconds)
+                service = self._service
+                method, counts = METHODS[path], service.counts[path]
+                call = GrpcCall(self, stream_id, method, headers, service.largest_message, counts)
+                job = partial(self._answer, call, service.handlers[path])
+                call.scope = self._server.tasks.start_soon(job, seconds)
                 self.calls[stream_id] = call
         except Refused as refused:
             self._finish(stream_id, refused.status, is_whole=is_whole)
@@ -191,15 +177,20 @@ class GrpcConnection:
     async def _answer(self, call: GrpcCall, handler: Handler) -> None:
         """Answer a call, unless the client leaves it, or waits no longer."""
         status = None
+        began = trio.current_time()
+        call.counts.started += 1
         try:
-            answer = await handler(call)
-            if answer is not None:
-                await self.write(call, framed(answer.encode()))
-            status = errors.DONE
-        except Refused as refused:
-            status = refused.status
+            status = await status_of(call.method.path, self._handle(call, handler))
         finally:  # the call may also be cancelled a moment after the handler was done
-            self._conclude(call, call.ended_by if call.scope.cancel_called else status)
+            if call.scope.cancel_called:
+                status = call.ended_by
+            call.counts.note_end(status, trio.current_time() - began)
+            self._conclude(call, status)
+
+    async def _handle(self, call: GrpcCall, handler: Handler) -> None:
+        answer = await handler(call)
+        if answer is not None:
+            await call.write(answer)
 
     def _conclude(self, call: GrpcCall, status: Status | None) -> None:
         """Forget a call; its client gets the status, if there is one."""
@@ -241,59 +232,32 @@ class GrpcConnection:
         at = 0
         while at < len(data):
             await trio.lowlevel.checkpoint_if_cancelled()  # h2 writes to no call that has ended
+            if self.transport.unsent_bytes:
+                await self.transport.drained()
+                continue
             if not call.has_begun:
                 call.has_begun = True
                 self._h2.begin_answer(call.stream_id)
-            size = self._h2.room(call.stream_id)
-            if size > 0 and not self._unsent:
-                self._h2.send_piece(call.stream_id, data[at : at + size])
-                at += size
-                self._written += size
-                self._pings.forgive()
-                if self._written >= PIECE:
-                    self.flush()
-            elif self._written:
+            room = min(self._h2.room(call.stream_id), PIECE)
+            if room <= 0:
                 self.flush()
-            else:
-                self.flush()  # the head may still be here
                 await self._room.park()
+                continue
+            piece = data[at : at + room]
+            self._h2.send_piece(call.stream_id, piece)
+            at += len(piece)
+            self._written += len(piece)
+            self._pings.forgive()
+            if self._written >= PIECE:
+                self.flush()
+                await trio.lowlevel.cancel_shielded_checkpoint()  # other tasks get their turn
 
     def flush(self) -> None:
-        """Send what the socket takes now; a task sends the rest."""
-        if self.is_closed:
-            return
+        """Send what h2 has written."""
         self._written = 0
-        self._unsent += self._h2.data_to_send()
-        if self._unsent and not self._is_waiting_for_room:
-            self._send_some()
-            if self._unsent:
-                self._is_waiting_for_room = True
-                self._server.nursery.start_soon(self._send_rest)
-        if len(self._unsent) > MOST_UNSENT:
+        self.transport.write(self._h2.data_to_send())
+        if self.transport.unsent_bytes > MOST_UNSENT:
             self.close()
-
-    def _send_some(self) -> None:
-        try:
-            sent = self._socket.send(self._unsent)
-        except BlockingIOError:
-            return
-        except OSError:
-            self.close()  # it went away
-            return
-        self._unsent = self._unsent[sent:]
-
-    async def _send_rest(self) -> None:
-        """Send the rest, as the socket takes it."""
-        while self._unsent and not self.is_closed:
-            try:
-                await trio.lowlevel.wait_writable(self._socket)
-            except trio.ClosedResourceError:
-                return
-            self._send_some()
-        self._is_waiting_for_room = False
-        self._room.unpark_all()
-        if self.ends:
-            self._end()
 
     # -- the end ------------------------------------------------------------------------------
 
@@ -301,10 +265,10 @@ class GrpcConnection:
     def timeout_s(self) -> float:
         """How long the client may keep us waiting now."""
         if self.ends:
-            return TAKING_S if self._unsent else LINGER_S
+            return TAKING_S if self.transport.unsent_bytes else LINGER_S
         if not self._has_greeted:
             return HEAD_S
-        rules = self._server.keepalive
+        rules = self._service.keepalive
         return rules.answer_s if self._is_pinged else rules.silence_s
 
     def time_is_up(self) -> None:
@@ -346,12 +310,7 @@ class GrpcConnection:
         """Tell the client that nothing more comes, when it has taken everything."""
         self.ends = True
         self.since = self._server.now
-        if self._unsent or self.is_closed:
-            return
-        try:
-            self._socket.shutdown(socket.SHUT_WR)
-        except OSError:
-            self.close()
+        self.transport.shut_down()
 
     def close(self) -> None:
         """Close at once, even if an answer is unsent."""
@@ -360,7 +319,4 @@ class GrpcConnection:
         self.is_closed = self.ends = True
         self._server.forget(self)
         self._cancel_calls()
-        self._unsent = b""
-        self._server.poller.remove(self._socket)
-        trio.lowlevel.notify_closing(self._socket)
-        self._socket.close()
+        self.transport.close()

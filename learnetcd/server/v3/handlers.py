@@ -27,7 +27,6 @@ from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import NO_LEADER, NOT_FOR_LEARNERS, Code, Refused, Status
-from learnetcd.core.wire.rpcpb.health import HealthCheckResponse, ServingStatus
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.etcd.api.server_info import Facts
 from learnetcd.etcd.v3 import state
@@ -38,6 +37,7 @@ from learnetcd.server.v3 import lock_service
 from learnetcd.server.v3.accounts import AccountService
 from learnetcd.server.v3.call import Call, Handler
 from learnetcd.server.v3.callers import Callers
+from learnetcd.server.v3.health import check_health, watch_health
 from learnetcd.server.v3.leases import keep_alive, time_to_live
 from learnetcd.server.v3.maintenance import (
     defragment,
@@ -104,6 +104,8 @@ class V3Api:
             "Maintenance/Defragment": partial(defragment, driver),
             "Maintenance/Snapshot": partial(snapshot, driver),
             "Maintenance/MoveLeader": partial(move_leader, driver),
+            "grpc.health.v1.Health/Check": check_health,
+            "grpc.health.v1.Health/Watch": watch_health,
             "Auth/Authenticate": accounts.authenticate,
             "Auth/UserAdd": accounts.keep_password,
             "Auth/UserChangePassword": accounts.keep_password,
@@ -120,7 +122,6 @@ class V3Api:
             for name, handler in handlers.items()
         }
         """By path."""
-        self.handlers["/grpc.health.v1.Health/Check"] = check_health
 
     # -- before each call ---------------------------------------------------------------------
 
@@ -180,9 +181,3 @@ class V3Api:
 def has_leader_or_is_late(until_ms: int, member: Member) -> bool:
     """Whether the wait for a leader is over."""
     return member.raft.leader != NO_MEMBER or member.now_ms >= until_ms
-
-
-async def check_health(call: Call) -> Message:
-    """Say that the server runs; `/health` says whether it can do something."""
-    await call.request()
-    return HealthCheckResponse(ServingStatus.SERVING)

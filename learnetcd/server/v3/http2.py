@@ -23,12 +23,14 @@ Source: RFC 9113, sections 4.1 (frames) and 6.9 (windows).
 
 from __future__ import annotations
 
+from contextlib import suppress
 from struct import Struct
 from typing import Any
 
 from h2.config import H2Configuration
 from h2.connection import H2Connection
 from h2.events import Event
+from h2.exceptions import StreamClosedError
 from h2.settings import SettingCodes, Settings
 from h2.stream import StreamInputs
 
@@ -47,8 +49,8 @@ MOST_CALLS = (1 << 32) - 1
 """As in etcd: a client may have any number of watches."""
 LARGEST_HEADERS = H2Connection.DEFAULT_MAX_HEADER_LIST_SIZE
 CONNECTION_WINDOW = 1 << 24
-"""How many bytes all calls together may send before a handler takes some. One call has 64 KiB, so
-a few that wait don't stop the others."""
+"""How many bytes all calls together may send before a handler takes some. A call starts with
+64 KiB, so a few that wait don't stop the others."""
 
 ALL_WELL = trailers(DONE)
 
@@ -76,6 +78,14 @@ class Http2(H2Connection):
         )
         self.initiate_connection()
         self.increment_flow_control_window(CONNECTION_WINDOW)
+
+    def widen_window(self, stream_id: int, size: int) -> None:
+        """Let the client of a call send at least so many bytes without waiting for us."""
+        with suppress(StreamClosedError):  # the client may have left it already
+            stream = self._get_stream_by_id(stream_id)
+            if stream.open and size > stream.inbound_flow_control_window:
+                lacking = size - stream.inbound_flow_control_window
+                self.increment_flow_control_window(lacking, stream_id)
 
     def begin_answer(self, stream_id: int) -> None:
         """Write the headers of an answer."""

@@ -208,7 +208,7 @@ def test_a_watcher_that_does_not_read_never_delays_the_member(
         async with watching.stream() as next_line:
             await next_line()
             (stream,) = (one for one in watching.server.clients_server.connections if one._stream)
-            stream._socket.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4096)
+            stream.transport.raw.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4096)
             with trio.fail_after(TIMEOUT_S):
                 while stream.unsent < 4:  # the sockets still hold more
                     await watching.ask("PUT", "/v2/keys/x", f"value={'v' * 300}")

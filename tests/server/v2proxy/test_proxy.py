@@ -123,7 +123,7 @@ def test_while_a_client_does_not_listen_nothing_piles_up_for_it(tmp_path):
             await eventually(lambda: any(one.unsent for one in world.proxy.server.connections))
             await trio.sleep(0.1)
             (connection,) = world.proxy.server.connections
-            assert sum(map(len, connection._unsent)) < 1 << 20
+            assert connection.transport.unsent_bytes < 1 << 20
             said = b"".join([piece async for piece in stream])
         assert said.count(b"x") == FLOOD
         assert said.endswith(b"0\r\n\r\n")

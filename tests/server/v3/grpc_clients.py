@@ -1,5 +1,6 @@
 """A server for gRPC whose handlers are those of the test, and clients on which h2 speaks."""
 
+from functools import partial
 from typing import Any
 
 import trio
@@ -22,9 +23,12 @@ from learnetcd.core.wire.rpcpb.kv import PutRequest, PutResponse, RangeRequest, 
 from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
 from learnetcd.core.wire.rpcpb.watch import WatchRequest, WatchResponse
 from learnetcd.etcd.api.http import HttpResponse
+from learnetcd.etcd.api.meters import Meters
 from learnetcd.etcd.v3.frames import FrameReader, framed
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.v3.call import Call
+from learnetcd.server.v3.grpc_connection import GrpcConnection
+from learnetcd.server.v3.service import Service
 from tests.processes import TIMEOUT_S
 from tests.server.in_process import InProcess, tests_with
 
@@ -157,7 +161,9 @@ class GrpcInProcess(InProcess):
         super().__init__(
             nursery, HttpServer(lambda request: HttpResponse(200, (), b"a page"), None)
         )
-        self.http.handlers = {RANGE: self.at.range, PUT: self.at.put, WATCH: self.at.watch}
+        handlers = {RANGE: self.at.range, PUT: self.at.put, WATCH: self.at.watch}
+        self.service = Service(dict(handlers), Meters())
+        self.http.connect_http2 = partial(GrpcConnection, self.service)
 
     async def connect(self) -> Client:
         client = Client(await self.open())

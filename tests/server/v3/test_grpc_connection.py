@@ -2,8 +2,6 @@
 
 import socket
 from contextlib import suppress
-from threading import Event
-from unittest.mock import patch
 
 import pytest
 import trio
@@ -17,7 +15,6 @@ from h2.events import (
 from hyperframe.frame import SettingsFrame
 
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
-from learnetcd.server.http import server as http_server
 from learnetcd.server.v3 import grpc_connection
 from tests.processes import TIMEOUT_S
 from tests.server.v3.grpc_clients import PUT, RANGE, WATCH, Client, run
@@ -48,25 +45,8 @@ def test_the_first_bytes_may_come_in_pieces(size):
 
 
 @run
-async def test_http_2_is_imported_while_other_clients_are_served(server):
-    others_are_served = Event()
-
-    def import_slowly() -> type[grpc_connection.GrpcConnection]:
-        assert others_are_served.wait(TIMEOUT_S)
-        return grpc_connection.GrpcConnection
-
-    with patch.object(http_server, "import_grpc", import_slowly):
-        client = await server.connect()
-        stream = await server.open()
-        await stream.send_all(b"GET / HTTP/1.1\r\nHost: h\r\n\r\n")
-        assert b"a page" in await stream.receive_some()
-        others_are_served.set()
-        await client.until(RemoteSettingsChanged)
-
-
-@run
 async def test_without_handlers_http_2_is_not_spoken(server):
-    server.http.handlers = {}
+    server.http.connect_http2 = None
     client = await server.connect()
     assert await client.is_closed()
     assert client.events == []
@@ -110,12 +90,12 @@ async def test_a_silent_client_is_asked_whether_it_is_there(server):
     client = await server.connect()
     await client.answer(await client.call(RANGE, RangeRequest(b"a")))
     (connection,) = server.http.connections
-    assert connection.timeout_s == server.http.keepalive.silence_s
+    assert connection.timeout_s == server.service.keepalive.silence_s
     connection.time_is_up()
-    assert connection.timeout_s == server.http.keepalive.answer_s
+    assert connection.timeout_s == server.service.keepalive.answer_s
     await client.until(PingReceived)
     await client.answer(await client.call(RANGE, RangeRequest(b"a")))
-    assert connection.timeout_s == server.http.keepalive.silence_s
+    assert connection.timeout_s == server.service.keepalive.silence_s
     connection.time_is_up()
     connection.time_is_up()
     assert await client.is_closed()
@@ -126,7 +106,7 @@ async def test_a_client_that_asks_and_never_reads_is_left(server):
     client = await server.connect()
     await client.until(RemoteSettingsChanged)
     (connection,) = server.http.connections
-    connection._socket.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4096)
+    connection.transport.raw.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4096)
     many = SettingsFrame().serialize() * 1000  # each wants an answer
     with pytest.MonkeyPatch.context() as patched, trio.fail_after(TIMEOUT_S):
         patched.setattr(grpc_connection, "MOST_UNSENT", 10_000)

@@ -1,6 +1,6 @@
 """Tokens: how long they are good, and when they are not any more."""
 
-from learnetcd.server.v3.tokens import Tokens
+from learnetcd.server.tokens import Tokens
 
 MINUTE_MS = 60_000
 

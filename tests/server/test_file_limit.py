@@ -1,8 +1,6 @@
-"""A server loads what its clients use, and can do so also when they hold all their files."""
+"""A member keeps a reserve of file descriptors that its clients cannot take."""
 
 import json
-import re
-import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 from http.client import HTTPConnection
@@ -37,27 +35,6 @@ def status(client: HTTPConnection, method: str, path: str, body: str = "") -> in
     with client.getresponse() as response:
         response.read()
         return response.status
-
-
-def test_a_server_for_v2_loads_the_services_of_v3_with_their_first_call(start):
-    server = start(sys.executable, "-X", "importtime", *OURS[1:])
-
-    def loaded() -> set[str]:
-        return set(re.findall(r"^import time:.*\| +(\S+)$", server.said(), re.MULTILINE))
-
-    of_v3 = {"learnetcd.server.v3.handlers", "learnetcd.etcd.v3.services"}
-    unused = {
-        "bcrypt",
-        "h2",
-        "learnetcd.server.v2proxy.proxy",
-        "learnetcd.server.secure.certificates",
-    }
-    with client_of(server) as client:
-        assert status(client, "PUT", "/v2/keys/x?value=1") == 201
-        assert status(client, "GET", "/favicon.ico") == 404
-        assert not loaded() & (of_v3 | unused)
-        assert status(client, "POST", "/v3/kv/put", PUT) == 200
-    assert of_v3 <= loaded()
 
 
 def test_clients_leave_the_member_some_files_and_wait_for_theirs(start):

@@ -1,0 +1,35 @@
+"""Failures: what an unexpected exception stops, and how it is reported.
+
+    in a request handler            that request fails with an internal error; the member goes on
+    in Raft, apply or storage       the member stops (`MemberDriver.fail`)
+
+A handler only reads the member's state and submits requests, so a bug in one cannot corrupt that
+state. An exception in the middle of `member.step` or of a disk write leaves the state unknown, and
+a member that went on could acknowledge writes that it does not have.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from traceback import extract_tb
+
+from learnetcd.server import journal
+
+
+def first_cause(error: BaseException) -> BaseException:
+    """Unwrap the exception groups that trio's nurseries put around an error."""
+    while isinstance(error, BaseExceptionGroup):
+        error = error.exceptions[0]
+    return error
+
+
+def log_failed_request(path: str, error: BaseException) -> None:
+    """Log the exception that made a request fail, and the line that raised it."""
+    cause = first_cause(error)
+    frames = extract_tb(cause.__traceback__)[-1:]
+    journal.error(
+        "a request failed with an internal error",
+        path=path[:200],
+        cause=f"{type(cause).__name__}: {cause}"[:1000],
+        raised_at=[f"{Path(frame.filename).name}:{frame.lineno}" for frame in frames],
+    )

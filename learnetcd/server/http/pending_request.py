@@ -1,0 +1,88 @@
+"""A pending request: an HTTP request that waits for the member.
+
+    submit ---> the member ... replied(answer) ---> the response
+                           ... replied(WAITING) --> the head of a watch
+                           ... notified(event) ---> one chunk of its body
+
+No task waits here. The member driver calls these methods between two steps of the member, so an
+exception in them must not reach the driver: it fails this request only.
+
+A watcher that lets a hundred events pile up gets no more events, as in etcd.
+
+Source: etcd 3.4 etcdserver/api/v2http/client.go, handleKeyWatch; store/watcher.go.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from learnetcd.core.member.request import Answer, Outcome
+from learnetcd.core.store.event import Event
+from learnetcd.etcd.api.http import HttpResponse, Submission
+
+if TYPE_CHECKING:
+    from learnetcd.server.http.connection import Connection
+    from learnetcd.server.member_driver import MemberDriver
+
+MOST_UNSENT_EVENTS = 100
+STOPPED = "etcdserver: server stopped"
+"""The error for waiting clients when the server stops (etcdserver/errors.go)."""
+
+
+class PendingRequest:
+    """One submission to the member, and the connection that gets its response."""
+
+    def __init__(
+        self, connection: Connection, driver: MemberDriver, submission: Submission
+    ) -> None:
+        """Take a request id; `submit` sends the request."""
+        self.id = driver.next_request_id()
+        self._connection = connection
+        self._driver = driver
+        self._submission = submission
+
+    def submit(self) -> None:
+        """Send the request to the member, which may reply at once."""
+        self._driver.submit(self.id, self._submission.request, self, self._submission.timeout_ms)
+
+    def replied(self, answer: Answer) -> None:
+        """Turn the member's answer into a response."""
+        try:
+            result = self._submission.respond(answer)
+            if answer.outcome is Outcome.WAITING:
+                assert isinstance(result, HttpResponse), "a watch starts with its head"
+                self._connection.begin(result)
+            else:
+                self._connection.continue_with(result)
+        except Exception as error:
+            self._connection.fail(error)
+
+    def notified(self, event: Event | None, done: bool) -> None:
+        """Send an event to the watcher; None if the event was lost."""
+        try:
+            self._notify(event, done)
+        except Exception as error:
+            self._connection.fail(error)
+
+    def _notify(self, event: Event | None, done: bool) -> None:
+        connection, notice = self._connection, self._submission.notice
+        assert notice is not None, "an event without a watch"
+        piece = None if event is None else notice(event)
+        if piece is not None:
+            connection.write(piece)
+        if connection.unsent >= MOST_UNSENT_EVENTS:
+            connection.transport.send_now()  # all of them may be of this round
+        may_not_see_it = event is not None and piece is None
+        if (may_not_see_it or connection.unsent >= MOST_UNSENT_EVENTS) and not done:
+            self.cancel()
+            done = True
+        if done:
+            connection.finish()
+
+    def cancel(self) -> None:
+        """Have the member forget the request."""
+        self._driver.cancel(self.id)
+
+    def give_up(self) -> None:
+        """Respond that the server stops, and that the outcome is unknown."""
+        self._driver.give_up(self.id, STOPPED)

@@ -1,0 +1,32 @@
+"""gRPC capture: the headers of each call, for a session that shows them (see `http.capture`).
+
+Messages are not kept: each has only one encoding, so the session can write it again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.server.http.capture import Capture
+from learnetcd.server.v3.call import Call, Handler
+from learnetcd.server.waiting_client import ON_QUESTION
+
+SECRETS = ("authorization", "token")
+"""Headers with credentials: a whole room may see the screen."""
+
+
+def capturing(handlers: Mapping[str, Handler], capture: Capture) -> dict[str, Handler]:
+    """Wrap handlers so that the headers of their calls go to `capture`."""
+    return {path: partial(_handle, capture, handler) for path, handler in handlers.items()}
+
+
+async def _handle(capture: Capture, handler: Handler, call: Call) -> Message | None:
+    if ":path" in call.metadata:  # a gateway call is captured as an HTTP exchange
+        headers = {
+            name: "(not shown)" if name in SECRETS else value
+            for name, value in call.metadata.items()
+        }
+        ON_QUESTION.set(lambda request_id, _: capture.note_call(request_id, headers))
+    return await handler(call)

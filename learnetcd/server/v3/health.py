@@ -1,0 +1,40 @@
+"""gRPC's health service, which load balancers and client libraries poll or watch.
+
+    Check ""        SERVING                  Watch ""        SERVING, and the stream stays open
+    Check "other"   error NOT_FOUND          Watch "other"   SERVICE_UNKNOWN, and it stays open
+
+The empty name means the whole server, and is the only one that etcd registers. It only says that
+the process is up; `/health` says whether the member can commit a request.
+
+Source: gRPC's health checking protocol; etcd 3.4 etcdserver/api/v3rpc/grpc.go.
+"""
+
+from __future__ import annotations
+
+import trio
+
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
+from learnetcd.core.wire.rpcpb.health import HealthCheckRequest, HealthCheckResponse, ServingStatus
+from learnetcd.server.v3.call import Call
+
+
+async def check_health(call: Call) -> Message:
+    """Report the status once."""
+    if await names_a_service(call):
+        raise Refused(Status(Code.NOT_FOUND, "unknown service"))
+    return HealthCheckResponse(ServingStatus.SERVING)
+
+
+async def watch_health(call: Call) -> None:
+    """Report the status, which never changes, and wait until the client leaves."""
+    status = ServingStatus.SERVICE_UNKNOWN if await names_a_service(call) else ServingStatus.SERVING
+    await call.send(HealthCheckResponse(status))
+    await trio.sleep_forever()
+
+
+async def names_a_service(call: Call) -> bool:
+    """Whether the request is about one service instead of the whole server."""
+    request = await call.request()
+    assert isinstance(request, HealthCheckRequest), f"{request} is not a health check"
+    return bool(request.service)

@@ -1,0 +1,174 @@
+"""A bug in a request handler fails that request; one in Raft, apply or storage stops the member."""
+
+import json
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing, suppress
+from http.client import HTTPConnection, HTTPException
+from pathlib import Path
+from typing import Any, NoReturn
+
+import pytest
+import trio
+
+from learnetcd.core.member.request import KeyRequest, Method
+from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
+from learnetcd.etcd.api.http import HttpResponse, SlowWork, Submission
+from learnetcd.server.http.connection import Stream
+from learnetcd.server.v3.call import Call
+from tests.processes import TIMEOUT_S, Process
+from tests.server import http_clients
+from tests.server.http_clients import DONE, EVENT, WAITING
+from tests.server.v3 import grpc_clients
+from tests.server.v3.grpc_clients import PUT, RANGE
+
+GET = KeyRequest(Method.GET, "/x")
+
+
+def bug(*arguments: object) -> NoReturn:
+    raise KeyError("planted")
+
+
+def plant(server: Any, handler: Callable[[], Any]) -> list[tuple[str, Exception]]:
+    """Have `handler` serve /bug; return the list that collects the reported failures."""
+    failures: list[tuple[str, Exception]] = []
+    server.http.handle = lambda it: handler() if it.path == "/bug" else http_clients.handle(it)
+    server.http.on_failure = lambda path, error: failures.append((path, error))
+    return failures
+
+
+# -- HTTP/1.1 ---------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "handler",
+    [
+        bug,
+        lambda: SlowWork(bug),
+        lambda: SlowWork(lambda: bug),
+        lambda: Stream(None, bug, lambda _: None),
+        lambda: HttpResponse(200, (("Name", "\N{SNOWMAN} is not Latin-1"),)),
+    ],
+    ids=["handler", "thread", "after thread", "stream", "writer"],
+)
+def test_a_bug_gives_status_500_and_the_next_request_is_served(handler):
+    @http_clients.run
+    async def test(server):
+        failures = plant(server, handler)
+        client = await server.connect()
+        await client.ask("/bug")
+        await client.ask("/next")
+        said = await client.until("/next ")
+        assert said.startswith("HTTP/1.1 500")
+        assert said.count("HTTP/1.1 200") == 1
+        assert [path for path, _ in failures] == ["/bug"]
+
+    test()
+
+
+@http_clients.run
+async def test_a_bug_in_building_the_response_does_not_reach_the_member_driver(server):
+    plant(server, lambda: Submission(GET, bug))
+    client = await server.connect()
+    await client.ask("/bug")
+    (await server.driver.client(1)).replied(DONE)
+    assert (await client.until("}")).startswith("HTTP/1.1 500")
+
+
+@http_clients.run
+async def test_a_bug_in_a_watch_cancels_it_and_disconnects_its_client(server):
+    failures = plant(server, lambda: Submission(GET, lambda _: HttpResponse(200, ()), notice=bug))
+    client = await server.connect()
+    await client.ask("/bug")
+    watcher = await server.driver.client(1)
+    watcher.replied(WAITING)
+    watcher.notified(EVENT, False)
+    assert not (await client.rest()).endswith("0\r\n\r\n")  # so the client sees an error
+    assert server.driver.cancelled == [1]
+    assert len(failures) == 1
+
+
+# -- gRPC -------------------------------------------------------------------------------------
+
+
+async def raises(call: Call) -> None:
+    bug()
+
+
+async def raises_in_a_task(call: Call) -> None:
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(raises, call)
+
+
+async def returns_no_message(call: Call) -> Any:
+    return object()
+
+
+@pytest.mark.parametrize("handler", [raises, raises_in_a_task, returns_no_message])
+def test_a_bug_gives_the_status_internal_and_other_calls_go_on(handler):
+    @grpc_clients.run
+    async def test(server):
+        server.service.handlers[RANGE] = handler
+        client = await server.connect()
+        put = await client.call(PUT, PutRequest(b"a"))
+        _, last = await client.answer(await client.call(RANGE, RangeRequest(b"a")))
+        assert last["grpc-status"] == "13"
+        server.at.go_on.set()
+        assert (await client.answer(put))[1]["grpc-status"] == "0"
+
+    test()
+
+
+# -- a whole server ---------------------------------------------------------------------------
+
+WITH_A_BUG = """
+import importlib, sys
+from learnetcd.cli.serve import run
+def bug(*arguments): raise KeyError("planted")
+module, name = sys.argv[1].split(":")
+setattr(importlib.import_module(module), name, bug)
+run(sys.argv[2:])
+"""
+
+
+@pytest.fixture
+def start(tmp_path: Path) -> Iterator[Callable[[str], Process]]:
+    with ExitStack() as started:
+
+        def start(broken_function: str) -> Process:
+            server = Process((sys.executable, "-c", WITH_A_BUG, broken_function), tmp_path / "data")
+            started.callback(server.kill)
+            return server
+
+        yield start
+
+
+def post(server: Process, path: str) -> tuple[int, Any]:
+    with closing(HTTPConnection("127.0.0.1", server.port, timeout=TIMEOUT_S)) as client:
+        client.request("POST", path, '{"key":"YQ=="}')
+        with client.getresponse() as response:
+            return response.status, json.load(response)
+
+
+def test_a_bug_behind_the_gateway_is_logged_and_the_member_goes_on(start):
+    server = start("learnetcd.etcd.v3.state:status").wait_until_ready()
+    status, body = post(server, "/v3/maintenance/status")
+    assert (status, body["code"]) == (500, 13)
+    assert post(server, "/v3/kv/put")[0] == 200
+    (line,) = server.complaints()
+    assert "Maintenance/Status" in line
+    assert "KeyError: 'planted'" in line
+
+
+def test_a_bug_in_apply_stops_the_member_and_is_named(start):
+    server = start("learnetcd.core.member.v3_apply:apply").wait_until_ready()
+    with suppress(OSError, HTTPException):
+        post(server, "/v3/kv/put")
+    assert server.exit_code() != 0
+    assert "stopped by KeyError: 'planted'" in server.said()
+
+
+def test_a_failed_background_task_is_named_instead_of_its_exception_group(start):
+    server = start("learnetcd.server.bootstrap.attributes:publish")
+    assert server.exit_code() != 0
+    assert "stopped by KeyError: 'planted'" in server.said()
