@@ -2,6 +2,7 @@
 
 | folder | holds |
 |---|---|
+| `tiny/` | the tiny edition: a whole etcd in 1,000 lines, independent of the rest; start here |
 | `core/` | the textbook: what one member is, as pure functions (Raft, the store, the member) |
 | `etcd/` | etcd's own files, peer protocol and HTTP interface, as values |
 | `server/` | sockets, clock, TLS, proxy, discovery: a member for real |
@@ -11,7 +12,7 @@
 | `client/`, `recipes/`, `ctl/`, `widgets/` | what users import and type |
 | `cli/` | the command line, one page a command |
 
-`docs/architecture.md` has the drawing, and the twenty pages to read first.
+`docs/architecture.md` shows the layers and gives a reading order.
 """
 
 import os

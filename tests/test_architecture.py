@@ -107,6 +107,7 @@ OWNERS = {
     "trio": {
         *("server", "client", "recipes", "recipes.demo"),
         *("verification.fault_injection", "verification.bench", "lectures"),
+        *("tiny", "verification.tiny"),
     },
     "dns": {"server"},
     "prompt_toolkit": {"ctl"},
@@ -180,7 +181,7 @@ def box_of_module(path: str) -> str:
     parts = path.removesuffix(".py").removesuffix("/__init__").split("/")
     if parts[0] in OUTER:
         return parts[0]
-    return "cli" if parts[-1] == "__main__" else box_of(".".join(parts[1:]))
+    return "cli" if parts[1:] == ["__main__"] else box_of(".".join(parts[1:]))
 
 
 def box_of_import(imported: str) -> str | None:

@@ -1,0 +1,42 @@
+"""The tiny edition: a whole etcd that you can read in one sitting.
+
+    python -m learnetcd.tiny --trace
+    curl http://127.0.0.1:2379/v2/keys/greeting -X PUT -d value=hello
+
+etcd is a replicated state machine. Every member has a copy of the same key-value store, and the
+copies stay equal because all members apply the same requests in the same order. A write takes
+this path:
+
+    client -> server -> member -> raft -> wal         the request is appended to the log
+                                  raft <-> peers      a majority stores it: it is committed
+    client <- server <- member <- store               the request is applied
+
+Modules, in reading order:
+
+    `store`      the state machine: keys, compare-and-swap and a history for watches
+    `raft`       consensus: elections, log replication and snapshots, without any I/O
+    `codec`      Raft's records and messages as JSON
+    `wal`        the write-ahead log, which lets a member survive a crash
+    `member`     the loop that connects them: step, save, send, apply
+    `server`     HTTP for clients and peers
+    `__main__`   the command line
+
+This folder imports only the standard library, trio and h11. Copy it under any name, change it,
+and run `python -m NAME` in the parent directory. Speed is not a goal.
+
+What is left out, and where the full edition has it:
+
+    directories, TTLs           learnetcd/core/store/
+    the v3 API, leases          learnetcd/core/mvcc/
+    pre-vote, check-quorum      learnetcd/core/raft/election.py
+    reads that skip the log     learnetcd/core/raft/reads.py
+    membership changes          learnetcd/core/raft/membership.py
+    flow control                learnetcd/core/raft/progress.py
+    one fsync for many writes   learnetcd/server/group_commit.py
+    etcd's file formats         learnetcd/etcd/disk/
+    etcd's peer protocol        learnetcd/etcd/peer/
+    users and roles             learnetcd/core/mvcc/accounts.py
+    TLS, connection limits      learnetcd/server/
+
+A member trusts whatever reaches its peer port, so run it on loopback or on a network you trust.
+"""

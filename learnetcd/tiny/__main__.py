@@ -1,0 +1,160 @@
+"""Run the tiny edition of etcd: one member with --name, or else a process for every member."""
+
+import argparse
+import os
+import shlex
+import signal
+import sys
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+from random import Random
+from urllib.parse import urlsplit
+
+import trio
+
+from .member import Member
+from .raft import Message
+from .server import Address, Handler, handle_client, handle_peer, send_to_peer, serve_connection
+from .wal import Wal, WalError
+
+CLUSTER = "m1=http://127.0.0.1:2380,m2=http://127.0.0.1:2382,m3=http://127.0.0.1:2384"
+OUTBOX_SIZE = 64  # messages queued for one peer; a stalled peer must not stall the member
+
+
+async def run_member(options: argparse.Namespace) -> None:
+    """Assemble a member from its parts, and run all its tasks in one nursery."""
+    name, cluster = options.name, options.initial_cluster
+    peers = [peer for peer in cluster if peer != name]
+    outboxes: dict[str, trio.MemorySendChannel[Message]] = {}
+
+    def send(message: Message) -> None:
+        with suppress(trio.WouldBlock):
+            outboxes[message.receiver].send_nowait(message)
+
+    wal = Wal(options.data_dir or Path("tiny.etcd", name))
+    member = Member(name, peers, wal, send, Printer(options.trace), Random())
+    host, port = options.listen_client_urls or (cluster[name][0], cluster[name][1] - 1)
+    url = format_url((host, port))
+    async with trio.open_nursery() as nursery:
+        for peer in peers:
+            outboxes[peer], outbox = trio.open_memory_channel[Message](OUTBOX_SIZE)
+            nursery.start_soon(send_to_peer, cluster[peer], outbox)
+        await listen(nursery, cluster[name], partial(handle_peer, member))
+        await listen(nursery, (host, port), partial(handle_client, member, url))
+        log(f"{name} serves clients at {url} (process {os.getpid()})")
+        await member.run()
+
+
+async def listen(nursery: trio.Nursery, address: Address, handler: Handler) -> None:
+    """Start accepting connections."""
+    host, port = address
+    try:
+        listeners = await trio.open_tcp_listeners(port, host=host)
+    except OSError as error:
+        raise OSError(f"can't listen on {format_url(address)}: {error}") from None
+    nursery.start_soon(trio.serve_listeners, partial(serve_connection, handler), listeners)
+
+
+async def run_cluster(options: argparse.Namespace) -> None:
+    """Run each member in a process of its own, so that you can kill one and restart it."""
+
+    async def run_process(name: str) -> None:
+        directory = Path(options.data_dir or "tiny.etcd", name)
+        command = [sys.executable, "-m", str(__package__), *sys.argv[1:]]
+        command += [f"--name={name}", f"--data-dir={directory}"]
+        await trio.run_process(command, check=False)
+        log(f"{name} has exited. To restart it: {shlex.join(command)}")
+
+    async with trio.open_nursery() as nursery:
+        for name in options.initial_cluster:
+            nursery.start_soon(run_process, name)
+    raise OSError("all members have exited")
+
+
+async def run_until_signal(options: argparse.Namespace) -> None:
+    """Stop on Ctrl+C or SIGTERM. There is nothing to flush: a member can crash at any time."""
+    with trio.open_signal_receiver(signal.SIGINT, signal.SIGTERM) as signals:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(run_member if options.name else run_cluster, options)
+            await anext(signals)
+            nursery.cancel_scope.cancel()
+
+
+class Printer:
+    """The trace hook. It prints role changes, or every step except repeated heartbeats."""
+
+    def __init__(self, verbose: bool) -> None:
+        self.verbose = verbose
+        self.previous: dict[str, object] = {}
+
+    def __call__(self, member: Member, verb: str, subject: object) -> None:
+        """Print one step."""
+        if isinstance(subject, Message):
+            verb += f" to {subject.receiver}" if verb == "sends" else f" from {subject.sender}"
+            if self.previous.get(verb) == subject:
+                return
+            self.previous[verb], subject = subject, subject.body
+        if self.verbose or verb == "becomes":
+            log(f"{member.raft.name} term {member.raft.term}: {verb} {subject}"[:200])
+
+
+def log(line: str) -> None:
+    """Print a line in one write, because the members may share a terminal."""
+    print(line + "\n", end="", flush=True)
+
+
+def parse_url(text: str) -> Address:
+    """Split `http://HOST:PORT`."""
+    with suppress(ValueError):
+        url = urlsplit(text)
+        if url.scheme == "http" and url.hostname and url.port and url.hostname.encode("idna"):
+            return url.hostname, url.port
+    raise argparse.ArgumentTypeError(f"expected http://HOST:PORT, got {text!r}")
+
+
+def format_url(address: Address) -> str:
+    """Reverse `parse_url`."""
+    host, port = address
+    return f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
+
+
+def parse_cluster(text: str) -> dict[str, Address]:
+    """Split `NAME=URL,NAME=URL,...`."""
+    cluster = {}
+    for item in text.split(","):
+        name, _, url = item.partition("=")
+        if not name or not url or name in cluster:
+            raise argparse.ArgumentTypeError(f"expected NAME=URL with a unique name, got {item!r}")
+        cluster[name] = parse_url(url)
+    return cluster
+
+
+def main() -> None:
+    """Parse the command line and run."""
+    parser = argparse.ArgumentParser(f"python -m {__package__}", description=__doc__)
+    add = parser.add_argument
+    add("--name", help="the member to run")
+    add("--data-dir", type=Path, metavar="DIR", help="default: tiny.etcd/NAME")
+    add("--listen-client-urls", type=parse_url, metavar="URL", help="default: the peer port - 1")
+    add("--initial-cluster", type=parse_cluster, default=CLUSTER, help="default: %(default)s")
+    add("--trace", action="store_true", help="print every step")
+    options = parser.parse_args()
+    if options.name and options.name not in options.initial_cluster:
+        parser.error(f"--name must be one of {', '.join(options.initial_cluster)}")
+    if options.listen_client_urls and not options.name:
+        parser.error("--listen-client-urls applies to one member, so it needs --name")
+    try:
+        trio.run(run_until_signal, options)
+    except* (OSError, WalError) as group:
+        error: BaseException = group
+        while isinstance(error, BaseExceptionGroup):  # each nursery adds a layer
+            error = error.exceptions[0]
+        print(f"error: {error}", file=sys.stderr)
+    else:
+        return
+    sys.exit(1)
+
+
+if __name__ == "__main__":
+    main()

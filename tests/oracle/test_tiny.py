@@ -1,0 +1,39 @@
+"""The real etcdctl against the members of the tiny edition."""
+
+import subprocess
+
+from tests.processes import TIMEOUT_S, environment
+from tests.tiny.cluster import TinyCluster, wait_until
+
+
+def etcdctl(member, *words):
+    return subprocess.Popen(
+        ["etcdctl", f"--endpoints={member.url}", "--timeout=30s", "--total-timeout=30s", *words],
+        env=environment() | {"ETCDCTL_API": "2"},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    )
+
+
+def output(member, *words):
+    return etcdctl(member, *words).communicate(timeout=TIMEOUT_S)[0].strip()
+
+
+def test_etcdctl_sets_gets_swaps_watches_and_removes_through_any_member(tmp_path):
+    with TinyCluster(tmp_path) as cluster:
+        m1, m2, m3 = cluster.members
+        assert output(m1, "set", "/color", "red") == "red"
+        assert output(m2, "get", "--quorum", "/color") == "red"
+        assert output(m2, "get", "/color") == "red"
+        with etcdctl(m2, "watch", "--after-index=1", "/color") as watch:
+            try:
+                refused = output(m3, "set", "--swap-with-value=green", "/color", "blue")
+                assert "101: Compare failed ([green != red])" in refused
+                assert output(m3, "set", "--swap-with-value=red", "/color", "blue") == "blue"
+                assert watch.communicate(timeout=TIMEOUT_S)[0].split()[-1] == "blue"
+            finally:
+                watch.kill()
+        assert "105: Key already exists" in output(m1, "mk", "/color", "again")
+        assert output(m1, "rm", "/color") == "PrevNode.Value: blue"
+        wait_until(lambda: "100: Key not found" in output(m3, "get", "/color"))

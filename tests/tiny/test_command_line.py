@@ -1,0 +1,82 @@
+"""The tiny edition as a program, and as a folder that a student copies."""
+
+import ast
+import doctest
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from learnetcd import tiny
+from learnetcd.tiny import codec, store
+from tests.places import ROOT
+from tests.processes import TIMEOUT_S, free_ports_in_a_row, free_url, url_of
+from tests.tiny.cluster import TINY, request, wait_until
+
+FOLDER = Path(tiny.__file__).parent
+
+
+def test_one_command_starts_three_members_from_a_copied_folder(tmp_path):
+    shutil.copytree(FOLDER, tmp_path / "mine")
+    port = free_ports_in_a_row(6)
+    cluster = ",".join(f"m{n + 1}={url_of(port + 2 * n + 1)}" for n in range(3))
+    command = [sys.executable, "-m", "mine", f"--initial-cluster={cluster}"]
+    log = tmp_path / "log"
+    with log.open("wb") as file, subprocess.Popen(command, cwd=tmp_path, stdout=file) as process:
+        try:
+            wait_until(lambda: log.read_text().count("serves clients") == 3)
+            wait_until(lambda: request(port, "PUT", "/v2/keys/a", "value=1")[0] < 300)
+            wait_until(lambda: request(port + 4, "GET", "/v2/keys/a")[0] == 200)
+        finally:
+            process.terminate()
+    assert process.returncode == 0
+    assert len(list(tmp_path.glob("tiny.etcd/m?/tiny.wal"))) == 3
+    with pytest.raises(ConnectionRefusedError):
+        request(port, "GET", "/v2/keys/a")
+
+
+@pytest.mark.parametrize(
+    ("flag", "code", "words"),
+    [
+        ("--name=m9", 2, "--name must be one of m1"),
+        ("--initial-cluster=m1", 2, "expected NAME=URL"),
+        ("--listen-client-urls=http://127.0.0.1:99999", 2, "expected http://HOST:PORT"),
+        ("--data-dir=corrupt", 1, "line 1 fails its checksum"),
+        ("--data-dir=corrupt/tiny.wal", 1, "File exists"),
+    ],
+)
+def test_a_member_that_cannot_start_says_why(tmp_path, flag, code, words):
+    (tmp_path / "corrupt").mkdir()
+    (tmp_path / "corrupt/tiny.wal").write_text("00000000 {}\n")
+    command = [*TINY, "--name=m1", f"--initial-cluster=m1={free_url()}", flag]
+    ended = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=TIMEOUT_S)
+    assert ended.returncode == code
+    assert words in ended.stderr
+    assert "Traceback" not in ended.stderr
+
+
+def test_it_imports_only_the_standard_library_trio_and_h11():
+    imported = set()
+    for path in FOLDER.glob("*.py"):
+        assert path.stem not in sys.stdlib_module_names
+        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+            if isinstance(node, ast.Import):
+                imported |= {alias.name for alias in node.names}
+            elif isinstance(node, ast.ImportFrom) and node.level != 1:
+                imported.add(node.module)
+    assert {name.split(".")[0] for name in imported} - sys.stdlib_module_names == {"trio", "h11"}
+
+
+def test_each_omission_points_to_a_module_of_the_full_edition():
+    paths = [word for word in tiny.__doc__.split() if word.startswith("learnetcd/")]
+    assert paths
+    assert [path for path in paths if not (ROOT / path).exists()] == []
+
+
+@pytest.mark.parametrize("module", [store, codec])
+def test_the_examples_in_the_docstrings_run(module):
+    result = doctest.testmod(module)
+    assert result.attempted
+    assert not result.failed

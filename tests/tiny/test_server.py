@@ -1,0 +1,121 @@
+"""One process of the tiny edition: etcd's recorded responses, and bad requests."""
+
+import json
+import socket
+from contextlib import closing
+
+import pytest
+
+from tests.conformance.cases import PLAYED
+from tests.conformance.player import Player
+from tests.conformance.servers import SocketServer
+from tests.processes import TIMEOUT_S
+from tests.tiny.cluster import TinyCluster, request
+
+CASES = """
+    set-new set-empty-value set-no-value set-query-value set-plus-is-space set-64k-value
+    create-new create-with-prevvalue update-existing update-keeps-created-index cas-value-ok
+    cas-index-ok cas-index-mismatch cas-both-value-wrong cas-both-wrong cas-empty-prevvalue
+    cas-with-prevexist-true cas-no-value delete-key delete-then-create-index cad-value-ok
+    cad-index-ok cad-index-mismatch cad-empty-prevvalue cad-prevexist-on-delete bad-prevIndex
+    body-odd-pairs watch-set watch-update-has-prevnode watch-create-update-cas watch-cad
+    watch-failed-write-silent watch-past-index watch-far-future-index watch-missing-key-ok
+    watch-under-file watch-same-value-event history-kept-1000 http-expect-continue
+    http-body-in-two-parts
+""".split()  # noqa: SIM905 (a list would take a line for each)
+
+
+class TinyPlayer(Player):
+    """The tiny edition has no directories to list, no statistics and no cluster ID."""
+
+    def get(self, target):
+        return super().get("/v2/keys/absent" if target == "/v2/keys/" else target)
+
+    def shown_headers(self, headers, step):
+        return super().shown_headers(headers | {"x-etcd-cluster-id": ""}, step)
+
+    def wait_until_no_one_watches(self):
+        pass
+
+
+@pytest.fixture(scope="module")
+def member(tmp_path_factory):
+    with TinyCluster(tmp_path_factory.mktemp("tiny"), size=1) as cluster:
+        yield cluster.members[0]
+        assert "Traceback" not in cluster.members[0].output()
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_it_responds_as_etcd_did(member, name):
+    (case,) = (case for case in PLAYED if case["name"] == name)
+    with closing(SocketServer(member)) as server:
+        assert TinyPlayer(server, case).play() == ""
+
+
+@pytest.mark.parametrize(
+    ("method", "target", "body", "status", "words"),
+    [
+        ("GET", "/", None, 404, "/v2/keys/KEY"),
+        ("POST", "/v2/keys/a", "value=1", 405, "GET, PUT, DELETE"),
+        ("PUT", "/v2/keys/", "value=1", 400, "no directories"),
+        ("PUT", "/v2/keys/a/..", "value=1", 400, "no directories"),
+        ("PUT", "/v2/keys/a", "value=1&ttl=5", 400, "does not support"),
+        ("DELETE", "/v2/keys/a?recursive=true", None, 400, "does not support"),
+        ("PUT", "/v2/keys/a", "prevExist=maybe", 400, "prevExist"),
+        ("GET", "/v2/keys/a?wait=true&waitIndex=-1", None, 400, "waitIndex"),
+        ("PUT", "/v2/keys/%ff", "value=1", 400, "utf-8"),
+        ("PUT", "/v2/keys/a", b"value=\xff", 400, "utf-8"),
+        pytest.param("PUT", "/v2/keys/a", "x" * (2**20 + 1), 413, "exceeds", id="too large"),
+    ],
+)
+def test_a_bad_request_gets_a_clear_error(member, method, target, body, status, words):
+    got, error = request(member.port, method, target, body)
+    assert got == status
+    assert words in json.dumps(error)
+
+
+def message(body, **changes):
+    fields = {"type": "Message", "sender": "m9", "receiver": "m1", "term": 1, "body": body}
+    return json.dumps(fields | changes)
+
+
+VOTE = {"type": "RequestVoteReply", "granted": True}
+APPEND = {"type": "AppendEntries", "previous_index": 0, "previous_term": 0, "commit_index": 0}
+
+
+@pytest.mark.parametrize(
+    ("body", "words"),
+    [
+        ("{", "Expecting"),
+        ("[]", "expected a Raft message"),
+        ('{"type": "Raft"}', "expected a Raft record"),
+        pytest.param("[" * 100_000, "expected a Raft record", id="deep"),
+        (message(VOTE, term="1"), "Message.term"),
+        (message(APPEND | {"entries": [1]}), "AppendEntries.entries"),
+        (message(VOTE), "--initial-cluster"),
+    ],
+)
+def test_the_peer_port_rejects_a_malformed_message(member, body, words):
+    status, error = request(member.peer_port, "POST", "/raft", body)
+    assert status == 400
+    assert words in error["message"]
+
+
+@pytest.mark.parametrize(
+    ("data", "status"),
+    [
+        (b"hello\r\n\r\n", b"400"),
+        (b"HEAD /v2/keys/a HTTP/1.1\r\nHost: x\r\n\r\n", b"405"),
+        (b"CONNECT x:1 HTTP/1.1\r\nHost: x\r\n\r\n", b"404"),
+        (b"PUT /v2/keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nval", b"400"),
+        (b"GET /v2/keys/quiet?wait=true HTTP/1.1\r\nHost: x\r\n\r\n", b"200"),
+        (b"GET /v2/keys/absent HTTP/1.0\r\n\r\n", b"404"),
+    ],
+)
+def test_a_connection_ends_when_its_client_stops_sending(member, data, status):
+    with socket.create_connection(("127.0.0.1", member.port), TIMEOUT_S) as client:
+        client.sendall(data)
+        client.shutdown(socket.SHUT_WR)
+        with client.makefile("rb") as response:
+            assert response.read().split()[1] == status
+    assert member.request("GET", "/absent")[0] == 404
