@@ -328,3 +328,10 @@ sys.exit(entry_point.main([]))
         [sys.executable, "-c", script], capture_output=True, check=False, env=buffered
     )
     assert done.returncode == 129
+
+
+@pytest.mark.parametrize("command", ["serve", "ctl"])
+def test_the_help_says_that_a_command_speaks_v3(command: str):
+    assert "v3 API" in next(row.summary for row in COMMANDS if row.words == command)
+    introduction = run_learnetcd(command, "--help").stdout.splitlines()[:6]
+    assert "v3 API" in " ".join(introduction)

@@ -15,8 +15,8 @@ INDENT = " " * 6
 INTRODUCTION = """\
 usage: learnetcd serve [--FLAG=VALUE ...]
 
-Runs one member of etcd. It serves the v2 API of etcd 3.4 to curl, etcdctl and other clients, and
-keeps etcd's own files on the disk. `learnetcd tui` steps the same code.
+Runs one member of etcd. It serves the v2 and v3 APIs of etcd 3.4 to curl, etcdctl and other
+clients, and stores its data in etcd's own file formats. `learnetcd tui` steps the same code.
 
 examples:
   learnetcd serve                                  at http://localhost:2379, data in default.etcd
@@ -28,6 +28,7 @@ examples:
 Then, in another terminal:
   curl http://localhost:2379/v2/keys/greeting -XPUT -d value=hello
   ETCDCTL_API=2 etcdctl get greeting
+  ETCDCTL_API=3 etcdctl put greeting hello
 
 The flags are etcd's, with one dash or two. Each has a variable: --max-wals is ETCD_MAX_WALS.
 """
