@@ -193,9 +193,9 @@ LECTURE, the command lists the lectures.
         words="lab",
         summary="the chapters as notebooks, in JupyterLab",
         story="""\
-Writes a notebook for each chapter into your folder of lessons and opens JupyterLab
-there. `learnetcd lesson` and the notebooks share your answers and solutions. It needs
-the extra `lab`; without it, the command says how to install it.
+Writes a notebook for each chapter into your folder of lessons and opens chapter 1 in
+JupyterLab. `learnetcd lesson` and the notebooks share your answers and solutions. It
+needs the extra `lab`; without it, the command says how to install it.
 
 In a cell or a terminal of JupyterLab it only writes the notebooks: open them there.
 """,

@@ -40,6 +40,7 @@ def run(args: Namespace) -> int:
         print(f"The notebooks are in {here}. Open them in this JupyterLab.")
         return 0
     words = [sys.executable, "-m", "jupyterlab", f"--ServerApp.root_dir={here}"]
+    words += [f"--{app}.default_url={first_page(here)}" for app in ("ServerApp", "LabApp")]
     if os.geteuid() == 0:  # usual in a container, but Jupyter refuses to run without this flag
         words.append("--allow-root")
     if args.no_browser:
@@ -48,6 +49,12 @@ def run(args: Namespace) -> int:
         words.append(f"--port={args.port}")
     sys.stdout.flush()
     os.execve(sys.executable, words, environment())
+
+
+def first_page(here: Path) -> str:
+    """Return the URL path at which JupyterLab opens the notebook of chapter 1."""
+    path = folder.home(here, chapters()[0]) / notebook.NAME
+    return f"/lab/tree/{path.relative_to(here).as_posix()}"
 
 
 def environment() -> dict[str, str]:

@@ -1,0 +1,29 @@
+"""`learnetcd lab` opens chapter 1 in a real JupyterLab."""
+
+import subprocess
+import sys
+from pathlib import Path
+
+from playwright.sync_api import Page, expect
+
+from learnetcd_lessons.content.chapter import chapter_by_number
+from tests.lab.conftest import TIMEOUT_S, alone_in, free_port, wait_until_it_answers
+
+
+def test_the_first_page_is_the_notebook_of_chapter_1(tmp_path: Path, page: Page):
+    port = free_port()
+    command = ["lab", str(tmp_path / "raft"), "--no-browser", "--port", str(port)]
+    server = subprocess.Popen(
+        [sys.executable, "-m", "learnetcd", *command],
+        env=alone_in(tmp_path) | {"JUPYTER_TOKEN": "let-me-in"},
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL,
+    )
+    try:
+        wait_until_it_answers(f"http://127.0.0.1:{port}/api")
+        page.goto(f"http://127.0.0.1:{port}/?token=let-me-in")
+        heading = page.locator(".jp-Notebook h1").first
+        expect(heading).to_contain_text(chapter_by_number(1).title, timeout=TIMEOUT_S * 1000)
+    finally:
+        server.terminate()
+        server.wait(TIMEOUT_S)
