@@ -20,7 +20,7 @@ from types import ModuleType
 
 from learnetcd import old_names
 
-__version__ = "0.1.0"
+__version__ = "0.2.0"
 
 old_names.install()
 

@@ -187,8 +187,12 @@ class Session(Queries):
         raise UserError("This session is simulated already: go back in it (,).")
 
     def has_news(self) -> bool:
-        """Whether something came from outside since the last call."""
+        """Whether something arrived from outside that the last `view` does not show."""
         return False
+
+    def take_news(self) -> bool:
+        """Whether something arrived from outside since the last call."""
+        return self.has_news()
 
     def close(self) -> None:
         """Release sockets, threads and files; a simulated session has none."""

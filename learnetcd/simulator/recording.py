@@ -58,6 +58,8 @@ VERSION_WITH_VOTES = "4"
 """The same format, with the answers of a class. Only recordings that have them are written so."""
 HEADER = "learnetcd recording"
 BREAKS_OFF = "Here the recording breaks off: nobody wrote its end."
+ELSEWHERE = "by another version of learnetcd, or with parts of your own (tui --own plays those)"
+"""Why a replay may differ from its recording. Kept for programs written against 0.1.0."""
 
 _CHECK = re.compile(r"(check|end) (\d+) at (\d+) ms: world ([0-9a-f]{16}), text ([0-9a-f]{16})")
 

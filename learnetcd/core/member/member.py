@@ -301,6 +301,10 @@ class Member:
         """Give trace events to this tracer from now on; `discard` switches them off."""
         self.tracer = self.raft.tracer = guarded(tracer)
 
+    def tell(self, tracer: Tracer) -> None:
+        """The old name of `set_tracer`."""
+        self.set_tracer(tracer)
+
     @property
     def tracer_failure(self) -> Exception | None:
         """What the tracer raised, if it did: it was dropped then, and the member went on."""

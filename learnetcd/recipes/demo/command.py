@@ -36,7 +36,7 @@ from learnetcd.recipes.demo.access import Access
 from learnetcd.recipes.demo.demo_runner import DemoRunner
 from learnetcd.recipes.demo.guest import as_guest
 from learnetcd.recipes.demo.plays import PLAYS, Play, PlayResult
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import NOTHING_SHOWN, HttpClient, NoAnswer
 from learnetcd.server.local.local_cluster import ENDINGS, Terminal, until_it_answers
 from learnetcd.server.local.local_member import (
     LocalMember,
@@ -45,7 +45,7 @@ from learnetcd.server.local.local_member import (
     local_members,
 )
 from learnetcd.server.options.flag_values import BadValue, read_url
-from learnetcd.server.secure.credentials import credentials_in
+from learnetcd.server.secure.credentials import Credentials, credentials_in
 from learnetcd.server.server import end_by
 
 SIZE = 3
@@ -127,10 +127,15 @@ async def play(args: Namespace) -> PlayResult:
 async def play_at(
     args: Namespace,
     urls: Sequence[str],
-    access: Access,
-    kill_leader: Callable[[], Awaitable[None]],
+    access: Access | Credentials = NOTHING_SHOWN,
+    kill_leader: Callable[[], Awaitable[None]] | None = None,
+    *,
+    shown: Credentials | None = None,
 ) -> PlayResult:
-    """Run a demo on this cluster."""
+    """Run a demo on this cluster. `shown` is the old name of `access`, and means the v2 API."""
+    access = shown or access
+    if isinstance(access, Credentials):
+        access = Access(access)
     terminal = Terminal(NAMES)
     with ExitStack() as at_the_end:
         async with trio.open_nursery() as nursery:
@@ -139,7 +144,7 @@ async def play_at(
                 access.transport,
                 nursery,
                 say=terminal.say,
-                kill_leader=kill_leader,
+                kill_leader=kill_leader or no_leader_to_kill,
                 fault=args.fault,
                 connect=access.client,
             )

@@ -15,14 +15,13 @@ from __future__ import annotations
 import os
 from base64 import b64encode
 from collections.abc import Mapping
-from dataclasses import field
+from dataclasses import dataclass, field
 
 from learnetcd.errors import UserError
-from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.secure.tls import TlsFiles
 
 
-@fast_dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True)
 class Credentials:
     """The identity of a program, and the authority that it trusts; "" for what is not needed."""
 

@@ -349,7 +349,7 @@ class Controller:
     def has_news(self) -> bool:
         """Whether something came from outside; what went wrong there is told."""
         try:
-            return self.session.has_news()
+            return self.session.take_news()
         except UserError as error:
             self.notice = str(error)
             return True

@@ -21,6 +21,7 @@ Source: W3C, Scalable Vector Graphics 2, §5.8 (title and desc) and §13.2 (curr
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from functools import cache, lru_cache
 from html import escape
@@ -88,6 +89,10 @@ def value_text(value: str | float) -> str:
         if isinstance(value, str)
         else f"{round(value, 1) + 0.0:.1f}".removesuffix(".0")
     )
+
+
+UNPRINTABLE = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+"""Characters that XML cannot hold, even when escaped. `escaped` never returns one."""
 
 
 @lru_cache(maxsize=10_000)

@@ -82,6 +82,7 @@ class LiveSession(LiveStepping):
         self._seen_door: list[int] = []
         self._seen_proxy: ProxyView | None = None
         self._has_news = False
+        self._is_view_stale = False
         self._trouble = ""
         try:
             settings = settings_in(Path(folder), size, profile)
@@ -192,6 +193,7 @@ class LiveSession(LiveStepping):
             self._look_for_news()
         except UserError as error:
             self._trouble = str(error)  # a view never fails: the next act raises it
+        self._is_view_stale = False
         view = replace(super().view(), proxy=self._seen_proxy)
         if not self._at_the_door:
             return view
@@ -212,12 +214,18 @@ class LiveSession(LiveStepping):
 
     @locked
     def has_news(self) -> bool:
-        """Whether a client came or went, or the proxy moved, since the last call.
+        """Whether a client came or went, or the proxy moved, since the last `view`.
 
         Raises what went wrong since the last act.
         """
         self._raise_trouble()
         self._look_for_news()
+        return self._is_view_stale
+
+    @locked
+    def take_news(self) -> bool:
+        """Like `has_news`, but since the last call, whether or not a view was taken in between."""
+        self.has_news()
         has_news, self._has_news = self._has_news, False
         return has_news
 
@@ -228,7 +236,7 @@ class LiveSession(LiveStepping):
         door, proxy = [request.request_id for _, request in self._at_the_door], self._proxy()
         has_proxy_moved = self._seen_proxy not in (None, proxy)
         if self._timeline.step != here or door != self._seen_door or has_proxy_moved:
-            self._has_news = True
+            self._has_news = self._is_view_stale = True
         self._seen_door, self._seen_proxy = door, proxy
 
     def _proxy(self) -> ProxyView | None:

@@ -70,7 +70,10 @@ class ReadableSession(Protocol):
     # -- what it shows --------------------------------------------------------------------------
 
     def has_news(self) -> bool:
-        """Whether something came from outside since the last call."""
+        """Whether something arrived from outside that the last `view` does not show."""
+
+    def take_news(self) -> bool:
+        """Whether something arrived from outside since the last call."""
 
     def view(self) -> ClusterView:
         """The whole cluster, now."""
@@ -163,6 +166,10 @@ class ReadOnlySession:
     def has_news(self) -> bool:
         """Nothing comes from outside."""
         return False
+
+    def take_news(self) -> bool:
+        """Whether something arrived from outside since the last call."""
+        return self.has_news()
 
     def _picture(self, look: Look, now_ms: int) -> ClusterView:
         """The cluster as its servers reported it then."""

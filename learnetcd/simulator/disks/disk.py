@@ -96,6 +96,10 @@ class Disk(Protocol):
         """Read by these rules from now on: for lessons."""
         ...
 
+    def live_by(self, rules: Rules) -> None:
+        """The old name of `set_rules`."""
+        ...
+
     def fork(self) -> Disk:
         """Copy it for next to nothing."""
         ...
@@ -192,6 +196,13 @@ class Row:
         low = max(self._records.start, self._records.end - count)
         return list(enumerate(self._records.slice(low, self._records.end), low))
 
+    def set_rules(self, rules: Rules) -> None:
+        """Recover by these rules from now on. A disk that no rule applies to ignores them."""
+
+    def live_by(self, rules: Rules) -> None:
+        """The old name of `set_rules`."""
+        self.set_rules(rules)
+
     def _become_safe(self, written: int) -> list[Record]:
         """The first `written` records are safe from now on; give those that were not before."""
         assert written <= self.written, (
@@ -231,9 +242,6 @@ class ValueDisk(Row):
     def recovered(self) -> Stored:
         """Read all that is safe, as a member does when it starts; or raise `DiskRefused`."""
         return self._safe.stored()
-
-    def set_rules(self, rules: Rules) -> None:
-        """Values are never torn: no rule speaks of them."""
 
     def after_crash(self, kept: int = 0) -> Stored:
         """What `recovered` would say after a crash now; nothing is lost by asking."""

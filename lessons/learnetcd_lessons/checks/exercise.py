@@ -26,7 +26,7 @@ The right option is the one that holds after the run.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, ClassVar
@@ -77,7 +77,7 @@ class Code(Exercise):
     without: tuple[str, ...] = ()
     """For a part: kinds of questions that a later chapter asks
     (`learnetcd.session.student_code.cases:LATER`)."""
-    our_code: tuple[str, ...] = ()
+    our_code: tuple[str, ...] = field(default=(), kw_only=True)
     """The symbols of our own code that answer it. Texts show them folded until it is solved."""
     check: Callable[[ModuleType], str] | None = None
     """Without a part: takes the learner's module and returns a sentence about its first mistake, or

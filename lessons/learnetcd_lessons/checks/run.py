@@ -106,6 +106,9 @@ class Run:
                 found.append(Happening(one.step, one.at_ms, one.member, one.event))
         return found
 
+    told = events
+    """The old name."""
+
     def decided(self, kind: type[Chosen]) -> list[Chosen]:
         """All decisions of a kind, in order."""
         return [decision for decision in self.decisions if isinstance(decision, kind)]

@@ -20,11 +20,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from functools import cache
 from importlib import import_module
 from importlib.resources import files
 from importlib.resources.abc import Traversable
+from importlib.util import find_spec
 
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.simulator.language import library
@@ -66,7 +67,7 @@ class Attempt:
     """What the check must say about a mistake; empty for a right way."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, init=False)
 class Chapter:
     """One chapter."""
 
@@ -80,6 +81,36 @@ class Chapter:
     quizzes: tuple[Quiz, ...]
     statements: tuple[Statement, ...] = ()
     """What a reader can defend afterwards."""
+    declared_targets: tuple[str, ...] = ()
+    """Ids of claims and beliefs that count as `targets`, even if the text does not mention them."""
+
+    def __init__(
+        self,
+        number: int,
+        package: str = "",
+        title: str = "",
+        summary: str = "",
+        exercises: tuple[Exercise, ...] = (),
+        quizzes: tuple[Quiz, ...] = (),
+        statements: tuple[Statement, ...] | tuple[str, ...] = (),
+        declared_targets: tuple[str, ...] = (),
+        *,
+        folder: str = "",
+        targets: tuple[str, ...] = (),
+    ) -> None:
+        """Also accept `folder` and `targets`, as version 0.1.0 did.
+
+        That version took them in the positions of `package` and `statements`.
+        """
+        if not (package or folder):
+            raise TypeError("Chapter() needs a package or a folder")
+        if folder or ("." not in package and find_spec(package) is None):
+            package = f"learnetcd_lessons.chapters.{folder or package}"
+        targets = (*targets, *(one for one in statements if isinstance(one, str)))
+        statements = tuple(one for one in statements if isinstance(one, Statement))
+        values = (number, package, title, summary, exercises, quizzes, statements)
+        for field, value in zip(fields(self), (*values, targets or declared_targets), strict=True):
+            object.__setattr__(self, field.name, value)
 
     @property
     def folder(self) -> str:
@@ -127,7 +158,9 @@ class Chapter:
         """The claims and beliefs that it discusses, by their ids."""
         wrong = (o for quiz in self.quizzes for o in quiz.options if isinstance(o, Wrong))
         claims = lesson.roles(self.text("lesson.md"), "claim")
-        return tuple(sorted({*claims, *(option.belief for option in wrong)}))
+        return tuple(
+            sorted({*self.declared_targets, *claims, *(option.belief for option in wrong)})
+        )
 
     # -- exercises and quizzes --------------------------------------------------------------------
 

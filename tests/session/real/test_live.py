@@ -97,7 +97,17 @@ def test_a_client_that_came_between_two_views_of_one_picture_is_still_news(folde
         drawn = session.view()
         Curl(f"{session.client_urls[0]}/v2/keys/x", "PUT", b"value=1")
         wait_for(lambda: len(session.view().clients) > len(drawn.clients))
+        assert session.take_news()
+        assert not session.take_news()
+
+
+def test_news_stay_until_the_next_view(folder):
+    with ready(folder) as session:
+        session.view()
+        Curl(f"{session.client_urls[0]}/v2/keys/x", "PUT", b"value=1")
+        wait_for(session.has_news)
         assert session.has_news()
+        session.view()
         assert not session.has_news()
 
 
