@@ -1,5 +1,6 @@
 """The scene language: the commands and conditions that users type, and scene files.
 
-Modules, in reading order: `conditions`, `v3_acts`, `account_acts`, `acts`, `scene_file`,
-`scene_runner`, `library`.
+Modules, in reading order: `conditions`, `form`; the commands in `client_acts`, `v3_acts`,
+`account_acts`, `network_acts`, `member_acts` and `time_acts`; `acts`, `scene_file`, `scene_runner`,
+`library`.
 """

@@ -1,0 +1,40 @@
+"""The form of a command: its syntax, its help text, and the function that reads it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.decisions import (
+    Decision,
+)
+from learnetcd.simulator.world import World
+
+Plan = Callable[[World], list[Decision]]
+"""From the present world to a list of decisions."""
+
+Reader = Callable[[re.Match[str]], Plan]
+"""From the typed words to a plan."""
+
+ID = r"[1-7]|\d{5,20}"  # of a live run the ids are etcd's: numbers of 64 bits
+MEMBER = rf"S(?P<member>{ID})"
+LINK = rf"S(?P<sender>{ID})>S(?P<receiver>{ID})"
+NUMBER = r"(?P<number>\d+)"
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Form:
+    """One kind of act: how it is typed, and what it does."""
+
+    example: str
+    meaning: str
+    pattern: str
+    """A regular expression for the typed words."""
+    plan: Reader
+    goes_on: bool = False
+
+
+def member_in(found: re.Match[str]) -> int:
+    """The member that a command names."""
+    return int(found["member"])

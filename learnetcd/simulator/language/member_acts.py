@@ -1,0 +1,128 @@
+"""Commands for one member and its disk: `crash S2`, `time out S3`, `sync S1`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+
+from learnetcd.core.raft.broken_rules import BROKEN_RULES
+from learnetcd.core.raft.config import PROFILES
+from learnetcd.errors import unknown_name
+from learnetcd.simulator.decisions import (
+    ApplyCommitted,
+    Campaign,
+    Crash,
+    Decision,
+    FailDisk,
+    FireTimer,
+    ForgetLeader,
+    KeepSnapshot,
+    Pause,
+    Report,
+    Restart,
+    Resume,
+    SetProfile,
+    SetRule,
+    SetTimer,
+    Skew,
+    StartMember,
+    Sync,
+    TellUnreachable,
+    Transfer,
+)
+from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
+from learnetcd.simulator.language.form import (
+    MEMBER,
+    NUMBER,
+    Form,
+    Plan,
+    Reader,
+    member_in,
+)
+
+
+def _of_member(make: Callable[[int], Decision]) -> Reader:
+    """A decision that names a member and nothing else."""
+
+    def read(found: re.Match[str]) -> Plan:
+        member = member_in(found)
+        return lambda world: [make(member)]
+
+    return read
+
+
+def _of_member_and(make: Callable[[int, int], Decision]) -> Reader:
+    """A decision that names a member and a number."""
+
+    def read(found: re.Match[str]) -> Plan:
+        member, number = member_in(found), int(found["number"] or 0)
+        return lambda world: [make(member, number)]
+
+    return read
+
+
+def _torn(found: re.Match[str]) -> Plan:
+    """Lose power in the middle of writing."""
+    crash = Crash(member_in(found), 0, int(found["torn"]))
+    return lambda world: [crash]
+
+
+def _disk(found: re.Match[str]) -> Plan:
+    """Give a disk a fault."""
+    fault = FailDisk(member_in(found), found["fault"])
+    return lambda world: [fault]
+
+
+def _rule(found: re.Match[str]) -> Plan:
+    if found["rule"] not in BROKEN_RULES:
+        raise unknown_name("rule", found["rule"], BROKEN_RULES)
+    member = int(found["member"] or 0)
+    return lambda world: [SetRule(found["rule"], found["on"] == "on", member)]
+
+
+def _profile(found: re.Match[str]) -> Plan:
+    if found["profile"] not in PROFILES:
+        raise unknown_name("profile", found["profile"], PROFILES)
+    member = int(found["member"] or 0)
+    return lambda world: [SetProfile(found["profile"], member)]
+
+
+FORMS: tuple[Form, ...] = (
+    Form("crash S2 keep 1", "a member crashes; its oldest unsynced record reached the disk",
+         rf"crash {MEMBER}(?: keep {NUMBER})?", _of_member_and(Crash)),
+    Form("crash S2 torn 3", "on files: it crashes while it writes; each number is one outcome",
+         rf"crash {MEMBER} torn (?P<torn>\d+)", _torn),
+    Form("disk S2 full", f"its disk has a fault: {', '.join(DISK_FAULTS)}",
+         rf"disk {MEMBER} (?P<fault>{'|'.join(DISK_FAULTS)})", _disk),
+    Form("restart S2", "it starts again from its disk", rf"restart {MEMBER}", _of_member(Restart)),
+    Form("start S4", "a member with an empty disk starts", rf"start {MEMBER}",
+         _of_member(StartMember)),
+    Form("pause S2", "its process stops, until `resume`", rf"pause {MEMBER}", _of_member(Pause)),
+    Form("resume S2", "a paused member goes on", rf"resume {MEMBER}", _of_member(Resume)),
+    Form("skew S2 1500", "its clock runs 1.5 times as fast (1000 is exact)",
+         rf"skew {MEMBER} {NUMBER}", _of_member_and(Skew)),
+    Form("time out S3", "its election timer fires now", rf"time out {MEMBER}",
+         _of_member(Campaign)),
+    Form("timer S3 12", "its election timer fires in 12 ticks", rf"timer {MEMBER} {NUMBER}",
+         _of_member_and(SetTimer)),
+    Form("fire S3", "its next timer fires: election, heartbeat, or a client's timeout",
+         rf"fire {MEMBER}", _of_member(FireTimer)),
+    Form("transfer S1 S2", "S1 is asked to hand leadership to S2", rf"transfer {MEMBER} S{NUMBER}",
+         _of_member_and(Transfer)),
+    Form("forget S2", "it forgets the leader, so that it may vote", rf"forget {MEMBER}",
+         _of_member(ForgetLeader)),
+    Form("unreachable S1 S2", "S1's transport says that it could not reach S2",
+         rf"unreachable {MEMBER} S{NUMBER}", _of_member_and(TellUnreachable)),
+    Form("rule own-term off", "switch a safety rule off or on, at one member or at all",
+         rf"rule (?P<rule>[\w-]+) (?P<on>on|off)(?: {MEMBER})?", _rule),
+    Form("profile etcd-3.5 S2", "another profile, from the member's next start on",
+         rf"profile (?P<profile>[\w.-]+)(?: {MEMBER})?", _profile),
+    Form("sync S1", "its disk finishes the running sync", rf"sync {MEMBER}",
+         _of_member(Sync)),
+    Form("apply S1", "its store applies the committed entries", rf"apply {MEMBER}",
+         _of_member(ApplyCommitted)),
+    Form("snapshot S1", "its disk finishes saving its own snapshot", rf"snapshot {MEMBER}",
+         _of_member(KeepSnapshot)),
+    Form("report S1 S2", "S1's transport reports whether its snapshot reached S2",
+         rf"report {MEMBER} S{NUMBER}", _of_member_and(Report)),
+)  # fmt: skip

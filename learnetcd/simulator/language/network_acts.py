@@ -1,0 +1,105 @@
+"""Commands for messages and links: `drop S1>S2 append`, `cut 1|23`, `delay S1>S2 50 80`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+
+from learnetcd.errors import UserError
+from learnetcd.simulator.decisions import (
+    Cut,
+    Decision,
+    Delay,
+    Deliver,
+    Drop,
+    Duplicate,
+    Heal,
+    Hold,
+    LoseNext,
+    Release,
+    SetWeather,
+)
+from learnetcd.simulator.language.form import (
+    LINK,
+    NUMBER,
+    Form,
+    Plan,
+    Reader,
+)
+from learnetcd.simulator.network import Packet, parse_cut
+from learnetcd.simulator.words import KINDS, message_kind
+from learnetcd.simulator.world import World
+
+KIND = rf"(?: (?P<kind>{'|'.join(sorted(set(KINDS.values()), key=len, reverse=True))}))?"
+
+
+def _of_oldest(make: Callable[[int, int, int, int], Decision], held: bool = False) -> Reader:
+    """A decision about the oldest message on a link, of the given kind if there is one."""
+
+    def read(found: re.Match[str]) -> Plan:
+        sender, receiver, kind = int(found["sender"]), int(found["receiver"]), found["kind"] or ""
+        return lambda world: [make(*_oldest(world, (sender, receiver), kind, held).key)]
+
+    return read
+
+
+def _oldest(world: World, link: tuple[int, int], kind: str, held: bool) -> Packet:
+    """The oldest message on a link, of the given kind if there is one."""
+    on_link = [p for p in world.packets() if p.link == link]
+    fitting = [p for p in on_link if kind in ("", message_kind(p.message)) and p.held == held]
+    if not fitting:
+        there = ", ".join(message_kind(p.message) for p in on_link) or "nothing"
+        what = f"{'held ' if held else ''}{kind or 'message'}"
+        raise UserError(f"No {what} is on its way S{link[0]}>S{link[1]}; there is: {there}.")
+    return min(fitting, key=lambda p: (p.number, p.copy))
+
+
+def _drop_all(found: re.Match[str]) -> Plan:
+    """Lose all messages on a link."""
+    link = int(found["sender"]), int(found["receiver"])
+    return lambda world: [Drop(*p.key) for p in world.packets() if p.link == link]
+
+
+def _lose_next(found: re.Match[str]) -> Plan:
+    """Lose the next messages of a kind."""
+    sender, receiver = int(found["sender"] or 0), int(found["receiver"] or 0)
+    kind = (found["kind"] or "message").replace(" ", "-")
+    return lambda world: [LoseNext(sender, receiver, int(found["number"]), kind)]
+
+
+def _cut(found: re.Match[str]) -> Plan:
+    walls = found["walls"]
+    return lambda world: [Cut(parse_cut(walls, world.member_ids))]
+
+
+def _delay(found: re.Match[str]) -> Plan:
+    low = int(found["low"])
+    high = int(found["high"] or low)
+    return lambda world: [Delay(int(found["sender"]), int(found["receiver"]), low, high)]
+
+
+def _weather(found: re.Match[str]) -> Plan:
+    loss, duplicates, overtaking = map(int, found.groups())
+    return lambda world: [SetWeather(loss, duplicates, overtaking)]
+
+
+FORMS: tuple[Form, ...] = (
+    Form("deliver S1>S2 append", "the oldest message on a link arrives; the kind may be left out",
+         rf"deliver {LINK}{KIND}", _of_oldest(Deliver)),
+    Form("drop S1>S2 append", "that message is lost", rf"drop {LINK}{KIND}", _of_oldest(Drop)),
+    Form("drop all S1>S2", "all messages on that link are lost", rf"drop all {LINK}", _drop_all),
+    Form("lose next 3 vote", "the next messages of a kind are lost (lose next 2 append S1>S2)",
+         rf"lose next {NUMBER}{KIND}s?(?: {LINK})?", _lose_next),
+    Form("hold S1>S2 append", "that message is held", rf"hold {LINK}{KIND}", _of_oldest(Hold)),
+    Form("release S1>S2 append", "a held message goes on", rf"release {LINK}{KIND}",
+         _of_oldest(Release, held=True)),
+    Form("duplicate S1>S2 append", "that message gets a copy", rf"duplicate {LINK}{KIND}",
+         _of_oldest(Duplicate)),
+    Form("cut 1|23", "a partition into groups, or single links: cut 1>3 3>1",
+         r"cut (?P<walls>[1-7|> ]+)", _cut),
+    Form("heal", "all links work again", "heal", lambda found: lambda world: [Heal()]),
+    Form("delay S1>S2 50 80", "messages on that link take 50 to 80 ms",
+         rf"delay {LINK} (?P<low>\d+)(?: (?P<high>\d+))?", _delay),
+    Form("weather 100 0 50", "of 1,000 messages: so many are lost, duplicated, reordered",
+         r"weather (\d+) (\d+) (\d+)", _weather),
+)  # fmt: skip

@@ -1,0 +1,137 @@
+"""Commands that let time pass: `step`, `run 500 ms`, `run until S2 leads`, `elect S2`."""
+
+from __future__ import annotations
+
+import re
+
+from learnetcd.core.tracing import member_name
+from learnetcd.errors import UserError
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import (
+    Campaign,
+    Decision,
+    PassTime,
+)
+from learnetcd.simulator.grains import Grain, Scout, plan
+from learnetcd.simulator.language import conditions
+from learnetcd.simulator.language.form import (
+    MEMBER,
+    Form,
+    Plan,
+    Reader,
+    member_in,
+)
+from learnetcd.simulator.words import message_text
+from learnetcd.simulator.world import World
+
+LONGEST_RUN_MS = 120_000
+"""`run until` gives up after two minutes of the cluster's clock ..."""
+LONGEST_RUN_STEPS = 5_000
+"""... or after so many decisions."""
+LONGEST_ELECTION_STEPS = 300
+"""`elect` gives up sooner: a member that can win needs few steps."""
+
+TIMES = r"(?: (?P<times>\d+))?"
+
+
+def _grain(grain: Grain) -> Reader:
+    """Go on by one grain, once or several times."""
+
+    def read(found: re.Match[str]) -> Plan:
+        times = int(found["times"] or 1)
+
+        def make(world: World) -> list[Decision]:
+            scout = Scout(world)
+            for _ in range(times):
+                for decision in plan(scout.world, grain):
+                    scout.decide(decision)
+            return scout.decisions
+
+        return make
+
+    return read
+
+
+def _run(found: re.Match[str]) -> Plan:
+    """Let everything happen that is due within a time."""
+    ms = round(float(found["amount"]) * (1000 if found["unit"] == "s" else 1))
+
+    def make(world: World) -> list[Decision]:
+        scout, end = Scout(world), world.now + ms
+        while (first := next(iter(scout.world.choices()), None)) is not None and first.at <= end:
+            scout.decide(first.decision)
+        if scout.world.now < end:
+            scout.decide(PassTime(end))
+        return scout.decisions
+
+    return make
+
+
+def _run_until(found: re.Match[str]) -> Plan:
+    condition = conditions.parse(found["condition"])
+    return lambda world: run_until(Scout(world), condition)
+
+
+def run_until(
+    scout: Scout, condition: conditions.Condition, longest: int = LONGEST_RUN_STEPS
+) -> list[Decision]:
+    """Carry out what is due until a condition holds; a `UserError` if it never does."""
+    end = scout.world.now + LONGEST_RUN_MS
+    while not condition.holds(scout.world):
+        decision = scout.world.next_decision()
+        too_long = scout.world.now > end or len(scout.decisions) > longest
+        if decision is None or too_long:
+            never = f"{condition.text!r} never came true"
+            if condition.text == "quiet":
+                never = f"the cluster never came to rest ({unrest(scout.world)})"
+            raise UserError(
+                f"{never}: stopped at {scout.world.now} ms after {len(scout.decisions)} decisions."
+            )
+        scout.decide(decision)
+    return scout.decisions
+
+
+def unrest(world: World) -> str:
+    """What is still to be done in a cluster that is not quiet."""
+    for packet in world.packets():
+        if world_queries.will_arrive(world, packet) and not world_queries.is_heartbeat(packet):
+            sender, receiver = map(member_name, packet.link)
+            return f"{sender} still sends {receiver}: {message_text(packet.message)}"
+    return "a member still has work to do"
+
+
+def _settle(found: re.Match[str]) -> Plan:
+    return lambda world: run_until(Scout(world), conditions.parse("quiet"))
+
+
+def _elect(found: re.Match[str]) -> Plan:
+    """Have a member stand for election, win, and be known to all."""
+    member = member_in(found)
+
+    def make(world: World) -> list[Decision]:
+        scout = Scout(world)
+        scout.decide(Campaign(member))
+        run_until(scout, conditions.parse(f"S{member} leads"), LONGEST_ELECTION_STEPS)
+        return run_until(scout, conditions.parse("quiet"), LONGEST_ELECTION_STEPS)
+
+    return make
+
+
+FORMS: tuple[Form, ...] = (
+    Form("effect", "the next single decision (effect 3: three of them)", f"effect{TIMES}",
+         _grain(Grain.EFFECT), goes_on=True),
+    Form("step", "go on until a message has arrived or an election timer has fired", f"step{TIMES}",
+         _grain(Grain.MESSAGE), goes_on=True),
+    Form("turn", "go on with all that is due now at one member", f"turn{TIMES}", _grain(Grain.TURN),
+         goes_on=True),
+    Form("next", "go on to the next change: an election, a commit, a new leader ...",
+         f"next{TIMES}", _grain(Grain.CHANGE), goes_on=True),
+    Form("run 500 ms", "go on for 500 ms (or: 5 s) of the cluster's clock",
+         r"run (?P<amount>\d+(\.\d+)?) ?(?P<unit>ms|s)", _run, goes_on=True),
+    Form("run until S2 leads", "go on until a condition holds", "run until (?P<condition>.+)",
+         _run_until, goes_on=True),
+    Form("settle", "go on until nothing is on its way or to be done", "settle", _settle,
+         goes_on=True),
+    Form("elect S2", "S2 stands for election, wins, and all members know it",
+         f"elect {MEMBER}", _elect, goes_on=True),
+)  # fmt: skip
