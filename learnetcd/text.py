@@ -15,6 +15,7 @@ it.
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from functools import wraps
 from pathlib import Path
 from typing import ParamSpec
@@ -27,23 +28,29 @@ Given = ParamSpec("Given")
 # --- from a file ----------------------------------------------------------------------------------
 
 
+def user_path(typed: str | Path) -> Path:
+    """A path that a user typed where no shell expands it: `~/` is the home folder."""
+    with suppress(RuntimeError):  # `~notes.txt` names no user, so it is an ordinary file name
+        return Path(typed).expanduser()
+    return Path(typed)
+
+
 def read_text(path: Path, kind: str) -> str:
     r"""Read a text file, with lines that end in "\n"; a `UserError` if it is no text.
 
     `kind` is what the file should be: "recording".
     """
     if path.is_dir():
-        raise UserError(f"{path} is a folder; a {kind} is a file of text.")
+        raise UserError(f"{path} is a folder, not a text file. Name the {kind} itself.")
     data = path.read_bytes()
     if is_utf_16(data):
-        raise UserError(f"{path} is written in UTF-16. Save it as UTF-8: a {kind} is read as that.")
+        raise UserError(f"{path} is written in UTF-16. Save it as UTF-8.")
     try:
         return plain(data.decode("utf-8"))
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
         raise UserError(
-            f"{path} is no {kind}: a {kind} is a file of text. "
-            f"Line {line} is not in UTF-8: save it as that."
+            f"{path} is not UTF-8 text (line {line}). Save the {kind} with the encoding UTF-8."
         ) from None
 
 

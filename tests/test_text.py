@@ -27,12 +27,12 @@ def test_utf_16_is_named(tmp_path: Path, coding: str):
 
 def test_a_file_in_another_coding_is_refused_with_the_line(tmp_path: Path):
     (tmp_path / "x").write_bytes("one\nzwölf\n".encode("latin-1"))
-    with pytest.raises(UserError, match=r"x is no scene: .* Line 2 is not in UTF-8"):
+    with pytest.raises(UserError, match=r"x is not UTF-8 text \(line 2\)"):
         read_text(tmp_path / "x", "scene")
 
 
 def test_a_folder_is_no_text(tmp_path: Path):
-    with pytest.raises(UserError, match="is a folder; a scene is a file of text"):
+    with pytest.raises(UserError, match="is a folder, not a text file"):
         read_text(tmp_path, "scene")
 
 

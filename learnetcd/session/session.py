@@ -39,6 +39,7 @@ from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import code_of, opened
 from learnetcd.simulator.timeline import Timeline
+from learnetcd.text import user_path
 
 AT_ONCE = 10_000
 """Steps of a recording that are played before it is shown: that takes less than a second."""
@@ -69,6 +70,8 @@ class Session(Queries):
         scene = scene or ""
         opened = library.load_scene(scene) if scene else None
         setup = opened.setup if opened else Setup()
+        if not scene or scene in library.scene_names():  # a user's scene may expect a dropped write
+            setup = setup.holding_proposals()
         setup = replace(
             setup,
             members=setup.members if members is None else tuple(range(1, members + 1)),
@@ -206,7 +209,7 @@ class Session(Queries):
     @locked
     def save(self, path: str | Path) -> None:
         """Write the current branch to a file."""
-        Path(path).write_text(self.recording().text(), encoding="utf-8")
+        user_path(path).write_text(self.recording().text(), encoding="utf-8")
         self._saved |= self._branch_lengths(self._history)
 
     @locked

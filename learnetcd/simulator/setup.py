@@ -52,6 +52,12 @@ EXAMPLES = (
 )
 """An example of each line of a setup."""
 
+HOLD_PROPOSALS = ("hold_proposals", True)
+"""The knob with which a member holds a write until it knows a leader, as a server does.
+
+It cannot be a default: recordings and scenes that do not name it were made without it.
+"""
+
 VALUES, FILES = "values", "files"
 """The two forms of a simulated disk."""
 
@@ -133,6 +139,12 @@ class Setup:
             apply_ms=other.apply_ms,
         )
 
+    def holding_proposals(self) -> Setup:
+        """The same setup with `HOLD_PROPOSALS`, unless it sets that knob itself."""
+        if "hold_proposals" in dict(self.knobs):
+            return self
+        return replace(self, knobs=(*self.knobs, HOLD_PROPOSALS))
+
     def config(self, member: int, profile: str = "") -> Config:
         """Build the knobs of one member, of the setup's profile or of another one."""
         knobs = dict(self.knobs) | {
@@ -195,13 +207,23 @@ class Setup:
                 _read_line(values, words)
             except (ValueError, IndexError, TypeError):
                 raise UserError(
-                    f"{line!r} is no line of a setup. {would_be_written(line, EXAMPLES)}"
+                    f"{line!r} is not a valid setup line. {would_be_written(line, EXAMPLES)}"
                 ) from None
         try:
             values["beginnings"] = initial_disk.parse(beginnings)
         except ValueError as error:
             raise UserError(f"What is on a disk at the beginning can't be read: {error}") from None
         return Setup(**values)  # type: ignore[arg-type]  # `_read_line` made them of the right types
+
+
+def is_setup_line(line: str) -> bool:
+    """Whether `Setup.parse` understands the syntax of this line."""
+    words = line.split(" ")
+    try:
+        _read_line({}, words)
+    except (ValueError, IndexError, TypeError):
+        return words[0] in initial_disk.WORDS
+    return True
 
 
 def within_7(members: Iterable[int]) -> bool:

@@ -258,7 +258,7 @@ def test_a_recording_that_is_no_text_is_refused(words: tuple[str, ...], tmp_path
     (tmp_path / "photo").write_bytes(b"\xff\xd8\xff\xe0")
     ended = run_learnetcd(*words, str(tmp_path / "photo"))
     assert ended.returncode == 2
-    assert "is no recording: a recording is a file of text." in ended.stderr
+    assert "is not UTF-8 text" in ended.stderr
 
 
 # --- streams that are closed, narrow or full -----------------------------------------------------

@@ -93,6 +93,8 @@ def why_to_wait(member: Member) -> str:
     """Why nothing is proposed now; empty if there is no reason."""
     if not member.config.hold_proposals:
         return ""
+    if member.raft.leader == NO_MEMBER:  # another member may lead already, unknown to this one
+        return "it is waiting to hear from a leader"
     return refusal(member.raft) or ("its disk is busy" if member.unsaved else "")
 
 

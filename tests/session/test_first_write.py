@@ -1,0 +1,41 @@
+"""A write to a member that knows no leader yet waits for one, as at a real server."""
+
+from dataclasses import replace
+
+import pytest
+
+from learnetcd.session.session import Grain, Session
+from learnetcd.simulator.language import library
+from learnetcd.simulator.language.scene_runner import play
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.share import code_of
+from learnetcd.simulator.timeline import Timeline
+
+
+@pytest.mark.parametrize("command", ["put S1 x=1", "v3 put S1 x=1"])
+@pytest.mark.parametrize("leader_exists", [False, True])
+@pytest.mark.parametrize(
+    "options", [{}, {"members": 5, "profile": "etcd-3.5"}, {"scene": "first-leader"}], ids=str
+)
+def test_the_first_write_succeeds(options, leader_exists: bool, command: str):
+    session = Session.open(**options)
+    if leader_exists:
+        session.act("time out S2")
+        session.act("run until S2 leads")
+    session.act(command)
+    assert "waiting to hear from a leader" in str(session.narration(1, session.view().step))
+    assert session.run_until("c1 done").came_true
+    assert Session.load(session.share_code()).digest() == session.digest()
+
+
+def test_a_share_code_without_the_knob_drops_the_write_as_it_did():
+    session = Session.load(code_of(Setup(), Timeline(Setup()).decisions()))
+    session.put(1, "x", "1")
+    session.forward(Grain.CHANGE)
+    assert session.run_until("c1 unknown").came_true
+
+
+@pytest.mark.parametrize("name", library.scene_names())
+def test_a_scene_of_the_library_shows_its_claim_in_a_session_too(name: str):
+    scene = library.load_scene(name)
+    assert play(replace(scene, setup=scene.setup.holding_proposals())).ok
