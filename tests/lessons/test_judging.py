@@ -1,15 +1,19 @@
 """From what a learner wrote to a verdict."""
 
+import csv
+import io
 from pathlib import Path
 
 import pytest
 
+from learnetcd.errors import UserError
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict, Right
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, folder
-from learnetcd_lessons.grading.judging import judge
+from learnetcd_lessons.grading.judging import differs, judge
+from learnetcd_lessons.grading.spreadsheet import write_csv
 
 VOTES = chapter_by_number(3)
 
@@ -238,6 +242,44 @@ def test_all_predictions_right(here: Path):
 def test_an_answer_that_is_no_letter_of_the_question_is_refused(here: Path, letter: str):
     answer(here, "3.1", letter)
     assert f"Answer 1 is one of A, B, C, D; found '{letter}'." in judge(here, "3.1").sentence
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        *("Answer 1: B", "   answer 1: b", "answer 1 : B.", "answer1:(B)", "answer 1 B"),
+        *("answer 1: B  # I think", "answer 1: \N{FULLWIDTH LATIN CAPITAL LETTER B}"),
+        "answer 1: B\nanswer 1:",
+    ],
+)
+def test_an_answer_is_read_however_it_is_spelled(line: str):
+    assert answer_sheet.answers(f"{line}\nanswer 2:\n", [3, 3]) == (1, None)
+
+
+def test_an_ambiguous_answer_is_explained():
+    with pytest.raises(UserError, match="cyrillic"):
+        answer_sheet.answers("answer 1: \N{CYRILLIC CAPITAL LETTER VE}", [3])
+    with pytest.raises(UserError, match="A and B"):
+        answer_sheet.answers("answer 1: A\nanswer 1: B", [3])
+
+
+def test_a_sheet_in_another_encoding_is_named_once(here: Path):
+    folder.path_of(here, "3.quiz").write_bytes("answer 1: A # für".encode("cp1252"))
+    assert judge(here, "3.quiz").sentence.startswith("quiz.txt is not UTF-8 text (line 1).")
+
+
+def test_a_run_of_the_tui_counts_though_it_holds_proposals(here: Path):
+    setup = parse("stub", folder.path_of(here, "3.2").read_text()).setup
+    assert not differs(Run(setup.holding_proposals(), []), Run(setup, []))
+
+
+@pytest.mark.parametrize("name", ["=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t=1", "a;=1"])
+def test_a_name_does_not_become_a_formula(name: str):
+    out = io.StringIO()
+    write_csv(["folder", "tries"], [(name, -1)], out)
+    [_, [cell, number]] = csv.reader(io.StringIO(out.getvalue()))
+    assert not any(part.lstrip().startswith(tuple("=+-@")) for part in cell.split(";"))
+    assert number == "-1"
 
 
 def test_a_lost_answer_line_is_named(here: Path):

@@ -11,7 +11,6 @@ is right is found out anew each time, from the run of its question.
 
 from __future__ import annotations
 
-import csv
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from textwrap import wrap
@@ -23,6 +22,7 @@ from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, Paper
 from learnetcd_lessons.belief_test.question import Answer, Question
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.grading.spreadsheet import write_csv
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,13 +161,12 @@ COLUMNS = ("folder", "form", "number", "question", "answer", "right", "belief", 
 
 def write_table(marks: Iterable[Mark], out: TextIO) -> None:
     """A line for each answer, as CSV."""
-    table = csv.writer(out, lineterminator="\n")
-    table.writerow(COLUMNS)
-    for mark in marks:
-        table.writerow(
-            (
-                *(mark.folder, mark.form, mark.number, mark.question.name),
-                *(in_words(mark.answer), "yes" if mark.is_right else "no"),
-                *(mark.belief, BELIEFS.get(mark.belief, "")),
-            )
+    rows = (
+        (
+            *(mark.folder, mark.form, mark.number, mark.question.name),
+            *(in_words(mark.answer), "yes" if mark.is_right else "no"),
+            *(mark.belief, BELIEFS.get(mark.belief, "")),
         )
+        for mark in marks
+    )
+    write_csv(COLUMNS, rows, out)

@@ -19,6 +19,7 @@ from __future__ import annotations
 
 import re
 import textwrap
+import unicodedata
 from collections.abc import Sequence
 from string import ascii_uppercase
 from typing import TypeVar
@@ -52,7 +53,11 @@ append t1 after 2@1 [z] commit 2 means: in term 1, z comes after entry 2, which 
 the start of the log); and the leader knows that entry 2 is committed.
 """
 """How to read a message, if the sheet has one."""
-ANSWER = re.compile(r"^answer (\d+):[ \t]*(.*)$", re.MULTILINE)
+ANSWER = re.compile(
+    r"^[^\S\n]*answer[^\S\n]*(\d{1,9})[^\S\n]*(?:[:\uff1a.)=]|(?!\S))(.*)$",
+    re.MULTILINE | re.IGNORECASE,
+)
+"""`answer 1: B`, in any case and with any spacing."""
 
 
 # --- reading --------------------------------------------------------------------------------------
@@ -63,17 +68,32 @@ def answers(text: str, options: Sequence[int]) -> tuple[int | None, ...]:
 
     `options` says how many options each question has.
     """
-    given = {int(number): words.strip().upper() for number, words in ANSWER.findall(text)}
+    lines = ANSWER.findall(text)
     found: list[int | None] = []
     for number, count in enumerate(options, 1):
-        words, letters = given.get(number), ascii_uppercase[:count]
-        if words is None:
+        given = [words for written, words in lines if int(written) == number]
+        if not given:
             raise UserError(f"The line 'answer {number}:' is gone; write it again.")
-        if words and (len(words) > 1 or words not in letters):
-            known = ", ".join(letters)
-            raise UserError(f"Answer {number} is one of {known}; found {words!r}.")
-        found.append(letters.index(words) if words else None)
+        letters = ascii_uppercase[:count]
+        chosen = {read_letter(words, letters, f"Answer {number}") for words in given} - {""}
+        if len(chosen) > 1:
+            both = " and ".join(sorted(chosen))
+            raise UserError(f"Question {number} has several answer lines: {both}. Keep one.")
+        found.append(letters.index(chosen.pop()) if chosen else None)
     return tuple(found)
+
+
+def read_letter(typed: str, letters: str, subject: str) -> str:
+    """The letter in `b`, `(B)` or `B  # a comment`; empty if nothing was typed."""
+    words = unicodedata.normalize("NFKC", typed).partition("#")[0].strip()
+    letter = words.strip("().").upper()
+    if not words or letter in tuple(letters):
+        return letter
+    message = f"{subject} is one of {', '.join(letters)}; found {words!r}."
+    if foreign := next((one for one in words if not one.isascii()), ""):
+        name = unicodedata.name(foreign, "special character").lower()
+        message += f" That is a {name}: type a Latin letter."
+    raise UserError(message)
 
 
 def with_answer(text: str, number: int, letter: str) -> str:

@@ -17,6 +17,7 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.decisions import SetRule
 from learnetcd.simulator.invariants import catalogue
 from learnetcd.simulator.language.scene_file import parse
+from learnetcd.simulator.setup import HOLD_PROPOSALS
 from learnetcd.simulator.share import code_of
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.beliefs import BELIEFS
@@ -65,7 +66,14 @@ def judge(folder: Path, id_: str) -> ExerciseResult:
             )
         return judge_exercise(chapter, exercise, path)
     except UserError as error:
-        return ExerciseResult(False, f"{path.name}: {error}")
+        return failure_in(path, error)
+
+
+def failure_in(path: Path, error: UserError) -> ExerciseResult:
+    """The result for a file that cannot be judged; it names the file once."""
+    message = str(error).replace(str(path), path.name)
+    is_named = message.startswith(path.name)
+    return ExerciseResult(False, message if is_named else f"{path.name}: {message}")
 
 
 def judge_exercise(chapter: Chapter, exercise: Exercise, path: Path) -> ExerciseResult:
@@ -119,7 +127,7 @@ def judge_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> Exer
     try:
         run = Run.read(path, exercise.hidden_rule)
     except UserError as error:
-        return ExerciseResult(False, f"{path.name}: {error}")
+        return failure_in(path, error)
     verdict = judge_run(chapter, exercise, run)
     if verdict.passed or not run.decisions:
         return verdict
@@ -192,8 +200,11 @@ def fewest_acts(chapter: Chapter, exercise: MakeIt | BreakIt) -> int:
 
 def differs(found: Run, wanted: Run) -> str:
     """What in a run is not as in the exercise at its beginning; only the seed may differ."""
+    setup = found.setup
+    if HOLD_PROPOSALS not in wanted.setup.knobs:  # the TUI adds it to the runs that it opens
+        setup = replace(setup, knobs=tuple(knob for knob in setup.knobs if knob != HOLD_PROPOSALS))
     for name in ("members", "learners", "profile", "knobs", "member_knobs", "disks"):
-        if getattr(found.setup, name) != getattr(wanted.setup, name):
+        if getattr(setup, name) != getattr(wanted.setup, name):
             return f"The run must begin as in the stub: other {name.replace('_', ' ')} were found."
     if found.setup.seed == wanted.setup.seed and (
         found.decisions[: len(wanted.decisions)] != wanted.decisions

@@ -11,7 +11,6 @@ The columns `done`, `acts` and `score` come from a new check of the learner's fi
 
 from __future__ import annotations
 
-import csv
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import TextIO
@@ -20,16 +19,14 @@ from learnetcd_lessons.content.chapter import chapters, ids_of, title_of
 from learnetcd_lessons.grading.folder import known
 from learnetcd_lessons.grading.judging import judge
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.grading.spreadsheet import write_csv
 
 COLUMNS = ("folder", "exercise", "title", "done", "acts", "score", "hints", "tries")
 
 
 def write_results(folders: Iterable[Path], out: TextIO) -> None:
     """Check all folders, and write a line for each exercise."""
-    table = csv.writer(out, lineterminator="\n")
-    table.writerow(COLUMNS)
-    for folder in folders:
-        table.writerows(rows_of(known(folder)))
+    write_csv(COLUMNS, (row for folder in folders for row in rows_of(known(folder))), out)
 
 
 def rows_of(folder: Path) -> Iterator[tuple[object, ...]]:

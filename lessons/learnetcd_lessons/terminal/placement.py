@@ -47,6 +47,5 @@ def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
 def is_right(quiz: Quiz, letter: str) -> bool:
     """Whether this letter is that of the right answer; no letter is a wrong answer."""
     options = dict(zip(ascii_uppercase, answer_sheet.shuffled(quiz), strict=False))
-    if letter and letter.upper() not in options:
-        raise UserError(f"An answer is one of {', '.join(options)}; found {letter!r}.")
-    return isinstance(options.get(letter.upper()), Right)
+    chosen = answer_sheet.read_letter(letter, "".join(options), "An answer")
+    return isinstance(options.get(chosen), Right)

@@ -1,0 +1,32 @@
+"""CSV for spreadsheets, in which text stays text.
+
+A spreadsheet evaluates a cell that starts with `=`, `+`, `-` or `@` as a formula, and students
+choose the names of their folders. A leading apostrophe marks such a cell as text.
+"""
+
+from __future__ import annotations
+
+import csv
+import re
+from collections.abc import Iterable
+from typing import TextIO
+
+from learnetcd.text import printable
+
+
+def write_csv(columns: Iterable[str], rows: Iterable[Iterable[object]], out: TextIO) -> None:
+    """Write a header and the rows."""
+    table = csv.writer(out, lineterminator="\n")
+    table.writerow(columns)
+    for row in rows:
+        table.writerow(as_text(cell) if isinstance(cell, str) else cell for cell in row)
+
+
+def as_text(cell: str) -> str:
+    """The cell in a form that no spreadsheet evaluates.
+
+    >>> print(as_text("=1+1"), as_text("ann"))
+    '=1+1 ann
+    """
+    # In some locales a semicolon starts a new cell, too.
+    return re.sub(r"(^|;)(?= *[=+@-])", r"\1'", printable(cell))
