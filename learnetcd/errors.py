@@ -34,7 +34,7 @@ def would_be_written(words: str, examples: Iterable[str]) -> str:
     """The examples that begin with the same word, or two; else the word that was probably meant.
 
     >>> would_be_written("crash", ["crash S2", "restart S2"])
-    'It would be written: crash S2.'
+    'For example: crash S2.'
     """
     first = words.partition(" ")[0]
     by_word: dict[str, list[str]] = {}
@@ -43,7 +43,7 @@ def would_be_written(words: str, examples: Iterable[str]) -> str:
     if alike := by_word.get(first):
         two = words.split()[:2]
         nearer = [example for example in alike if example.split()[:2] == two]
-        return f"It would be written: {', or '.join(nearer or alike)}."
+        return f"For example: {', or '.join(nearer or alike)}."
     return f"{did_you_mean(first, by_word)} There are: {', '.join(sorted(by_word))}.".strip()
 
 

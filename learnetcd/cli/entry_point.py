@@ -22,7 +22,7 @@ from learnetcd.cli.commands import COMMANDS
 from learnetcd.cli.parser import build_parser, with_new_names
 from learnetcd.errors import UserError
 from learnetcd.resource_limits import what_ran_out
-from learnetcd.text import printable_lines
+from learnetcd.text import printable_lines, user_path
 
 SHOW_TRACEBACKS = "LEARNETCD_TRACEBACK"
 """The environment variable that shows tracebacks, for developers of learnetcd."""
@@ -60,6 +60,8 @@ def main(words: Sequence[str] | None = None) -> int:
 
 def carry_out(words: list[str]) -> int:
     """Parse the arguments, then import and call the function of the command."""
+    if words[:1] not in (["serve"], ["ctl"]):  # as for etcd and etcdctl, their words are literal
+        words = [with_home_expanded(word) for word in words]
     for command in COMMANDS:
         if command.reads_its_own_words and words[:1] == [command.words]:
             use_compiled_core(words, computes=command.computes)
@@ -79,6 +81,12 @@ def carry_out(words: list[str]) -> int:
         return run(args)
     except BaseExceptionGroup as group:  # of tasks: report the failure of the first one
         raise first_in(group) from group
+
+
+def with_home_expanded(word: str) -> str:
+    """Expand `~/` where the shell does not: in quotes, and in `--flag=~/file`."""
+    flag, equals, path = word.partition("=") if word.startswith("--") else ("", "", word)
+    return f"{flag}{equals}{user_path(path)}" if path.startswith("~/") else word
 
 
 def use_compiled_core(words: list[str], *, computes: bool) -> None:

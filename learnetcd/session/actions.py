@@ -62,7 +62,7 @@ from learnetcd.simulator.decisions import (
 )
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, fault_sentence
 from learnetcd.simulator.grains import Grain
-from learnetcd.simulator.language import acts
+from learnetcd.simulator.language import acts, limits
 from learnetcd.simulator.network import parse_cut
 from learnetcd.simulator.words import KINDS
 
@@ -130,11 +130,11 @@ class Actions(Navigation):
 
     def skew(self, member: int, per_mille: int) -> None:
         """Let a member's clock run fast or slow."""
-        self._act(Skew(member, per_mille))
+        self._act(Skew(member, limits.CLOCK_RATE.read(per_mille)))
 
     def set_timer(self, member: int, ticks: int) -> None:
         """Let a member's election timer fire after so many ticks."""
-        self._act(SetTimer(member, ticks))
+        self._act(SetTimer(member, limits.TICKS.read(ticks)))
 
     @locked
     def align_timers(self) -> str:
@@ -203,7 +203,7 @@ class Actions(Navigation):
         kinds = ["message", *KINDS.values()]
         if kind not in kinds:
             raise unknown_name("kind of message", kind, kinds)
-        self._act(LoseNext(*link, count, kind.replace(" ", "-")))
+        self._act(LoseNext(*link, limits.MESSAGES.read(count), kind.replace(" ", "-")))
 
     def hold(self, packet: PacketView) -> None:
         """Stop a message where it is."""
@@ -255,6 +255,8 @@ class Actions(Navigation):
 
         `act` takes conditional writes: `put S1 x=2 prev_value:1`.
         """
+        if ttl is not None:
+            limits.TTL.read(ttl)
         return self._submit(member, KeyRequest(Method.PUT, key, value, ttl=ttl))
 
     def watch(self, member: int, key: str, *, stream: bool = False) -> int:

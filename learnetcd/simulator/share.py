@@ -18,14 +18,13 @@ import zlib
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace
-from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.simulator.decisions import Decision, Impossible, parse
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline
-from learnetcd.text import read_text
+from learnetcd.text import read_text, user_path
 
 MARK = "LE1-"
 """The beginning of all codes; another format would have another one."""
@@ -85,5 +84,5 @@ def read_code(code: str) -> Recording:
 
 def opened(words: str) -> Recording:
     """A recording, by the name of its file or by a share code, which may be in a file, too."""
-    text = words if is_code(words) else read_text(Path(words), "recording")
+    text = words if is_code(words) else read_text(user_path(words), "recording")
     return read_code(text) if is_code(text) else Recording.parse(text)

@@ -31,17 +31,17 @@ def test_every_example_of_the_help_can_be_typed(form):
 @pytest.mark.parametrize(
     ("typed", "sentence"),
     [
-        ("pt S1 x=1", "Did you mean 'put'?"),
-        ("put x=1", "It would be written: put S1 x=1."),
-        ("v3 put S1 x", "It would be written: v3 put S1 x=1."),
-        ("crash", "It would be written: crash S2 keep 1, or crash S2 torn 3."),
-        ("crash S9", "It would be written: crash S2 keep 1, or crash S2 torn 3."),
+        ("pt S1 x=1", "Did you mean 'put S1 x=1'?"),
+        ("put x=1", "For example: put S1 x=1."),
+        ("v3 put S1 x", "For example: v3 put S1 x=1."),
+        ("crash", "For example: crash S2 keep 1, or crash S2 torn 3."),
+        ("crash S9", "For example: crash S2 keep 1, or crash S2 torn 3."),
         ("rule own-trem off", "Did you mean 'own-term'?"),
         ("profile papr", "Did you mean 'paper'?"),
-        ("run until leadr", "'leadr' is no condition."),
-        ("get S1 x sometimes", "It would be written: get S1 x quorum."),
-        ("put S1 d dir:on", "It would be written: put S1 x=1."),
-        ("", "is no act"),
+        ("run until leadr", "'leadr' is no condition. Did you mean 'leader'?"),
+        ("get S1 x sometimes", "For example: get S1 x quorum."),
+        ("put S1 d dir:on", "Did you mean 'put S1 d is_dir:on'?"),
+        ("", "is not a valid command"),
     ],
 )
 def test_an_act_that_means_nothing_is_refused_with_what_was_meant(typed, sentence):
@@ -149,15 +149,15 @@ def test_a_scene_is_written_as_it_is_read(name):
         ("claim: A.\nclaim: B.\n", "line 2: 'claim' is there twice"),
         (f"{HEAD.replace('elections', 'electons')}", "Did you mean 'elections'?"),
         (f"{HEAD}grain: coarse\n", "line 4: A grain is one of effect, message; found 'coarse'."),
-        (f"{HEAD}setup: timr S1 3\n", "'timr S1 3' is no line of a setup."),
+        (f"{HEAD}setup: timr S1 3\n", "'timr S1 3' is not a valid setup line"),
         (f"{HEAD}setup: profile papr\n", "Did you mean 'paper'?"),
         (f"{HEAD}setup: members S1 S8\n", "A cluster has members of S1 to S7"),
-        (f"{HEAD}start: elec S1\n", "line 4: 'elec S1' is no act. Did you mean 'elect'?"),
-        (f"{HEAD}\nput x=1\n", "line 5: 'put x=1' is no act."),
+        (f"{HEAD}start: elec S1\n", "line 4: 'elec S1' is not a valid command"),
+        (f"{HEAD}\nput x=1\n", "line 5: 'put x=1' is not a valid command"),
         (f"{HEAD}\n> L t1\n", "line 5: a state line looks like '> S2 L t1 v2 c0 [x=1@1]'"),
         (f"{HEAD}\n! fine\n", "line 5: expected '! safe' or '! violated: NAME', not '! fine'."),
         (f"{HEAD}\n= done\n", "line 5: the state of a request looks like '= c1 done'"),
-        (f"{HEAD}\n? S1 happy\n", "line 5: 'S1 happy' is no condition."),
+        (f"{HEAD}\n? S1 happy\n", "line 5: 'S1 happy' is no condition"),
         ("", "the head ends without 'claim: ...'"),
     ],
 )
@@ -201,8 +201,8 @@ def test_mistakes_of_one_kind_show_the_list_of_all_acts_once():
         parse("mine", "claim: It is so.\n\nstep\njump\nsettl\nfly S1\n")
     message = str(refused.value)
     assert message.count("There are: apply, cancel") == 1
-    assert "line 5: 'settl' is no act. Did you mean 'settle'?" in message
-    assert message.endswith("line 6: 'fly S1' is no act.")
+    assert "found 'settl', expected 'settle'." in message
+    assert message.endswith("line 6: 'fly S1' is not a valid command: unknown word 'fly'.")
 
 
 def test_the_claim_of_a_scene_of_ones_own_may_be_any_words():
@@ -216,7 +216,7 @@ def test_a_number_of_members_is_enough():
 @pytest.mark.parametrize("example", EXAMPLES)
 def test_every_example_of_a_setup_can_be_written(example):
     assert Setup.parse([example])
-    with pytest.raises(UserError, match=f"It would be written: .*{example}"):
+    with pytest.raises(UserError, match=f"For example: .*{example}"):
         Setup.parse([f"{example.split(' ')[0]} a b c d e f"])
 
 

@@ -72,7 +72,7 @@ def test_the_next_messages_are_lost_by_kind_or_by_link():
     app = plain()
     seen = teach(app, 'l "2" space "appends" space "S1>S3" enter')
     assert "The next 2 appends from S1 to S3 will be lost." in pane(app, seen, "story")
-    assert "is no act" in teach(plain(), 'l "nonsense" enter')
+    assert "is not a valid command" in teach(plain(), 'l "nonsense" enter')
 
 
 @pytest.mark.parametrize("size", SIZES)

@@ -108,7 +108,7 @@ def test_what_stands_in_a_pane_can_be_heard():
 
 def test_the_v3_store_is_asked_by_c():
     assert "There is no request of the v3 interface 'foo'." in told("c foo")[-1]
-    assert told("c put x")[-1].endswith("It would be written: v3 put S1 x=1.")
+    assert told("c put x")[-1].endswith("For example: v3 put S1 x=1.")
     for line in ("c put x=1", "c put S1 x=1", "c v3 put S1 x=1"):
         assert any("is asked by client c" in said and "v3 put x=1" in said for said in told(line))
 

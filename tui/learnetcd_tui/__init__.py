@@ -11,5 +11,5 @@ drawn.
 Pages, in reading order: `canvas`, `theme`, `focus`, `picture`, `layout`, `contents`, `pane` (how a
 pane gets on the screen); `choosing`, `prompt`, `guide`, `shell`, `commands`, `app` (the
 application); `main`, `recovery`, `kept_score`, `narrate` (start and end, and the same without a
-screen); `dump`, `export`, `film`, `measure`.
+screen); `dump`, `export`, `film`, `measure`; `line_editor`.
 """

@@ -8,13 +8,12 @@ Textual's `Input` is fast enough, but mixes up keys that are typed ahead of the 
 letters first, and Backspace and Enter when they come back to it through two queues. So `a`, `b`,
 Backspace, `c`, Enter, `n` end as the words `abc`, and no `n` reaches the cluster. Here the
 application is done with each key before it looks at the next one.
-
-Left out: moving inside the words. They are short; Backspace and Ctrl-U are enough.
 """
 
 from __future__ import annotations
 
 from learnetcd.session.controller.keys import Key
+from learnetcd_tui.line_editor import LineEditor
 
 
 class Prompt:
@@ -23,11 +22,16 @@ class Prompt:
     def __init__(self) -> None:
         """Begin closed."""
         self.key: Key | None = None
-        self.typed = ""
+        self.editor = LineEditor()
+
+    @property
+    def typed(self) -> str:
+        """The text of the line."""
+        return self.editor.text
 
     def open(self, key: Key) -> None:
         """Ask for what a key needs."""
-        self.key, self.typed = key, ""
+        self.key, self.editor = key, LineEditor()
 
     def close(self) -> None:
         """Ask no more."""
@@ -41,16 +45,5 @@ class Prompt:
             case "escape":
                 self.close()
             case _:
-                self.typed = typed_on(self.typed, pressed, character)
+                self.editor.take(pressed, character)
         return False
-
-
-def typed_on(typed: str, pressed: str, character: str | None) -> str:
-    """What stands there after one more key."""
-    match pressed:
-        case "backspace":
-            return typed[:-1]
-        case "ctrl+u":
-            return ""
-        case _:
-            return typed + (character if character and character.isprintable() else "")

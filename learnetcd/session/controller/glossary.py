@@ -1,11 +1,15 @@
 """The glossary: the words of the field, one meaning each, for the screen, lessons and book.
 
-    GLOSSARY["term"]    "A number that each try to become leader raises. ..."
+    GLOSSARY["term"]    "Raft's logical clock: each new election increments it. ..."
 
 A word that a lesson marks ({term}`quorum`) must be here; `learnetcd lesson lint` says if it is not.
 """
 
 from __future__ import annotations
+
+from typing import NamedTuple
+
+from learnetcd.search import keywords_of
 
 GLOSSARY = {
     "acknowledge": "To tell the leader that an entry is on the own disk, durably.",
@@ -68,6 +72,10 @@ GLOSSARY = {
     "invariant": (
         "A sentence that must be true after every step of a run. A judge checks them all."
     ),
+    "joint consensus": (
+        "A membership change in two phases. In between, elections and commits need a majority of "
+        "both the old and the new members (Raft §6)."
+    ),
     "leader": (
         "The one member of a term that decides the order of entries. It was elected by a majority."
     ),
@@ -90,9 +98,17 @@ GLOSSARY = {
     "next index": (
         "Where a leader will go on sending to a follower. A guess; a wrong one costs time."
     ),
+    "no-op": (
+        "The empty entry that a new leader appends. Committing it also commits the entries of "
+        "earlier terms, which cannot be committed by counting replicas (Raft §8 and Figure 8)."
+    ),
     "node": (
         "For the article: one state machine of Raft. In the v2 store: a file or a "
         "directory of the key space. Here it always means the second."
+    ),
+    "partition": (
+        "A network failure that splits the cluster into groups that cannot reach each other. Only "
+        "a group with a majority can elect a leader and commit."
     ),
     "peer": "Another member of the same cluster, as one member sees it.",
     "pre-vote": (
@@ -112,16 +128,24 @@ GLOSSARY = {
     ),
     "revision": "The number of changes of the v3 store. It has nothing to do with the v2 store.",
     "snapshot": "The whole store at one index, in place of the log that led to it.",
+    "split brain": (
+        "Two parts of a cluster that both accept writes and diverge. Raft prevents it: an isolated "
+        "leader may still believe that it leads, but cannot commit without a majority."
+    ),
     "split vote": (
         "A term in which all votes are given and no candidate has a majority. The next term "
         "follows."
+    ),
+    "stale read": (
+        "A read that misses a completed write, because it was served from a lagging member's own "
+        "store. Local (v2) and serializable (v3) reads can be stale; linearizable reads cannot."
     ),
     "store": (
         "The tree of keys that clients read and write. All members reach the same one, by "
         "applying the same entries."
     ),
     "term": (
-        "A number that each try to become leader raises. A term has one leader or none, never two."
+        "Raft's logical clock: each new election increments it. A term has at most one leader."
     ),
     "tick": "The unit of a member's timers: the heartbeat interval, 100 ms by default.",
     "timer": "What lets a member stand for election, or a leader send heartbeats.",
@@ -143,3 +167,71 @@ GLOSSARY = {
     "watch": "A client's wish to be told of changes of a key.",
 }
 """In the order in which the book shows them: by the alphabet."""
+
+SEE = {
+    "ack": ("acknowledge",),
+    "AppendEntries": ("append", "heartbeat"),
+    "asymmetric partition": ("partition",),
+    "atomic": ("transaction",),
+    "ballot": ("vote",),
+    "CAS": ("transaction",),
+    "commitIndex": ("commit index",),
+    "committed": ("commit",),
+    "compare-and-swap": ("transaction",),
+    "configuration change": ("joint consensus",),
+    "consensus": ("Raft",),
+    "currentTerm": ("term",),
+    "durability": ("durable",),
+    "election restriction": ("up to date",),
+    "empty entry": ("no-op",),
+    "epoch": ("term",),
+    "failover": ("election",),
+    "fault tolerance": ("majority", "quorum"),
+    "fencing token": ("fencing number",),
+    "Figure 8": ("no-op", "commit"),
+    "fsync": ("durable", "WAL"),
+    "InstallSnapshot": ("snapshot",),
+    "keep-alive": ("lease",),
+    "key-value store": ("store",),
+    "lastApplied": ("apply",),
+    "leader election": ("election",),
+    "linearizability": ("linearizable",),
+    "log compaction": ("snapshot",),
+    "log entry": ("entry",),
+    "log replication": ("append",),
+    "master": ("leader",),
+    "membership change": ("joint consensus", "learner"),
+    "MVCC": ("revision", "compaction"),
+    "netsplit": ("partition",),
+    "network partition": ("partition",),
+    "non-voting member": ("learner",),
+    "persistent state": ("hard state",),
+    "primary": ("leader",),
+    "randomized timeout": ("election timeout",),
+    "replica": ("member", "follower"),
+    "replicated state machine": ("store", "log"),
+    "RequestVote": ("vote", "election"),
+    "RPC": ("append", "vote", "snapshot"),
+    "safety property": ("invariant",),
+    "serializable read": ("stale read",),
+    "server": ("member",),
+    "state machine": ("store",),
+    "strong consistency": ("linearizable",),
+    "two leaders": ("split brain",),
+    "txn": ("transaction",),
+    "votedFor": ("vote",),
+    "watcher": ("watch",),
+    "write-ahead log": ("WAL",),
+}
+"""Other terms of the field, and the entries that a search for them finds."""
+
+
+class Entry(NamedTuple):
+    """One term of the glossary."""
+
+    name: str
+    meaning: str
+    keywords: tuple[str, ...]
+
+
+ENTRIES = tuple(Entry(name, text, keywords_of(name, SEE)) for name, text in GLOSSARY.items())

@@ -15,7 +15,7 @@ from learnetcd.session.controller import words
 from learnetcd.session.controller.acts import changing_members, exporting
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.controller.differences import DIFFERENCES
-from learnetcd.session.controller.glossary import GLOSSARY
+from learnetcd.session.controller.glossary import ENTRIES
 from learnetcd.session.controller.start_here import START_HERE
 from learnetcd.session.session import Session
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, fault_sentence
@@ -34,6 +34,8 @@ class Row:
     """What it is, in a sentence."""
     group: str = ""
     """What it is about; rows of one group stand together, under that word."""
+    keywords: tuple[str, ...] = ()
+    """Other terms that a search finds it by; they are not shown."""
 
     def __str__(self) -> str:
         """As `--narrate` says it."""
@@ -54,7 +56,7 @@ class Choosable:
 
 def scene_rows(controller: Controller) -> list[Row]:
     """The scenes and their claims, by topic."""
-    return [Row(scene.name, "", scene.claim, scene.topic) for scene in library.scenes()]
+    return [Row(one.name, "", one.claim, one.topic, one.keywords) for one in library.scenes()]
 
 
 def start_rows(controller: Controller) -> list[Row]:
@@ -64,7 +66,7 @@ def start_rows(controller: Controller) -> list[Row]:
 
 def glossary_rows(controller: Controller) -> list[Row]:
     """The words of the field."""
-    return [Row(word, "", meaning) for word, meaning in GLOSSARY.items()]
+    return [Row(entry.name, "", entry.meaning, "", entry.keywords) for entry in ENTRIES]
 
 
 def profile_rows(controller: Controller) -> list[Row]:

@@ -9,6 +9,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.session.views import MemberView, PacketView
 from learnetcd.simulator.language.acts import FORMS
+from learnetcd.simulator.language.free_text import OPTION, read_value, without_comment
 
 READS = ("local", "quorum", "index", "watch", "stream")
 PROCESS, GATES, CLOCKS, MEMBERS = "process", "gates", "clocks", "members"
@@ -75,22 +76,32 @@ LINES_OF_SCENES = tuple(form.example.partition(" ")[0] for form in FORMS)
 SIDE_ACTS = tuple(dict.fromkeys(example.partition(" ")[0] for example, _, _ in SIDE_ACTS_SHOWN))
 
 
-def key_and_value(words: str) -> tuple[str, str, int | None]:
-    """`x=1` is key x, value 1; a key alone gets an empty value. `x=1 ttl:5` lives for 5 seconds."""
-    said, _, seconds = words.strip().partition(" ttl:")
-    key, _, value = said.partition("=")
-    if not key.strip():
+def key_and_value(words: str) -> tuple[str, str, list[str]]:
+    """The key, value and options in `x=1 ttl:5`; a key alone gets an empty value."""
+    found = re.fullmatch(
+        rf"([^=]*?)(?:=(.*?))?((?: +(?:{OPTION}))*)", without_comment(words).strip(), re.DOTALL
+    )
+    assert found is not None, "the pattern matches any text"
+    key, value, options = found[1].strip(), found[2], found[3].split()
+    if not key:
         raise UserError("Type a key and a value, as in x=1.")
-    ttl = number(seconds, "A time to live, in seconds,") if seconds else None
-    return key.strip(), value.strip(), ttl
+    if prefix := re.match(r"(?:put )?[Ss]\d+ |put ", key):
+        rest = words.strip()[prefix.end() :]
+        raise UserError(f"Leave out {prefix[0].strip()!r}: {rest!r} goes to the selected member.")
+    if value is None and " " in key:
+        corrected = words.strip().replace(" ", "=", 1)
+        raise UserError(f"Expected '=' after the key. Did you mean {corrected!r}?")
+    return key, read_value(value or ""), options
 
 
 def key_and_read(words: str, last_key: str) -> tuple[str, str]:
     """`x quorum` is key x, read through a quorum, `x watch` waits for it to change; else local."""
-    parts = words.split() or [last_key]
+    parts = without_comment(words).split() or [last_key]
     read = parts[1] if len(parts) > 1 else "local"
     if read not in READS:
         raise unknown_name("way to read", read, READS)
+    if parts[2:]:
+        raise UserError(f"Unexpected {' '.join(parts[2:])!r} after {read!r}.")
     return parts[0], read
 
 
@@ -99,13 +110,21 @@ def side_act(words: str) -> tuple[str, str]:
     act, _, rest = words.strip().partition(" ")
     if act not in SIDE_ACTS:
         raise unknown_name("act", act, SIDE_ACTS)
+    if act != "ctl":
+        rest = without_comment(f" {rest}")
+    if act == "delete" and len(rest.split()) != 1:
+        raise UserError(f"Expected one key after 'delete', found {rest.strip()!r}.")
     return act, rest.strip()
 
 
 def is_line_of_scene(words: str) -> bool:
     """Whether an act names its members itself, as the lines of a scene do: `skew S2 900`."""
     act, _, rest = words.strip().partition(" ")
-    names_member = re.match(r"S\d+\b", rest) and act not in TAKE_A_MEMBER
+    if act in ("pause", "resume"):
+        return bool(rest)
+    if act == "transfer":
+        return len(without_comment(rest).split()) > 1
+    names_member = re.match(r"S\d+\b|s\d+[ >]", rest) and act not in TAKE_A_MEMBER
     return bool(names_member) or (act in LINES_OF_SCENES and act not in FOR_THE_CHOSEN)
 
 
@@ -124,7 +143,7 @@ def own_names(members: Iterable[MemberView]) -> Callable[[str], str]:
 def number(words: str, what: str) -> int:
     """A whole number, or a sentence that says what was expected."""
     try:
-        return int(words.strip().lstrip("S"))
+        return int(words.strip().lstrip("Ss"))
     except ValueError:
         raise UserError(f"{what} is a number; {words.strip()!r} is none.") from None
 

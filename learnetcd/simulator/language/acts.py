@@ -22,22 +22,15 @@ from __future__ import annotations
 import re
 
 from learnetcd.core.tracing import discard
-from learnetcd.errors import UserError, would_be_written
+from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import (
-    Decision,
-)
+from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.grains import Grain, plan_after_act
-from learnetcd.simulator.language import (
-    client_acts,
-    member_acts,
-    network_acts,
-    time_acts,
-)
-from learnetcd.simulator.language.form import (
-    Plan,
-)
+from learnetcd.simulator.language import client_acts, member_acts, network_acts, time_acts
+from learnetcd.simulator.language.corrections import Grammar, explain, keywords_in
+from learnetcd.simulator.language.form import Form, Plan
+from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.world import World
 
 FORMS = (*client_acts.FORMS, *network_acts.FORMS, *member_acts.FORMS, *time_acts.FORMS)
@@ -69,10 +62,25 @@ class Act:
 
 
 def parse(text: str) -> Act:
-    """Read an act; anything else is a `UserError` that names the nearest form."""
-    words = " ".join(text.split())
-    for form in FORMS:
-        if found := re.fullmatch(form.pattern, words):
+    """Read an act; anything else is a `UserError` that names the wrong word."""
+    line = without_comment(" ".join(text.split()))
+    for words in (line, line.partition(" #")[0]):  # `#first` is a comment unless it can be a key
+        if matched := _match(words):
+            form, found = matched
             return Act(words, form.plan(found), form.goes_on)
-    hint = would_be_written(words, [form.example for form in FORMS])
-    raise UserError(f"{words!r} is no act. {hint}")
+    raise UserError(f"{words!r} is not a valid command{explain(words, GRAMMAR)}")
+
+
+def _match(words: str) -> tuple[Form, re.Match[str]] | None:
+    verb = words.partition(" ")[0]
+    for form in FORMS:
+        if form.pattern.startswith(verb) and (found := re.fullmatch(form.pattern, words)):
+            return form, found
+    return None
+
+
+GRAMMAR = Grammar(
+    lambda words: _match(words) is not None,
+    keywords_in(form.pattern for form in FORMS),
+    [form.example for form in FORMS],
+)

@@ -10,29 +10,16 @@ from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.access import known_as
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Transition
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import (
-    Cancel,
-    Decision,
-    Submit,
-)
-from learnetcd.simulator.language import account_acts, v3_acts
-from learnetcd.simulator.language.form import (
-    MEMBER,
-    NUMBER,
-    Form,
-    Plan,
-    Reader,
-    member_in,
-)
+from learnetcd.simulator.decisions import Cancel, Decision, Submit
+from learnetcd.simulator.language import account_acts, limits, v3_acts
+from learnetcd.simulator.language.form import MEMBER, NUMBER, Form, Plan, Reader, member_in
+from learnetcd.simulator.language.free_text import OPTION, read_value
 from learnetcd.simulator.request_words import parse_option, parse_watch
 from learnetcd.simulator.world import World
 
 KEY = r"(?P<key>[^ =]+)"
-SWITCHES = "is_dir|recursive|prev_exist|refresh"
-OPTIONS = (
-    r"(?P<options>"
-    rf"(?: (?:ttl|prev_index):\d+| prev_value:\S+| (?:{SWITCHES}):(?:on|off))*)"
-)
+VALUE = r"(?: ?=(?P<value>.*?))?"
+OPTIONS = rf"(?P<options>(?: (?:{OPTION}))*)"
 
 
 def _submit(found: re.Match[str], request: Request) -> Plan:
@@ -42,7 +29,7 @@ def _submit(found: re.Match[str], request: Request) -> Plan:
 
 def _write(method: Method) -> Reader:
     return lambda found: _submit(
-        found, KeyRequest(method, _path(found), found["value"] or "", **_options(found))
+        found, KeyRequest(method, _path(found), read_value(found["value"] or ""), **_options(found))
     )
 
 
@@ -57,11 +44,24 @@ def _get(found: re.Match[str]) -> Plan:
 
 def _options(found: re.Match[str]) -> dict[str, Any]:
     """The options of a request: `ttl:5 prev_value:1`."""
-    return dict(parse_option(word) for word in found["options"].split())
+    return dict(map(parse_option, _checked(found["options"])))
+
+
+def _checked(options: str) -> list[str]:
+    """Split options into words; each occurs once, and its number is in range."""
+    seen = set[str]()
+    for word in options.split():
+        name, _, value = word.partition(":")
+        if name in seen:
+            raise UserError(f"The option {name} is given twice. Keep one.")
+        seen.add(name)
+        if name in ("ttl", "prev_index", "since"):
+            (limits.TTL if name == "ttl" else limits.NUMBER).read(value)
+    return options.split()
 
 
 def _watch(found: re.Match[str]) -> Plan:
-    return _submit(found, parse_watch([_path(found), *found["wishes"].split()]))
+    return _submit(found, parse_watch([_path(found), *_checked(found["wishes"])]))
 
 
 def _v3(read: v3_acts.Read) -> Reader:
@@ -79,7 +79,7 @@ def _v3(read: v3_acts.Read) -> Reader:
 
 
 def _cancel(found: re.Match[str]) -> Plan:
-    client = int(found["number"])
+    client = limits.NUMBER.read(found["number"])
 
     def plan(world: World) -> list[Decision]:
         record = world.clients.get(client)
@@ -117,9 +117,9 @@ V3_FORMS = tuple(
 
 FORMS: tuple[Form, ...] = (
     Form("put S1 x=1", "a client asks S1 to set a key (put S1 x=1 ttl:5 prev_value:0)",
-         rf"put {MEMBER} {KEY}(?:=(?P<value>.*?))?{OPTIONS}", _write(Method.PUT)),
+         rf"put {MEMBER} {KEY}{VALUE}{OPTIONS}", _write(Method.PUT)),
     Form("post S1 jobs=mow", "a client asks S1 to make a key in a directory, named by its index",
-         rf"post {MEMBER} {KEY}(?:=(?P<value>.*?))?{OPTIONS}", _write(Method.POST)),
+         rf"post {MEMBER} {KEY}{VALUE}{OPTIONS}", _write(Method.POST)),
     Form("get S1 x quorum", "a client reads at S1: local, quorum or index",
          rf"get {MEMBER} {KEY}(?: (?P<read>local|quorum|index))?{OPTIONS}", _get),
     Form("delete S1 x", "a client asks S1 to remove a key", rf"delete {MEMBER} {KEY}{OPTIONS}",

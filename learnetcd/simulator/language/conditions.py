@@ -18,9 +18,12 @@ import re
 from collections.abc import Callable, Iterator
 
 from learnetcd.core.tracing import member_name
-from learnetcd.errors import UserError, did_you_mean
+from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries as queries
+from learnetcd.simulator.language import limits
+from learnetcd.simulator.language.corrections import Grammar, correction, keywords_in, wrong_word
+from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.world import World
 
 Test = Callable[[World], bool]
@@ -55,7 +58,7 @@ def _role(found: re.Match[str]) -> Test:
 
 def _of_member(found: re.Match[str], measure: Callable[[World, int], int]) -> Test:
     """`S2 term 4` asks one member; `term 4` asks whether any member has got so far."""
-    wanted = int(found["number"])
+    wanted = limits.NUMBER.read(found["number"])
     if found["member"]:
         member = _member(found)
         return lambda world: measure(world, member) >= wanted
@@ -75,22 +78,22 @@ def _applied_v3_value(found: re.Match[str]) -> Test:
 
 
 def _time(found: re.Match[str]) -> Test:
-    until_ms = round(float(found["amount"]) * (1000 if found["unit"] == "s" else 1))
+    until_ms = limits.milliseconds(found["amount"], found["unit"], limits.CLOCK)
     return lambda world: world.now >= until_ms
 
 
 def _answered(found: re.Match[str]) -> Test:
-    client = int(found["number"])
+    client = limits.NUMBER.read(found["number"])
     return lambda world: queries.is_answered(world, client)
 
 
 def _became(found: re.Match[str]) -> Test:
-    client, line = int(found["number"]), f"c{found['number']} {found['state']}"
+    client, line = limits.NUMBER.read(found["number"]), f"c{found['number']} {found['state']}"
     return lambda world: f"{queries.state_of_request(world, client)} ".startswith(f"{line} ")
 
 
 def _notified(found: re.Match[str]) -> Test:
-    client, times = int(found["number"]), int(found["times"] or 1)
+    client, times = limits.NUMBER.read(found["number"]), limits.NUMBER.read(found["times"] or 1)
     return lambda world: queries.times_told(world, client) >= times
 
 
@@ -98,8 +101,8 @@ def _always(test: Test) -> Callable[[re.Match[str]], Test]:
     return lambda found: test
 
 
-MEMBER = r"(?P<member>S\d+)"
-SOMEBODY = r"(?:(?:(?P<member>S\d+)|(?P<all>all)) )?"
+MEMBER = r"(?P<member>S\d{1,20})"
+SOMEBODY = r"(?:(?:(?P<member>S\d{1,20})|(?P<all>all)) )?"
 NUMBER = r"(?P<number>\d+)"
 ROLES = "leader|candidate|pre-candidate|follower|down"
 
@@ -148,6 +151,12 @@ FORMS = (
 )  # fmt: skip
 """All conditions."""
 
+GRAMMAR = Grammar(
+    lambda words: any(re.fullmatch(form.pattern, words, re.IGNORECASE) for form in FORMS),
+    keywords_in(form.pattern for form in FORMS),
+    [form.example for form in FORMS],
+)
+
 
 def _member(found: re.Match[str]) -> int:
     return int(found["member"][1:])
@@ -158,6 +167,7 @@ def parse(text: str, members: tuple[int, ...] = ()) -> Condition:
 
     Only `members` may be named in it; without any, all names are accepted.
     """
+    text = without_comment(text)
     words = re.findall(r"[()]|[^\s()]+", text)
     reader = _Reader(text, words, members)
     test = reader.either()
@@ -213,8 +223,10 @@ class _Reader:
             if found := re.fullmatch(form.pattern, phrase, re.IGNORECASE):
                 self.check_member(found)
                 return form.test(found)
-        hint = did_you_mean(phrase, [form.example for form in FORMS])
-        raise UserError(f"{phrase!r} is no condition.{' ' + hint if hint else ''} {examples()}")
+        if corrected := correction(phrase, GRAMMAR):
+            raise UserError(f"{phrase!r} is no condition. Did you mean {corrected!r}?")
+        fault = wrong_word(phrase, GRAMMAR)
+        raise UserError(f"{phrase!r} is no condition{': ' if fault else ''}{fault}. {examples()}")
 
     def check_member(self, found: re.Match[str]) -> None:
         """A condition about a member that does not exist would never come true."""

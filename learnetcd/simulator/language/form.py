@@ -6,9 +6,7 @@ import re
 from collections.abc import Callable
 
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.simulator.decisions import (
-    Decision,
-)
+from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.world import World
 
 Plan = Callable[[World], list[Decision]]

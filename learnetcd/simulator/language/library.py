@@ -11,12 +11,13 @@ from __future__ import annotations
 
 from functools import cache
 from importlib.resources import files
-from pathlib import Path
 
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.search import keywords_of, search
 from learnetcd.simulator.language.scene_file import TOPICS, Scene, head_of, parse
-from learnetcd.text import read_text
+from learnetcd.simulator.language.scene_index import TERMS
+from learnetcd.text import read_text, user_path
 
 FOLDER = files("learnetcd.simulator") / "scenes"
 
@@ -30,6 +31,8 @@ class SceneInfo:
     name: str
     claim: str
     topic: str
+    keywords: tuple[str, ...] = ()
+    """Its citation, and the terms of the field that lead to it."""
 
 
 @cache
@@ -48,10 +51,13 @@ def load_scene(name: str) -> Scene:
     """Find a scene by name, or by the path of a file; `UserError` if there is none."""
     if name in scene_names():
         return parse(name, scene_text(name))
-    path = Path(name)
+    path = user_path(name)
     if path.suffix or "/" in name or path.is_file():
         return parse(path.stem, read_text(path, "scene"))
-    words = [f"There is no scene {name!r}.", did_you_mean(name, scene_names())]
+    found = [scene.name for scene in search(name, scenes(), lambda scene: scene.claim)]
+    hint = f"Scenes about it: {', '.join(found[:8])}." if len(found) > 1 else ""
+    hint = hint or (f"Did you mean {found[0]!r}?" if found else did_you_mean(name, scene_names()))
+    words = [f"There is no scene {name!r}.", hint]
     words.append(f"`learnetcd check scenes` lists all {len(scene_names())} of them.")
     raise UserError(" ".join(word for word in words if word))
 
@@ -60,5 +66,8 @@ def load_scene(name: str) -> Scene:
 def scenes() -> tuple[SceneInfo, ...]:
     """All scenes of the library, by topic and name. Only their heads are read: a key waits."""
     heads = {name: head_of(scene_text(name)) for name in scene_names()}
-    listed = [SceneInfo(name, head["claim"], head["topic"]) for name, head in heads.items()]
+    listed = [
+        SceneInfo(name, head["claim"], head["topic"], (*keywords_of(name, TERMS), head["cites"]))
+        for name, head in heads.items()
+    ]
     return tuple(sorted(listed, key=lambda scene: (TOPICS.index(scene.topic), scene.name)))

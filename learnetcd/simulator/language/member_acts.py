@@ -31,14 +31,10 @@ from learnetcd.simulator.decisions import (
     Transfer,
 )
 from learnetcd.simulator.disks.disk_faults import DISK_FAULTS
-from learnetcd.simulator.language.form import (
-    MEMBER,
-    NUMBER,
-    Form,
-    Plan,
-    Reader,
-    member_in,
-)
+from learnetcd.simulator.language import limits
+from learnetcd.simulator.language.form import ID, MEMBER, NUMBER, Form, Plan, Reader, member_in
+
+PEER = rf"S(?P<peer>{ID})"
 
 
 def _of_member(make: Callable[[int], Decision]) -> Reader:
@@ -51,11 +47,16 @@ def _of_member(make: Callable[[int], Decision]) -> Reader:
     return read
 
 
-def _of_member_and(make: Callable[[int, int], Decision]) -> Reader:
+def _of_two_members(make: Callable[[int, int], Decision]) -> Reader:
+    """A decision that names a member and its peer."""
+    return lambda found: lambda world: [make(member_in(found), int(found["peer"]))]
+
+
+def _of_member_and(make: Callable[[int, int], Decision], limit: limits.Range) -> Reader:
     """A decision that names a member and a number."""
 
     def read(found: re.Match[str]) -> Plan:
-        member, number = member_in(found), int(found["number"] or 0)
+        member, number = member_in(found), limit.read(found["number"] or 0)
         return lambda world: [make(member, number)]
 
     return read
@@ -63,7 +64,7 @@ def _of_member_and(make: Callable[[int, int], Decision]) -> Reader:
 
 def _torn(found: re.Match[str]) -> Plan:
     """Lose power in the middle of writing."""
-    crash = Crash(member_in(found), 0, int(found["torn"]))
+    crash = Crash(member_in(found), 0, limits.TEAR.read(found["torn"]))
     return lambda world: [crash]
 
 
@@ -89,7 +90,7 @@ def _profile(found: re.Match[str]) -> Plan:
 
 FORMS: tuple[Form, ...] = (
     Form("crash S2 keep 1", "a member crashes; its oldest unsynced record reached the disk",
-         rf"crash {MEMBER}(?: keep {NUMBER})?", _of_member_and(Crash)),
+         rf"crash {MEMBER}(?: keep {NUMBER})?", _of_member_and(Crash, limits.RECORDS)),
     Form("crash S2 torn 3", "on files: it crashes while it writes; each number is one outcome",
          rf"crash {MEMBER} torn (?P<torn>\d+)", _torn),
     Form("disk S2 full", f"its disk has a fault: {', '.join(DISK_FAULTS)}",
@@ -100,19 +101,19 @@ FORMS: tuple[Form, ...] = (
     Form("pause S2", "its process stops, until `resume`", rf"pause {MEMBER}", _of_member(Pause)),
     Form("resume S2", "a paused member goes on", rf"resume {MEMBER}", _of_member(Resume)),
     Form("skew S2 1500", "its clock runs 1.5 times as fast (1000 is exact)",
-         rf"skew {MEMBER} {NUMBER}", _of_member_and(Skew)),
+         rf"skew {MEMBER} {NUMBER}", _of_member_and(Skew, limits.CLOCK_RATE)),
     Form("time out S3", "its election timer fires now", rf"time out {MEMBER}",
          _of_member(Campaign)),
     Form("timer S3 12", "its election timer fires in 12 ticks", rf"timer {MEMBER} {NUMBER}",
-         _of_member_and(SetTimer)),
+         _of_member_and(SetTimer, limits.TICKS)),
     Form("fire S3", "its next timer fires: election, heartbeat, or a client's timeout",
          rf"fire {MEMBER}", _of_member(FireTimer)),
-    Form("transfer S1 S2", "S1 is asked to hand leadership to S2", rf"transfer {MEMBER} S{NUMBER}",
-         _of_member_and(Transfer)),
+    Form("transfer S1 S2", "S1 is asked to hand leadership to S2", rf"transfer {MEMBER} {PEER}",
+         _of_two_members(Transfer)),
     Form("forget S2", "it forgets the leader, so that it may vote", rf"forget {MEMBER}",
          _of_member(ForgetLeader)),
     Form("unreachable S1 S2", "S1's transport says that it could not reach S2",
-         rf"unreachable {MEMBER} S{NUMBER}", _of_member_and(TellUnreachable)),
+         rf"unreachable {MEMBER} {PEER}", _of_two_members(TellUnreachable)),
     Form("rule own-term off", "switch a safety rule off or on, at one member or at all",
          rf"rule (?P<rule>[\w-]+) (?P<on>on|off)(?: {MEMBER})?", _rule),
     Form("profile etcd-3.5 S2", "another profile, from the member's next start on",
@@ -124,5 +125,5 @@ FORMS: tuple[Form, ...] = (
     Form("snapshot S1", "its disk finishes saving its own snapshot", rf"snapshot {MEMBER}",
          _of_member(KeepSnapshot)),
     Form("report S1 S2", "S1's transport reports whether its snapshot reached S2",
-         rf"report {MEMBER} S{NUMBER}", _of_member_and(Report)),
+         rf"report {MEMBER} {PEER}", _of_two_members(Report)),
 )  # fmt: skip

@@ -19,13 +19,8 @@ from learnetcd.simulator.decisions import (
     Release,
     SetWeather,
 )
-from learnetcd.simulator.language.form import (
-    LINK,
-    NUMBER,
-    Form,
-    Plan,
-    Reader,
-)
+from learnetcd.simulator.language import limits
+from learnetcd.simulator.language.form import LINK, NUMBER, Form, Plan, Reader
 from learnetcd.simulator.network import Packet, parse_cut
 from learnetcd.simulator.words import KINDS, message_kind
 from learnetcd.simulator.world import World
@@ -64,7 +59,8 @@ def _lose_next(found: re.Match[str]) -> Plan:
     """Lose the next messages of a kind."""
     sender, receiver = int(found["sender"] or 0), int(found["receiver"] or 0)
     kind = (found["kind"] or "message").replace(" ", "-")
-    return lambda world: [LoseNext(sender, receiver, int(found["number"]), kind)]
+    count = limits.MESSAGES.read(found["number"])
+    return lambda world: [LoseNext(sender, receiver, count, kind)]
 
 
 def _cut(found: re.Match[str]) -> Plan:
@@ -73,13 +69,13 @@ def _cut(found: re.Match[str]) -> Plan:
 
 
 def _delay(found: re.Match[str]) -> Plan:
-    low = int(found["low"])
-    high = int(found["high"] or low)
+    low = limits.DELAY.read(found["low"])
+    high = limits.DELAY.read(found["high"] or low)
     return lambda world: [Delay(int(found["sender"]), int(found["receiver"]), low, high)]
 
 
 def _weather(found: re.Match[str]) -> Plan:
-    loss, duplicates, overtaking = map(int, found.groups())
+    loss, duplicates, overtaking = map(limits.SHARE.read, found.groups())
     return lambda world: [SetWeather(loss, duplicates, overtaking)]
 
 

@@ -41,8 +41,9 @@ from operator import itemgetter
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.grains import Grain
-from learnetcd.simulator.language import acts, conditions
+from learnetcd.simulator.language import acts, conditions, setup_lines
 from learnetcd.simulator.language.acts import Act
+from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.setup import Setup
 from learnetcd.text import plain, printable
 
@@ -262,12 +263,14 @@ class _Head:
                 f"{line!r} is no line of the head. {hint}A line there is written "
                 f"'key: value' with one of these keys: {known}; an empty line ends the head."
             )
+        if key in ("topic", "grain", "fails-under"):
+            value = without_comment(value)
         if not value:
             raise UserError(f"{key!r} has no value.")
         if key == "setup":
-            self.setup += [(number, words) for words in _words(value, ";")]
+            self.setup += [(number, words) for words in _words(without_comment(value), ";")]
         elif key == "start":
-            self.start += [(number, words) for words in _words(value, ";")]
+            self.start += [(number, words) for words in _words(without_comment(value), ";")]
         elif key in self.values:
             raise UserError(f"{key!r} is there twice; the first one is {self.values[key]!r}.")
         else:
@@ -292,12 +295,13 @@ class _Head:
     def setup_in(self, mistakes: _Mistakes) -> Setup:
         """Read the `setup` lines together; if that fails, one by one, to find the wrong one."""
         with suppress(UserError):
-            return Setup.parse(words for _, words in self.setup)
+            return Setup.parse([setup_lines.checked(words) for _, words in self.setup])
         right: list[str] = []
         for number, words in self.setup:
             with mistakes.at(number):
-                Setup.parse([*right, words])
-                right.append(words)
+                line = setup_lines.checked(words)
+                Setup.parse([*right, line])
+                right.append(line)
         return Setup.parse(right)
 
     def start_in(self, mistakes: _Mistakes) -> tuple[Act, ...]:
@@ -321,6 +325,8 @@ def body_line(number: int, line: str) -> Iterator[Line]:
     if not sign:
         yield Line(number, "", text, acts.parse(text))
         return
+    if sign not in ("#", "|"):
+        text = without_comment(text)
     check = _CHECKS.get(sign)
     if check is not None:
         check(text)
@@ -340,7 +346,7 @@ def _check_verdict(text: str) -> None:
 
 def _check_client(text: str) -> None:
     words = text.split()
-    if not (len(words) > 1 and words[0][0] == "c" and words[0][1:].isdigit()):
+    if not (len(words) > 1 and re.fullmatch(r"c\d{1,20}", words[0])):
         raise UserError(f"the state of a request looks like '= c1 done', not '= {text}'.")
 
 

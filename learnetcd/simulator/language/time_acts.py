@@ -7,20 +7,10 @@ import re
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import (
-    Campaign,
-    Decision,
-    PassTime,
-)
+from learnetcd.simulator.decisions import Campaign, Decision, PassTime
 from learnetcd.simulator.grains import Grain, Scout, plan
-from learnetcd.simulator.language import conditions
-from learnetcd.simulator.language.form import (
-    MEMBER,
-    Form,
-    Plan,
-    Reader,
-    member_in,
-)
+from learnetcd.simulator.language import conditions, limits
+from learnetcd.simulator.language.form import MEMBER, Form, Plan, Reader, member_in
 from learnetcd.simulator.words import message_text
 from learnetcd.simulator.world import World
 
@@ -30,21 +20,24 @@ LONGEST_RUN_STEPS = 5_000
 """... or after so many decisions."""
 LONGEST_ELECTION_STEPS = 300
 """`elect` gives up sooner: a member that can win needs few steps."""
+MOST_DECISIONS = 100_000
+"""`run` and repeated steps give up here, which fast clocks or short ticks can reach early."""
 
 TIMES = r"(?: (?P<times>\d+))?"
 
 
 def _grain(grain: Grain) -> Reader:
     """Go on by one grain, once or several times."""
+    limit = limits.CHANGES if grain is Grain.CHANGE else limits.STEPS
 
     def read(found: re.Match[str]) -> Plan:
-        times = int(found["times"] or 1)
+        times = limit.read(found["times"] or 1)
 
         def make(world: World) -> list[Decision]:
             scout = Scout(world)
             for _ in range(times):
                 for decision in plan(scout.world, grain):
-                    scout.decide(decision)
+                    _decide_within_limit(scout, decision)
             return scout.decisions
 
         return make
@@ -54,17 +47,26 @@ def _grain(grain: Grain) -> Reader:
 
 def _run(found: re.Match[str]) -> Plan:
     """Let everything happen that is due within a time."""
-    ms = round(float(found["amount"]) * (1000 if found["unit"] == "s" else 1))
+    ms = limits.milliseconds(found["amount"], found["unit"], limits.RUN)
 
     def make(world: World) -> list[Decision]:
         scout, end = Scout(world), world.now + ms
         while (first := next(iter(scout.world.choices()), None)) is not None and first.at <= end:
-            scout.decide(first.decision)
+            _decide_within_limit(scout, first.decision)
         if scout.world.now < end:
             scout.decide(PassTime(end))
         return scout.decisions
 
     return make
+
+
+def _decide_within_limit(scout: Scout, decision: Decision) -> None:
+    if len(scout.decisions) >= MOST_DECISIONS:
+        raise UserError(
+            f"One command may take {MOST_DECISIONS:,} decisions; this one reached that limit at "
+            f"{scout.world.now} ms. Run for a shorter time."
+        )
+    scout.decide(decision)
 
 
 def _run_until(found: re.Match[str]) -> Plan:

@@ -37,6 +37,8 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.errors import UserError
+from learnetcd.simulator.language.corrections import Grammar, explain, keywords_in
+from learnetcd.simulator.language.limits import LEASE_TTL, NUMBER
 
 KEYS = r"(?P<key>[^ =,]+)(?: (?P<prefix>prefix)| to (?P<end>[^ =,]+))?"
 """One key, those that begin so, or those from one to another."""
@@ -59,7 +61,9 @@ Found = re.Match[str]
 
 def put(found: Found) -> PutRequest:
     """`a=1 lease:7`."""
-    return PutRequest(found["key"].encode(), found["value"].encode(), int(found["lease"] or 0))
+    return PutRequest(
+        found["key"].encode(), found["value"].encode(), NUMBER.read(found["lease"] or 0)
+    )
 
 
 def keys(found: Found) -> tuple[bytes, bytes]:
@@ -70,7 +74,7 @@ def keys(found: Found) -> tuple[bytes, bytes]:
 
 def get(found: Found) -> RangeRequest:
     """`a prefix revision:3 serializable`."""
-    revision, serializable = int(found["revision"] or 0), bool(found["serializable"])
+    revision, serializable = NUMBER.read(found["revision"] or 0), bool(found["serializable"])
     return RangeRequest(*keys(found), revision=revision, serializable=serializable)
 
 
@@ -81,25 +85,27 @@ def delete(found: Found) -> DeleteRangeRequest:
 
 def watch(found: Found) -> WatchCreateRequest:
     """`a prefix revision:3`."""
-    return WatchCreateRequest(*keys(found), start_revision=int(found["revision"] or 0))
+    return WatchCreateRequest(*keys(found), start_revision=NUMBER.read(found["revision"] or 0))
 
 
 def compact(found: Found) -> CompactionRequest:
     """`5`."""
-    return CompactionRequest(int(found["revision"]))
+    return CompactionRequest(NUMBER.read(found["revision"]))
 
 
 def lease(found: Found) -> Logged | Unlogged:
     """`grant 30 id:7`, `keep-alive 7`, `timetolive 7`, `revoke 7`, `list`."""
+    if found["id"] and found["verb"] != "grant":
+        raise UserError(f"Only `grant` takes 'id:{found['id']}'; the id follows {found['verb']!r}.")
     match found["verb"]:
         case "grant":
-            return LeaseGrantRequest(int(found["number"]), int(found["id"] or 0))
+            return LeaseGrantRequest(LEASE_TTL.read(found["number"]), NUMBER.read(found["id"] or 0))
         case "keep-alive":
-            return LeaseKeepAliveRequest(int(found["number"]))
+            return LeaseKeepAliveRequest(NUMBER.read(found["number"]))
         case "timetolive":
-            return LeaseTimeToLiveRequest(int(found["number"]), keys=True)
+            return LeaseTimeToLiveRequest(NUMBER.read(found["number"]), keys=True)
         case "revoke":
-            return LeaseRevokeRequest(int(found["number"]))
+            return LeaseRevokeRequest(NUMBER.read(found["number"]))
         case _:
             return LeaseLeasesRequest()
 
@@ -118,11 +124,13 @@ def comparison(text: str) -> Compare:
     """`version(a)=0`; the words before the bracket are those of `etcdctl txn`."""
     found = re.fullmatch(COMPARE, text)
     if found is None:
-        raise UserError(f"{text!r} is no comparison. It would be written: version(a)=0.")
+        raise UserError(f"{text!r} is not a valid comparison{explain(text, COMPARISONS)}")
     target, wanted = found["target"], found["wanted"]
+    if wanted.startswith("="):
+        raise UserError(f"Found '{found['result']}=' in {text!r}, expected one of =, !=, <, >.")
     if target != "value" and not wanted.isdecimal():
         raise UserError(f"The {target} of a key is a number, and {wanted!r} is none.")
-    given = wanted.encode() if target == "value" else int(wanted)
+    given = wanted.encode() if target == "value" else NUMBER.read(wanted)
     return Compare(
         RESULTS[found["result"]],
         CompareTarget[target.upper()],
@@ -145,7 +153,20 @@ def operation(text: str) -> RequestOp:
         return RequestOp(request_range=get(found))
     if verb == "delete" and (found := re.fullmatch(KEYS, words)):
         return RequestOp(request_delete_range=delete(found))
-    raise UserError(f"{text!r} is no operation. There are: put a=1, get a, delete a.")
+    raise UserError(f"{text!r} is not a valid operation{explain(text, OPERATIONS)}")
+
+
+def _grammar(patterns: list[str], examples: list[str]) -> Grammar:
+    def accepts(text: str) -> bool:
+        return any(re.fullmatch(pattern, text) for pattern in patterns)
+
+    return Grammar(accepts, keywords_in(patterns), examples)
+
+
+COMPARISONS = _grammar([COMPARE], ["version(a)=0", "value(a)=1", "mod(a)<5"])
+OPERATIONS = _grammar(
+    [f"put {PUT}", f"get {GET}", f"delete {KEYS}"], ["put a=1", "get a", "delete a"]
+)
 
 
 # --- all of them --------------------------------------------------------------------------------

@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from learnetcd.session.controller.glossary import GLOSSARY
+from learnetcd.session.controller.glossary import ENTRIES, GLOSSARY, Entry
 from learnetcd.session.controller.lists import Row
 from learnetcd.session.views import MemberView
 from learnetcd_tui.canvas import Target
@@ -42,9 +42,12 @@ def glossary(picture: Picture, go: Callable[[Place], None]) -> Picking:
         if word in places:
             go(places[word])
 
-    rows = [Row(word, "", f"{GLOSSARY[word]} Here: {place.words}.", HERE)
-            for word, place in sorted(places.items())]  # fmt: skip
-    rows += [Row(word, "", GLOSSARY[word], ELSEWHERE) for word in GLOSSARY if word not in places]
+    def row(entry: Entry) -> Row:
+        place = places.get(entry.name)
+        text = f"{entry.meaning} Here: {place.words}." if place else entry.meaning
+        return Row(entry.name, "", text, HERE if place else ELSEWHERE, entry.keywords)
+
+    rows = sorted(map(row, ENTRIES), key=lambda row: row.group != HERE)
     return Picking("Glossary", rows, follow)
 
 

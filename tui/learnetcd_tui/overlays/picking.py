@@ -1,7 +1,7 @@
 """Pick one of a list: scenes, rules, profiles, branches. Type a few letters, Enter; Esc closes.
 
-A row is shown if each word that was typed stands somewhere in it: in its name, its sentence or its
-group. Rows whose name begins with what was typed come first.
+A row is shown if each word that was typed stands somewhere in it: in its name, its sentence, its
+group or its keywords. Rows whose name begins with what was typed come first.
 
     › lead cut▏       cut-leader   A leader that is cut off goes on believing that it leads ...
 
@@ -13,10 +13,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from learnetcd.search import search
 from learnetcd.session.controller.lists import Row
 from learnetcd_tui.canvas import Line, Target, wrap
+from learnetcd_tui.line_editor import CURSOR, LineEditor
 from learnetcd_tui.overlays.overlay import Overlay, OverlayClosed, framed
-from learnetcd_tui.prompt import typed_on
 
 WIDEST = 96
 """A longer line is hard to read."""
@@ -45,10 +46,15 @@ class Picking:
         self.follow = follow
         """What is done with the name that is picked."""
         self.is_free = is_free
-        self.typed = ""
+        self.editor = LineEditor()
         self.place = 0
         """The row that is lit, among those that are shown."""
         self.has_moved = False
+
+    @property
+    def typed(self) -> str:
+        """The text of the search line."""
+        return self.editor.text
 
     def take(self, pressed: str, character: str | None) -> OverlayClosed | None:
         """One more key: pick, close, move, or type."""
@@ -57,14 +63,17 @@ class Picking:
                 return self.picked()
             case "escape":
                 return OverlayClosed()
+            case "home" | "end" if self.is_free and self.typed:  # the text is a command to edit
+                self.editor.take(pressed, character)
             case _ if pressed in MOVES:
                 last = len(self.shown()) - 1
                 self.place = max(0, min(last, self.place + MOVES[pressed]))
                 self.has_moved = True
             case _:
-                typed = typed_on(self.typed, pressed, character)
-                if typed != self.typed:
-                    self.typed, self.place, self.has_moved = typed, 0, False
+                before = self.typed
+                self.editor.take(pressed, character)
+                if self.typed != before:
+                    self.place, self.has_moved = 0, False
         return None
 
     def picked(self) -> OverlayClosed | None:
@@ -76,17 +85,7 @@ class Picking:
 
     def shown(self) -> list[Row]:
         """The rows in which each word that was typed stands somewhere, the best ones first."""
-        typed = self.typed.lower().strip()
-        if not typed:
-            return list(self.rows)
-        rows = [row for row in self.rows if all(word in letters(row) for word in typed.split())]
-        rows.sort(
-            key=lambda row: (
-                not row.name.lower().startswith(typed),
-                typed not in row.name.lower(),
-            )
-        )
-        return rows
+        return search(self.typed, self.rows, lambda row: f"{row.text} {row.group}")
 
     # --- drawing --------------------------------------------------------------------------------
 
@@ -107,7 +106,8 @@ class Picking:
 
     def field(self) -> Line:
         """What was typed so far."""
-        line = Line(" › ", "key").add(self.typed, "strong").add("▏", "focus")
+        line = Line(" › ", "key").add(self.editor.before, "strong").add(CURSOR, "focus")
+        line.add(self.editor.after, "strong")
         hint = " type it, or pick below" if self.is_free else " type to find"
         return line.add("" if self.typed else hint, "dim")
 
@@ -126,11 +126,6 @@ class Picking:
             head = f" {'▸' if is_lit else ' '} {row.sign:<{signs}}{' ' * bool(signs)}"
             lines += draw_row(row, f"{head}{row.name:<{names}}  ", width, is_lit)
         return lines, lit
-
-
-def letters(row: Row) -> str:
-    """Where the words that are typed are looked for."""
-    return f"{row.name} {row.text} {row.group}".lower()
 
 
 def draw_row(row: Row, head: str, width: int, is_lit: bool) -> list[Line]:

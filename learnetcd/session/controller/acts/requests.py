@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING
 
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name
-from learnetcd.session.controller.glossary import GLOSSARY
+from learnetcd.search import search
+from learnetcd.session.controller.glossary import ENTRIES, GLOSSARY
 from learnetcd.session.controller.target import Target
 from learnetcd.session.controller.view_state import WhyAnswer
 from learnetcd.session.controller.words import V3_VERBS, key_and_read, key_and_value
@@ -33,8 +34,13 @@ def choose_member(controller: Controller, words: str) -> None:
 
 def put(controller: Controller, words: str) -> None:
     """Put a key, as a client of the chosen member."""
-    controller.last_key, value, ttl = key_and_value(words)
-    number = controller.session.full().put(controller.member, controller.last_key, value, ttl)
+    session = controller.session.full()
+    controller.last_key, value, options = key_and_value(words)
+    if options:
+        session.act(f"put {member_name(controller.member)} {words}")
+        number = session.view().clients[-1].id
+    else:
+        number = session.put(controller.member, controller.last_key, value)
     controller.choose(Target("client", index=number))  # the next question is what came of it
 
 
@@ -44,7 +50,7 @@ def ask_v3(controller: Controller, words: str) -> None:
     verb, _, rest = words.strip().removeprefix("v3 ").partition(" ")
     if verb not in V3_VERBS:
         raise unknown_name("request of the v3 interface", verb, V3_VERBS)
-    if not re.match(r"S\d+ ", rest):  # else it is a line of a scene
+    if not re.match(r"[Ss]\d+ ", rest):  # else it is a line of a scene
         rest = f"{member_name(controller.member)} {rest}"
     session.act(f"v3 {verb} {rest}")
     controller.choose(Target("client", index=session.view().clients[-1].id))
@@ -83,9 +89,10 @@ def watch(controller: Controller, words: str) -> None:
 
 def glossary(controller: Controller, words: str) -> None:
     """Say what a word of the field means."""
-    if words not in GLOSSARY:
+    found = search(words, ENTRIES, lambda entry: entry.meaning)
+    if not found:
         raise unknown_name("glossary word", words, GLOSSARY)
-    controller.notice = f"{words}: {GLOSSARY[words]}"
+    controller.notice = f"{found[0].name}: {found[0].meaning}"
 
 
 ACTS = {

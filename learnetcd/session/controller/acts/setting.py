@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.session.controller.differences import DIFFERENCES
 from learnetcd.session.session import Session
+from learnetcd.text import user_path
 
 if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
@@ -65,7 +65,7 @@ def save(controller: Controller, words: str) -> None:
     words = words.strip() or "run.recording"
     path = words.removesuffix("!")
     try:
-        if path == words and path not in controller.own_files and Path(path).is_file():
+        if path == words and path not in controller.own_files and user_path(path).is_file():
             raise UserError(
                 f"{path} is there already. Type another name, or {path}! to write over it."
             )

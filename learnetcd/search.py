@@ -1,0 +1,60 @@
+"""Search in a short list, such as the scenes or the glossary.
+
+An item matches if every word of the query occurs in its name, keywords or description. Case and
+punctuation are ignored: `no-op`, `noop` and `No-Op` find the same items.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Mapping
+from typing import Protocol, TypeVar
+
+
+class Searchable(Protocol):
+    """An item of a list."""
+
+    @property
+    def name(self) -> str:
+        """What it is called."""
+
+    @property
+    def keywords(self) -> tuple[str, ...]:
+        """Other terms that lead to it."""
+
+
+Item = TypeVar("Item", bound=Searchable)
+
+
+def search(query: str, items: Iterable[Item], describe: Callable[[Item], str]) -> list[Item]:
+    """The items that match, best first; all of them for an empty query."""
+    query = query.lower().strip()
+    if not query:
+        return list(items)
+    phrase = compact(query) or query
+
+    def matches(item: Item) -> bool:
+        terms = (item.name, *item.keywords)
+        text = " ".join([*terms, describe(item), *map(compact, terms)]).lower()
+        return all(word in text or (compact(word) or word) in text for word in query.split())
+
+    def rank(item: Item) -> tuple[bool, ...]:
+        name = compact(item.name) or item.name
+        return (
+            name != phrase,
+            phrase not in map(compact, item.keywords),
+            not name.startswith(phrase),
+            phrase not in name,
+        )
+
+    return sorted(filter(matches, items), key=rank)
+
+
+def keywords_of(name: str, index: Mapping[str, Iterable[str]]) -> tuple[str, ...]:
+    """The terms under which an index lists this name."""
+    return tuple(term for term, names in index.items() if name in names)
+
+
+def compact(text: str) -> str:
+    """Only the letters and digits, in lower case."""
+    return re.sub(r"[\W_]", "", text.lower())

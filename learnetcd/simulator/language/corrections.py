@@ -1,0 +1,169 @@
+"""Corrections: which word of a typed line is wrong, and what the user probably meant.
+
+    time out s1     found 's1', expected 'S1'. Did you mean 'time out S1'?
+    crash S9        found 'S9', expected a member (S1 to S7). For example: crash S2 keep 1.
+
+Both come from experiments on the user's own line: change a little, and test whether the grammar
+accepts the result. A correction only respells, so it keeps the member, the key and the numbers.
+Where one of those is wrong or missing, the message describes what is expected and does not guess.
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from difflib import get_close_matches
+from typing import NamedTuple
+
+from learnetcd.errors import would_be_written
+
+MOST_EDITS = 3
+MOST_CANDIDATES = 500
+MOST_WORDS = 30
+"""The search is bounded, so that a long line is rejected as quickly as a short one."""
+
+EDITS = (
+    (r"\bs(?=\d)", "S"),  # s1
+    (r"\b[Ss] (?=\d)", "S"),  # S 1
+    (r"\bC(?=\d)", "c"),  # C3
+    (r" ?(?:-+>|→|>) ?", ">"),  # S1 -> S2
+    (r" ?([=:|]) ?", r"\1"),  # x = 1
+    (r" (ttl|lease|revision|since|id|as|prev_\w+|is_dir|recursive|refresh)[= ]", r" \1:"),  # ttl=5
+    (r"(?<=^knob )(\w+)=", r"\1 "),  # knob tick_ms=50
+    (r"(?<=\d),(?=\d{3}\b)", ""),  # 1,000
+    (r"(?<=\d),(?=\d{1,2}\b)", "."),  # 1,5
+    (r"[.,;:!?]+(?= |$)", ""),  # settle.
+    (r"(?<=[a-z])(?=S\d)", " "),  # crashS1
+    (r"(?<=\d)(?=[a-z]{2})", " "),  # 5sec
+    (r"^((?:v3 )?p\w+ S\d+ [^ =]+) (?=[^ =:]+(?: |$))", r"\1="),  # put S1 x 5
+    (r"^(S\d+) ((?:time )?\w+)", r"\2 \1"),  # S1 crash
+    (r"^((?:v3 )?\w+) (?!S\d)(.+?) (?:at |on )?(S\d+)$", r"\1 \3 \2"),  # put x=1 at S2
+    (r"(?<=S\d) (?=S\d)", ">"),  # drop S1 S2
+    (r"(?<=S\d)(?:>| to )(?=S\d)", " "),  # transfer S1 to S2
+    (r"(?<![^ >+-])(?=[1-7](?:[ >]|$))", "S"),  # crash 2
+    (r"(?<=^cut ).*", lambda found: re.sub(r"[Ss,]| (?=[Ss]\d(?!>))", "", found[0])),  # cut S1|S2
+    (r"^(?:put|get|delete|watch)(?= .* (?:lease:|revision:|as:|prefix))", r"v3 \g<0>"),
+)
+"""Common slips, each as a pattern and its replacement."""
+
+SYNONYMS = {
+    "timeout": "time out", "time-out": "time out", "set": "put", "write": "put", "read": "get",
+    "del": "delete", "rm": "delete", "kill": "crash", "partition": "cut", "wait": "run",
+    "sleep": "run", "sec": "s", "second": "s", "seconds": "s", "true": "on", "false": "off",
+    "yes": "on", "no": "off",
+}  # fmt: skip
+
+PLACEHOLDERS = {
+    "S1": "a member (S1 to S7)",
+    "S1>S2": "a link such as S1>S2",
+    "1": "a whole number that is not negative",
+    "x=1": "KEY=VALUE",
+    "c1": "a request such as c1",
+    "+S4": "a change such as +S4 or -S2",
+}
+"""A sample of each kind of word that is not a keyword, and its description."""
+
+
+class Grammar(NamedTuple):
+    """What is needed to correct one kind of line."""
+
+    accepts: Callable[[str], bool]
+    keywords: Sequence[str]
+    examples: Sequence[str]
+
+
+def keywords_in(patterns: Iterable[str]) -> list[str]:
+    """The literal words of these regular expressions."""
+    literal = re.sub(r"\(\?P<\w+>|\\.|\[.*?\]", " ", " ".join(patterns))
+    return sorted(set(re.findall(r"[a-z][a-z\d_-]*", literal)))
+
+
+def explain(line: str, grammar: Grammar) -> str:
+    """What follows "LINE is not valid": the wrong word, and a correction or examples."""
+    if corrected := correction(line, grammar):
+        return f": {difference(line, corrected)}. Did you mean {corrected!r}?"
+    fault = wrong_word(line, grammar) or wrong_word(re.sub(r"\bs(?=\d)", "S", line), grammar)
+    first = line.partition(" ")[0]
+    if first != line and not any(example.split()[0] == first for example in grammar.examples):
+        fault = fault or f"unknown word {first!r}"
+    return f"{': ' if fault else ''}{fault}. {would_be_written(line, grammar.examples)}"
+
+
+def correction(line: str, grammar: Grammar) -> str:
+    """The accepted line that is the fewest edits away; empty if there is none."""
+    seen, level = {line}, [line] if len(line.split()) <= MOST_WORDS else []
+    for _ in range(MOST_EDITS):
+        previous, level = level, []
+        for candidate in (edited for one in previous for edited in edits(one, grammar.keywords)):
+            if len(seen) > MOST_CANDIDATES:
+                return ""
+            if candidate not in seen:
+                if grammar.accepts(candidate):
+                    return candidate
+                seen.add(candidate)
+                level.append(candidate)
+    return ""
+
+
+def edits(line: str, keywords: Sequence[str]) -> Iterator[str]:
+    """The lines that differ from this one by one slip."""
+    yield unicodedata.normalize("NFKC", line)
+    for found in re.finditer(r"[^\W\d][\w-]+|(?<=\d )S$", line):
+        word = found[0].lower()
+        if found[0] not in keywords or word in SYNONYMS:
+            near = get_close_matches(word, [one for one in keywords if len(one) > 2], 2, 0.65)
+            for spelling in [SYNONYMS[word]] if word in SYNONYMS else [word, *near]:
+                yield line[: found.start()] + spelling + line[found.end() :]
+    for pattern, replacement in EDITS:
+        for found in re.finditer(pattern, line):
+            new = replacement(found) if callable(replacement) else found.expand(replacement)
+            yield line[: found.start()] + new + line[found.end() :]
+
+
+def difference(line: str, corrected: str) -> str:
+    """The words that a correction replaces, and their replacement."""
+    old, new = line.split(), corrected.split()
+    while len(old) > 1 and len(new) > 1 and old[0] == new[0]:
+        old, new = old[1:], new[1:]
+    while len(old) > 1 and len(new) > 1 and old[-1] == new[-1]:
+        old, new = old[:-1], new[:-1]
+    return f"found {quoted(' '.join(old))}, expected {' '.join(new)!r}"
+
+
+def wrong_word(line: str, grammar: Grammar) -> str:
+    """Name the word that is wrong, missing or unexpected; empty if no single word is to blame."""
+    words = line.split()
+
+    def fitting(before: str, after: Sequence[str]) -> str:
+        """Describe what the grammar accepts between these words."""
+
+        def fits(word: str) -> bool:
+            return grammar.accepts(" ".join([before + word, *after]))
+
+        if fits("anything"):
+            return "a key or name"
+        kinds = [text for sample, text in PLACEHOLDERS.items() if fits(sample)]
+        return " or ".join(kinds[:1] + [repr(word) for word in grammar.keywords if fits(word)])
+
+    places = range(min(len(words), MOST_WORDS), 0, -1)
+    for at in (at for at in places if at < len(words)):
+        before, (name, colon, value) = " ".join([*words[:at], ""]), words[at].rpartition(":")
+        if colon and (expected := fitting(before + name + colon, words[at + 1 :])):
+            return f"found {quoted(value)} after {name + colon!r}, expected {expected}"
+        if expected := fitting(before, words[at + 1 :]):
+            return f"found {quoted(words[at])}, expected {expected}"
+    for at in places:
+        if expected := fitting(" ".join([*words[:at], ""]), words[at:]):
+            return f"expected {expected} after {words[at - 1]!r}"
+    for at in places:
+        if grammar.accepts(" ".join(words[:at])):
+            return f"unexpected {quoted(' '.join(words[at:]))} after {words[at - 1]!r}"
+    return next((f"found {quoted(word)}" for word in words if not word.isascii()), "")
+
+
+def quoted(text: str) -> str:
+    """The text in quotes. A character outside ASCII is named, since it may look like one inside."""
+    foreign = next((one for one in text if not one.isascii()), "")
+    name = foreign and unicodedata.name(foreign, "").lower()
+    return f"{text!r} (with a {name})" if name else repr(text)

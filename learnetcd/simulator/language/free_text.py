@@ -1,0 +1,103 @@
+r"""Free text in a command: a comment at its end, and the value of a `put`.
+
+    put S1 x=1 # the first write      the value is `1`
+    put S1 msg=hello world            the value is `hello world`
+    put S1 x=1 ttl=5                  rejected: `ttl:5` was probably meant
+    put S1 msg=issue \#5              the value is `issue #5`
+
+A value may have several words, so a mistyped option would silently become part of it. A word that
+resembles an option, a comment or another command is therefore rejected, unless a backslash
+precedes it.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from difflib import get_close_matches
+
+from learnetcd.errors import UserError
+
+SWITCHES = ("is_dir", "recursive", "prev_exist", "refresh")
+OPTION_VALUES = {
+    "ttl": r"\d+",
+    "prev_index": r"\d+",
+    "prev_value": r"\S+",
+    **dict.fromkeys(SWITCHES, "on|off"),
+}
+"""The options of a v2 request, and the syntax of their values."""
+
+OPTION = "|".join(f"{name}:(?:{value})" for name, value in OPTION_VALUES.items())
+
+SPELLINGS = {name.replace("_", ""): name for name in OPTION_VALUES} | {
+    "dir": "is_dir", "prev": "prev_value", "swapwithvalue": "prev_value",
+    "swapwithindex": "prev_index", "expire": "ttl", "lease": "lease", "as": "as",
+}  # fmt: skip
+"""Names of options without punctuation, also those of etcdctl and of the v3 commands."""
+
+
+def without_comment(line: str) -> str:
+    """The line up to a `#` that has white space on both sides."""
+    return re.split(r"\s#+(?:\s|$)", line, maxsplit=1)[0].rstrip()
+
+
+def read_value(text: str) -> str:
+    """The value that these words stand for; a `UserError` if one of them is ambiguous."""
+    words = text.strip().split(" ")
+    value = words[:1]
+    for at, word in enumerate(words[1:], 1):
+        literal = word.removeprefix("\\")
+        doubt = ambiguity(words[:at], literal, words[at + 1 :])
+        if doubt and literal == word:
+            raise UserError(f"{doubt} If it is part of the value, write \\{word}.")
+        value.append(literal if doubt else word)
+    return " ".join(value)
+
+
+def ambiguity(before: Sequence[str], word: str, after: Sequence[str]) -> str:
+    """What else a word in a value could be; empty if it is plain text."""
+    if word.startswith("#") or word == "//":
+        return f"{word!r} looks like a comment, which starts with '#' and a space."
+    if doubt := misspelled_option(before, word, after):
+        return doubt
+    if before[-1].endswith((";", ",")) and re.match(
+        r"(settle|heal|step|next|run \d.*|run until .*|[a-z3 ]+ S\d\b.*)$", " ".join([word, *after])
+    ):
+        return f"{word!r} looks like another command, which needs a line of its own."
+    if len(before) == 1 and "=" not in before[0] and re.fullmatch(r"[\w/.-]+=[^=]+", word):
+        return f"{word!r} looks like a second key, but a request writes only one."
+    return ""
+
+
+def misspelled_option(before: Sequence[str], word: str, after: Sequence[str]) -> str:
+    """The message for `ttl=5`, `--ttl 5`, `tll:5`, `prevValue:1` and the like; otherwise empty."""
+    if word in ("prev", "is") and after and re.match("(value|index|exist|dir):", after[0]):
+        word, after = f"{word}-{after[0]}", after[1:]
+    found = re.fullmatch(r"(-*)([A-Za-z_-]+?)(?:([:=])(.*)|(\d+))?", word)
+    if found is None:
+        return ""
+    dashes, typed_name, separator, attached, digits = found.groups("")
+    value = attached or digits or " ".join(after).lstrip(":= ").partition(" ")[0]
+    spelling = re.sub("[_-]", "", typed_name.lower())
+    is_marked = bool(dashes or separator or "".join(after).startswith((":", "=")))
+    name = SPELLINGS.get(spelling, "")
+    if not name and is_marked:
+        similar = [one for one in SPELLINGS if abs(len(one) - len(spelling)) <= 1]
+        near = get_close_matches(spelling, similar, 1, 0.65 if value.isdecimal() else 0.8)
+        name = SPELLINGS[near[0]] if near else ""
+    # Unmarked, `please refresh` and `as good` are prose, while `1 refresh` and `ttl 5` are not.
+    is_prose = spelling in ("refresh", "recursive", "dir", "prev", "expire", "lease", "as")
+    follows_number = len(before) == 1 and before[0].isdecimal() and len(after) <= 1
+    if not name or (is_prose and not is_marked and not follows_number):
+        return ""
+    if name not in OPTION_VALUES:
+        return f"{word!r} looks like the option {name}:, which only `v3 put` takes."
+    if re.fullmatch(OPTION, word):
+        return f"The option {word!r} must come after the value, followed only by other options."
+    if name in SWITCHES:
+        value = {"": "on", "true": "on", "false": "off"}.get(value.lower(), value.lower())
+    value = value.removesuffix("s") if name == "ttl" else value
+    if re.fullmatch(OPTION_VALUES[name], value):
+        return f"{word!r} looks like an option. Did you mean '{name}:{value}'?"
+    takes = "on or off" if name in SWITCHES else "a word" if name == "prev_value" else "digits"
+    return f"{word!r} looks like the option {name}:, which takes {takes} after the colon."

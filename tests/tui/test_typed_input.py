@@ -1,0 +1,112 @@
+"""What a user types into prompts and lists: editing keys, `~`, and the terms of the field."""
+
+from pathlib import Path
+
+import pytest
+
+from learnetcd.cli import entry_point
+from learnetcd.session.controller.controller import Controller
+from learnetcd.session.controller.glossary import GLOSSARY, SEE
+from learnetcd.session.controller.lists import LISTS
+from learnetcd.session.session import Session
+from learnetcd.simulator.language.library import scene_names
+from learnetcd.simulator.language.scene_index import TERMS
+from learnetcd_tui.line_editor import LineEditor
+from learnetcd_tui.narrate import narrate
+from learnetcd_tui.overlays.picking import Picking
+
+
+def narrated(*lines: str) -> str:
+    said: list[str] = []
+    narrate(Controller(Session.open()), lines, said.append)
+    return "\n".join(said)
+
+
+@pytest.mark.parametrize(
+    ("keys", "line"),
+    [
+        ("left 2", "x=1 ttl:2▏5"),
+        ("ctrl+w", "x=1 ▏"),
+        ("ctrl+w ctrl+w ctrl+w", "▏"),
+        ("home left delete y", "y▏=1 ttl:5"),
+        ("ctrl+a ctrl+right ctrl+k", "x=1▏"),
+        ("ctrl+left backspace", "x=1▏ttl:5"),
+        ("ctrl+left ctrl+u ctrl+e right", "ttl:5▏"),
+    ],
+)
+def test_a_line_has_the_editing_keys_of_a_shell(keys: str, line: str):
+    editor = LineEditor()
+    editor.take("", "x=1 ttl:5")
+    for key in keys.split():
+        editor.take(key, key if len(key) == 1 else None)
+    assert editor.with_cursor == line
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("P x=1 ttl=5", "Did you mean 'ttl:5'?"),
+        ("P y 5", "Did you mean 'y=5'?"),
+        ("P S2 y=5", "Leave out 'S2'"),
+        ("P x=1 ttl:99999999999", "must be from"),
+        ("G x quorum now", "Unexpected 'now'"),
+        ("Z pause 2", "Did you mean 'pause S2'?"),
+        ("Z timer -5", "must be from"),
+        ("Z skew 99999999", "must be from"),
+        ("Z run 999999 s", "must be from"),
+        ("c put s2 k=1", "Did you mean 'v3 put S2 k=1'?"),
+    ],
+)
+def test_a_prompt_misreads_nothing(line: str, message: str):
+    assert message in narrated(line)
+
+
+def test_a_put_takes_a_comment_and_conditions():
+    controller = Controller(Session.open())
+    controller.session.act("elect S1")
+    for words in ("x=1 # first", "x=2 prev_value:1", "x=3 prev_value:1"):
+        controller.do("put", words)
+        controller.session.act("settle")
+    assert controller.session.run_until("S1 applied x=2 and c3 refused", 0).came_true
+
+
+def test_a_tilde_is_the_home_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    (tmp_path / "mine.txt").write_text("claim: It is so.\n\nelect S3\n", "utf-8")
+    said = narrated("n", "w ~/a.recording", "o ~/a.recording", "S ~/mine.txt")
+    assert "cannot be" not in said
+    assert "is there already" in narrated("w ~/a.recording")
+    assert Session.load("~/a.recording").view().step > 0
+    assert entry_point.main(["simulate", "~/mine.txt", "--record=~/b.recording"]) == 0
+    assert (tmp_path / "b.recording").is_file()
+
+
+@pytest.mark.parametrize(
+    ("kind", "typed", "first"),
+    [
+        ("scenes", "figure 8", "fig8"),
+        ("scenes", "fig. 8", "fig8"),
+        ("scenes", "Split-Brain", "cut-leader"),
+        ("scenes", "noop", "fig8-etcd"),
+        ("scenes", "§5.4.2", "fig8"),
+        ("glossary", "no-op", "no-op"),
+        ("glossary", "no op", "no-op"),
+        ("glossary", "split brain", "split brain"),
+        ("glossary", "append entries", "append"),
+        ("glossary", "fencing token", "fencing number"),
+    ],
+)
+def test_the_terms_of_the_field_find_their_entry(kind: str, typed: str, first: str):
+    picking = Picking(kind, LISTS[kind].rows(Controller(Session.open())), lambda name: None)
+    picking.take("", typed)
+    assert first in [row.name for row in picking.shown()[:5]]
+
+
+def test_the_terms_are_found_without_a_screen_too():
+    assert "fig8-etcd" in narrated("S figure 8")
+    assert GLOSSARY["no-op"] in narrated("g empty entry")
+
+
+def test_the_indexes_lead_only_to_what_exists():
+    assert {name for names in TERMS.values() for name in names} <= set(scene_names())
+    assert {name for names in SEE.values() for name in names} <= set(GLOSSARY)
