@@ -4,7 +4,7 @@
 `learnetcd lab` live in `learnetcd_lessons`, `learnetcd book` in `learnetcd_book`.
 
 Pages, in reading order: `entry_point`, `parser`, `streams` (for all commands); `simulate`, `serve`,
-`ctl`, `check`, `check_cluster`, `exercise`, `differences` (a command each).
+`ctl`, `check`, `check_cluster`, `check_tiny`, `exercise`, `differences` (a command each).
 """
 
 from learnetcd.cli.entry_point import main

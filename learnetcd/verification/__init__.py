@@ -11,6 +11,7 @@
 | `mutation` | planted bugs that the checks must find |
 | `jobs` | the processes that run all of these |
 | `fault_injection` | real servers, killed and partitioned |
+| `tiny` | seeded faults on the tiny edition |
 | `bench` | speed and memory, next to etcd's |
 
 Modules, in reading order: `jepsen_history`, `shrinking`.

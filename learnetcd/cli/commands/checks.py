@@ -134,6 +134,24 @@ def add_survival_options(parser: ArgumentParser) -> None:
     )
 
 
+def add_tiny_options(parser: ArgumentParser) -> None:
+    """Add the options of `learnetcd check tiny`."""
+    parser.add_argument(
+        "folder", metavar="FOLDER", nargs="?", type=Path, help="your copy of learnetcd/tiny"
+    )
+    parser.add_argument(
+        "--bug",
+        metavar="BUG",
+        choices=("second-vote", "old-term-commit", "respond-before-fsync"),
+        help="plant a bug in a temporary copy: %(choices)s",
+    )
+    seeds = parser.add_mutually_exclusive_group()
+    seeds.add_argument(
+        "--seeds", type=amount, default=50, metavar="N", help="run the seeds 1 to N (default: 50)"
+    )
+    seeds.add_argument("--seed", type=int, metavar="N", help="print every step of this seed")
+
+
 def add_scenes_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check scenes`."""
     parser.add_argument("names", nargs="*", metavar="SCENE", help="only these (default: all)")
@@ -332,6 +350,23 @@ With --etcd some members run etcd; disk faults hit only the others.
         work="learnetcd.cli.check_cluster:run",
         computes=True,
         add_options=add_survival_options,
+    ),
+    Command(
+        words="check tiny",
+        summary="random runs with faults on the tiny edition, or on your copy of it",
+        story="""\
+Runs three members of the tiny edition (learnetcd/tiny) on a simulated clock, network and
+disk, while messages are lost and members crash. It checks Raft's safety properties after
+each step, and that the clients' history is linearizable. Exit code 1 if a check fails.
+""",
+        examples="""\
+  learnetcd check tiny                       about ten seconds
+  learnetcd check tiny mine                  your copy of the folder
+  learnetcd check tiny --bug second-vote     see the harness find a planted bug
+  learnetcd check tiny mine --seed 7         every step of one run
+""",
+        work="learnetcd.cli.check_tiny:run",
+        add_options=add_tiny_options,
     ),
     Command(
         words="check scenes",

@@ -1,0 +1,49 @@
+"""`learnetcd check tiny`: seeded faults on the tiny edition, or on a copy of its folder."""
+
+import traceback
+from argparse import Namespace
+from pathlib import Path
+
+from learnetcd.errors import UserError
+from learnetcd.text import count
+from learnetcd.verification.tiny import editions, harness
+
+
+def run(args: Namespace) -> int:
+    """Check a folder. An exception in its code is a finding too."""
+    folder: Path = args.folder or editions.FOLDER
+    try:
+        edition = editions.with_bug(args.bug, folder) if args.bug else editions.load(folder)
+        if args.seed is None:
+            return search(edition, args.seeds)
+        return replay(edition, args.seed)
+    except (UserError, BrokenPipeError):
+        raise
+    except Exception as error:  # a student's code may raise anything
+        print(describe(error, folder))
+        return 1
+
+
+def search(edition: editions.Edition, seeds: int) -> int:
+    """Run seeds until one fails."""
+    failure = harness.first_failure(edition, range(1, seeds + 1))
+    if failure is None:
+        print(f"{count(seeds, 'run')} with lost messages, partitions and crashes: no violation.")
+        return 0
+    print(f"{failure.summary()}\nTo see every step, add --seed {failure.seed}.")
+    return 1
+
+
+def replay(edition: editions.Edition, seed: int) -> int:
+    """Print every step of one seed."""
+    result = harness.run(edition, seed)
+    print(*result.steps, result.violation or "No violation.", sep="\n")
+    return 1 if result.violation else 0
+
+
+def describe(error: Exception, folder: Path) -> str:
+    """An exception, with the innermost line of the folder that it passed through."""
+    frames = traceback.extract_tb(error.__traceback__)
+    inside = [frame for frame in frames if Path(frame.filename).parent == folder.resolve()]
+    places = [f"{Path(frame.filename).name}, line {frame.lineno}: " for frame in inside]
+    return "".join([*places[-1:], *traceback.format_exception_only(error)]).strip()

@@ -1,0 +1,7 @@
+"""The harness for the tiny edition: its members on trio's mock clock, with seeded faults.
+
+The harness replaces only the disk and the network. It runs `learnetcd/tiny`, a student's copy of
+that folder, or a copy with a planted bug: `learnetcd check tiny`.
+
+Modules, in reading order: `editions`, `cluster`, `invariants`, `harness`.
+"""

@@ -1,0 +1,83 @@
+"""The code under test: the tiny edition, a copy of its folder, or a copy with a planted bug."""
+
+import itertools
+import shutil
+import sys
+from dataclasses import dataclass
+from importlib import import_module
+from importlib.machinery import ModuleSpec
+from importlib.util import module_from_spec
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from types import ModuleType
+
+from learnetcd import tiny
+from learnetcd.errors import UserError
+
+FOLDER = Path(tiny.__file__).parent
+_package_numbers = itertools.count()
+
+
+@dataclass(frozen=True)
+class Edition:
+    """The modules of one copy that the harness uses."""
+
+    raft: ModuleType
+    store: ModuleType
+    member: ModuleType
+
+
+@dataclass(frozen=True)
+class Bug:
+    """One edit that breaks a rule of Raft."""
+
+    file: str
+    old: str
+    new: str
+
+
+BUGS = {
+    "second-vote": Bug(
+        "raft.py", 'can_vote = self.voted_for in ("", candidate)', "can_vote = True"
+    ),
+    "old-term-commit": Bug("raft.py", " and self.log.term_at(index) == self.term:", ":"),
+    "respond-before-fsync": Bug(
+        "member.py",
+        "await self.save_records()\n                self.send_messages()",
+        "self.send_messages()\n                await self.save_records()",
+    ),
+}
+
+
+def installed() -> Edition:
+    """The package `learnetcd.tiny` itself."""
+    return _import(tiny.__name__)
+
+
+def load(folder: Path) -> Edition:
+    """Import a copy of the folder, under a package name of its own."""
+    for name in ("raft.py", "store.py", "member.py"):
+        if not (folder / name).is_file():
+            raise UserError(f"{folder} has no {name}. Expected a copy of {FOLDER}.")
+    spec = ModuleSpec(f"tiny_copy_{next(_package_numbers)}", None, is_package=True)
+    spec.submodule_search_locations = [str(folder.resolve())]
+    sys.modules[spec.name] = module_from_spec(spec)
+    return _import(spec.name)
+
+
+def with_bug(name: str, folder: Path = FOLDER) -> Edition:
+    """Import a temporary copy of a folder with one of the `BUGS` in it."""
+    bug = BUGS[name]
+    load(folder)  # report a folder that is broken already
+    source = (folder / bug.file).read_text(encoding="utf-8")
+    if source.count(bug.old) != 1:
+        raise UserError(f"Can't plant {name}: {folder / bug.file} has changed at that place.")
+    with TemporaryDirectory() as copy:
+        for file in folder.glob("*.py"):
+            shutil.copyfile(file, Path(copy, file.name))
+        Path(copy, bug.file).write_text(source.replace(bug.old, bug.new), encoding="utf-8")
+        return load(Path(copy))
+
+
+def _import(package: str) -> Edition:
+    return Edition(*(import_module(f"{package}.{name}") for name in ("raft", "store", "member")))

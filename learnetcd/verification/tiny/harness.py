@@ -1,0 +1,146 @@
+"""Seeded runs: clients write and read while messages are lost and members crash.
+
+A run fails if it violates an invariant, if the clients' history is not linearizable, or if the
+cluster doesn't recover and converge once the faults end.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from unittest.mock import patch
+
+import trio
+
+from learnetcd.simulator.histories.linearizability import Linearizable
+from learnetcd.verification.jepsen_history import judge
+from learnetcd.verification.tiny.cluster import NAMES, Cluster, Step, simulate
+from learnetcd.verification.tiny.editions import Edition
+from learnetcd.verification.tiny.invariants import Invariants, Violation
+
+FAULTS = 12
+CLIENTS = 2
+KEYS = ("/x", "/y", "/z")
+KEY_NOT_FOUND = 100
+
+
+@dataclass
+class Run:
+    """What happened with one seed."""
+
+    seed: int
+    steps: list[Step] = field(default_factory=list)
+    history: list[tuple[int, str, str, tuple[str, str | None]]] = field(default_factory=list)
+    """The clients' operations, in the format of `jepsen_history`."""
+    violation: str = ""
+
+    def summary(self, last: int = 8) -> str:
+        """The violation, after the latest faults and role changes that led to it."""
+        routine = ("sends", "receives", "saves", "applies", "proposes")
+        landmarks = [str(step) for step in self.steps if step.verb not in routine]
+        return "\n".join([f"Seed {self.seed}:", *landmarks[-last:], self.violation])
+
+
+def first_failure(edition: Edition, seeds: Iterable[int]) -> Run | None:
+    """Run one seed after another until one fails."""
+    return next((one for seed in seeds if (one := run(edition, seed)).violation), None)
+
+
+def run(edition: Edition, seed: int) -> Run:
+    """Run one seed. An exception in the code under test propagates."""
+    result = Run(seed)
+
+    async def scenario(cluster: Cluster) -> None:
+        cluster.observers += [result.steps.append, Invariants(cluster)]
+        await cluster.start()
+        async with trio.open_nursery() as clients:
+            for number in range(CLIENTS):
+                clients.start_soon(run_client, cluster, result, number)
+            await inject_faults(cluster)
+            clients.cancel_scope.cancel()
+        await check_recovery(cluster, result)
+
+    # Small limits make rare cases common: split votes, partly replicated logs, and snapshots.
+    with (
+        patch.multiple(edition.raft, ELECTION_TICKS=4, MAX_ENTRIES=1 + seed % 2),
+        patch.multiple(edition.member, SNAPSHOT_COUNT=10),
+    ):
+        try:
+            simulate(edition, seed, scenario)
+        except Violation as violation:
+            result.violation = str(violation)
+    return result
+
+
+async def inject_faults(cluster: Cluster) -> None:
+    """Crash and partition members, most often the leader, over a lossy network."""
+    random = cluster.random("faults")
+
+    def ambush(step: Step) -> None:  # a leader that fails at once leaves conflicting entries
+        if (step.verb, step.subject) == ("becomes", "leader") and random.random() < 0.4:
+            cluster.isolate(step.name)
+
+    cluster.loss = 0.1
+    cluster.observers.append(ambush)
+    for _ in range(FAULTS):
+        await trio.sleep(random.uniform(0.3, 1.5))
+        await cluster.start()
+        victim = random.choice([cluster.leader() or NAMES[0], random.choice(NAMES)])
+        match random.choice(["crash", "reboot", "power failure", "partition", "heal", "heal"]):
+            case "crash":
+                cluster.crash(victim)
+            case "reboot":
+                cluster.crash(victim)
+                await cluster.start()
+            case "power failure":
+                for name in NAMES:
+                    cluster.crash(name)
+                await cluster.start()
+            case "partition":
+                cluster.isolate(victim)
+            case "heal":
+                cluster.heal()
+    cluster.observers.remove(ambush)
+    cluster.loss = 0
+    cluster.heal()
+    await cluster.start()
+
+
+async def run_client(cluster: Cluster, result: Run, number: int) -> None:
+    """Write unique values and read them back, through any member that knows a leader."""
+    random = cluster.random(f"client {number}")
+    while True:
+        await trio.sleep(random.uniform(0.05, 0.3))
+        name, key = random.choice(NAMES), random.choice(KEYS)
+        value = random.choice([None, str(len(result.history))])
+        if name in cluster.members and cluster.members[name].raft.leader:
+            await call(cluster, result, name, key, value)
+
+
+async def call(cluster: Cluster, result: Run, name: str, key: str, value: str | None) -> bool:
+    """Write a value, or read if there is none. Record it, and return whether it completed."""
+    process, action = len(result.history), "read" if value is None else "write"
+    result.history.append((process, "invoke", action, (key, value)))
+    response = await cluster.request(name, "GET" if value is None else "PUT", key, value or "")
+    if response is None:
+        return False
+    if isinstance(response, int) and (response, action) != (KEY_NOT_FOUND, "read"):
+        raise Violation(f"A {action} of {key} failed with error {response}.")
+    seen = None if isinstance(response, int) else response.node.value
+    result.history.append((process, "ok", action, (key, seen)))
+    return True
+
+
+async def check_recovery(cluster: Cluster, result: Run) -> None:
+    """Without faults, the cluster must serve every key and end up with equal stores."""
+    for key in KEYS:
+        for _ in range(10):
+            if not await cluster.wait_until(cluster.leader):
+                raise Violation("Liveness: no leader was elected after the faults ended.")
+            if await call(cluster, result, cluster.leader(), key, None):
+                break
+        else:
+            raise Violation("Liveness: reads still time out after the faults ended.")
+    if judge(result.history, keyed=True) is Linearizable.NOT_LINEARIZABLE:
+        raise Violation("Linearizability: a client read a stale value, or a write was lost.")
+    stores = [member.store for member in cluster.members.values()]
+    if not await cluster.wait_until(lambda: all(s.nodes == stores[0].nodes for s in stores)):
+        raise Violation("Convergence: the stores still differ after the faults ended.")
