@@ -19,7 +19,8 @@ Source: the Python reference, "The import system".
 from __future__ import annotations
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import wraps
 from importlib import import_module
 from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec, SourceFileLoader
@@ -325,7 +326,28 @@ RENAMED: dict[str, dict[str, str]] = {
     "core.raft.broken_rules": {"TWINS": "BROKEN_RULES", "Twin": "BrokenRule"},
     "core.raft.overrides": {"Parts": "Overrides"},
     "core.raft.ready": {"Work": "Ready"},
+    "core.store.snapshot_json": {"saved": "snapshot_json"},
     "core.wire.protobuf": {"Kind": "FieldKind"},
+    "etcd.api.account_changes": {"Said": "JsonObject"},
+    "etcd.api.answers": {"told": "answer_response"},
+    "etcd.api.auth": {
+        "done": "success",
+        "everybody": "all_accounts",
+        "newest": "after_earlier_writes",
+        "said_of": "user_json",
+    },
+    "etcd.api.keys": {
+        "measured": "measured_response",
+        "noticed": "piece_for_watcher",
+        "what_is_asked": "request_of",
+    },
+    "etcd.api.members": {
+        "answered": "with_cluster_header",
+        "decided": "response_to_change",
+        "found": "result_of",
+        "listed": "list_members",
+        "written": "member_json",
+    },
     "etcd.peer.streams": {"Kind": "StreamKind"},
     "server.stepped.cluster_thread": {"Reins": "ClusterThread"},
     "server.stepped.held_cluster": {"NobodyInParticular": "OwnClient"},
@@ -391,6 +413,15 @@ RENAMED: dict[str, dict[str, str]] = {
 A module that never moved has its old names itself, as `Answer = HttpAnswer`.
 """
 
+RENAMED_ARGUMENTS: dict[str, dict[str, dict[str, str]]] = {
+    "core.store.event_json": {"event": {"told": "shown"}},
+    "etcd.api.account_changes": {
+        name: {"said": "document"} for name in ("text", "texts", "permissions")
+    },
+    "etcd.api.trace_json": {"line": {"told": "shown"}},
+}
+"""Old names of arguments, by the new path of the module and the name of the function."""
+
 
 def new_path(path: str, package: str = "learnetcd") -> str:
     """The current path of a module within its top-level package."""
@@ -412,11 +443,11 @@ class OldPathLoader(Loader):
         """Import the module, and add the old names of its contents."""
         module = import_module(self._name)
         self._spec = module.__spec__
-        offered = getattr(module, "__all__", None)
-        for old, new in RENAMED.get(self._name.removeprefix("learnetcd."), {}).items():
-            setattr(module, old, getattr(module, new))
-            if offered is not None and old not in offered:
-                offered.append(old)
+        add_old_names(module)
+        # `from learnetcd.api import keys` finds `keys` in its package, without asking the finder.
+        for name in (f"learnetcd.{path}" for path in RENAMED if path.startswith("etcd.")):
+            if name.rpartition(".")[0] == self._name:
+                add_old_names(import_module(name))
         return module
 
     def exec_module(self, module: ModuleType) -> None:
@@ -429,6 +460,30 @@ class OldPathLoader(Loader):
         assert spec is not None, f"{fullname} leads to {self._name}, which does not exist"
         assert isinstance(spec.loader, SourceFileLoader), "our modules are files"
         return spec.loader.get_code(spec.name)
+
+
+def add_old_names(module: ModuleType) -> None:
+    """Give a module the old names of its contents, and its functions their old arguments."""
+    path = module.__name__.removeprefix("learnetcd.")
+    offered = getattr(module, "__all__", None)
+    for old, new in RENAMED.get(path, {}).items():
+        setattr(module, old, getattr(module, new))
+        if offered is not None and old not in offered:
+            offered.append(old)
+    for name, arguments in RENAMED_ARGUMENTS.get(path, {}).items():
+        setattr(module, name, with_old_arguments(getattr(module, name), arguments))
+
+
+def with_old_arguments(
+    function: Callable[..., object], renamed: dict[str, str]
+) -> Callable[..., object]:
+    """Wrap a function so that it also accepts the old names of its arguments."""
+
+    @wraps(function)
+    def call(*args: object, **kwargs: object) -> object:
+        return function(*args, **{renamed.get(name, name): one for name, one in kwargs.items()})
+
+    return call
 
 
 class OldPathFinder(MetaPathFinder):

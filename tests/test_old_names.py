@@ -155,3 +155,47 @@ def test_knobs_that_a_program_gives_by_place_keep_their_place():
     assert names[:3] == ["election_ticks", "heartbeat_ticks", "tick_ms"]
     assert names[8:10] == ["pre_vote", "check_quorum"]
     assert names[20:24] == ["hold_proposals", "expiry_ms", "rules", "parts"]
+
+
+FORMATS_PROGRAM = """
+from learnetcd.api import account_changes, keys, members, telling
+from learnetcd.disk import backend
+from learnetcd.disk.directory import Directory
+from learnetcd.disk.memory_files import MemoryFiles
+from learnetcd.member.cluster import ClusterMember
+from learnetcd.peer import delivery, endpoints
+from learnetcd.raft.configuration import Configuration
+from learnetcd.raft.entry import Snapshot
+from learnetcd.raft.messages import InstallSnapshot
+from learnetcd.store import Store
+from learnetcd.store.saved import restored, saved
+
+store = Store()
+assert saved(restored(saved(store))) == saved(store=store)
+
+install = InstallSnapshot(1, 2, 3, Snapshot(7, 3, Configuration((1, 2)), store))
+body = delivery.packed(install, backend.database(7))
+assert body == delivery.packed(install, [backend.database(7)])
+assert delivery.unpacked(body).snapshot.index == backend.index_of(delivery.database_in(body)) == 7
+
+files, directory = MemoryFiles(), Directory("data")
+for folder in (directory.root, directory.member, directory.snap):
+    files.make_folder(folder, 0o700)
+database = backend.Backend(files, directory)
+assert not database.may_serve(0)
+database.reach(9)
+assert database.may_serve(9) and not database.may_serve(10)
+assert backend.index_of(files.read(directory.db)) == 9
+
+member = ClusterMember(10, peer_urls=("http://a:2380",))
+assert endpoints.described(member) == {"id": 10, "peerURLs": ["http://a:2380"]}
+assert members.written(member).startswith('{"id":"a",')
+assert keys.what_is_asked("PUT", "/k", {"value": "1"}).value == "1"
+assert account_changes.text(said={"user": "ann"}, name="user") == "ann"
+assert telling.line(told={"a": 1}) == telling.line(shown={"a": 1})
+"""
+
+
+def test_etcds_formats_are_read_and_written_by_the_names_of_the_first_release():
+    done = subprocess.run([sys.executable, "-c", FORMATS_PROGRAM], capture_output=True, text=True)
+    assert (done.returncode, done.stderr) == (0, "")

@@ -97,6 +97,11 @@ def packed(store: Mvcc) -> bytes:
     return b"".join(copy(file))
 
 
+def database(index: int) -> bytes:
+    """A database without keys that has reached an index of the log."""
+    return packed(empty_at(index))
+
+
 def copy(file: Readable) -> Iterator[bytes]:
     """A database that holds the same, in pieces."""
     return Reading(file, file.path, newest_meta(file)).copy() if file.size() else iter(())
@@ -157,6 +162,11 @@ class Backend:
         """How many bytes it has."""
         return self._database.size
 
+    @property
+    def size_in_use(self) -> int:
+        """The size without the free pages."""
+        return self._database.size_in_use
+
     def save(self, picture: Snapshot) -> None:
         """Commit what has changed, up to the index of a picture; return when it is safe."""
         store = picture.v3 if isinstance(picture.v3, Mvcc) else empty_at(picture.index)
@@ -177,6 +187,20 @@ class Backend:
 
         if self._came is not None and self._came[0] < picture.index:
             self._came = None  # nobody wants it any more
+
+    def may_serve(self, index: int) -> bool:
+        """Whether etcd can start with this database from a snapshot at an index."""
+        with self.read() as reading:
+            found = reading.bucket(buckets.META).get(buckets.CONSISTENT_INDEX)
+        return found is not None and int.from_bytes(found, "big") >= index
+
+    def reach(self, index: int) -> None:
+        """Commit that the log is applied up to an index, and that no v3 key has changed."""
+        if not self.may_serve(index):
+            store = self._saved.fork()
+            store.consistent_index = index
+            self._database.commit(buckets.changes(store, since=self._saved), BUCKETS)
+            self._saved = store
 
     def take(self, index: int, data: bytes) -> Mvcc:
         """Keep the database that came with the snapshot at an index, until that is saved."""

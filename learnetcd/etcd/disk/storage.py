@@ -141,6 +141,11 @@ class Storage:
         """The size of the database."""
         return self._backend.size
 
+    @property
+    def database_bytes_in_use(self) -> int:
+        """The size of the database without its free pages."""
+        return self._backend.size_in_use
+
     def read_database(self) -> Reading:
         """The database as it is now: for a follower, or for an operator. Close it in the end."""
         return self._backend.read()

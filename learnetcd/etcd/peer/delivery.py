@@ -24,10 +24,11 @@ from learnetcd.etcd.peer import messages
 from learnetcd.etcd.peer.messages import NUMBER_BYTES
 
 
-def packed(install: InstallSnapshot, database: Iterable[bytes]) -> bytes:
-    """Write the body of a request, with a database in pieces."""
+def packed(install: InstallSnapshot, database: bytes | Iterable[bytes]) -> bytes:
+    """Write the body of a request. The database may be given whole or in pieces."""
+    pieces = [database] if isinstance(database, bytes | bytearray | memoryview) else database
     message = messages.to_wire(install).pieces()
-    return b"".join([messages.to_number(sum(map(len, message))), *message, *database])
+    return b"".join([messages.to_number(sum(map(len, message))), *message, *pieces])
 
 
 def database_in(body: bytes) -> bytes:

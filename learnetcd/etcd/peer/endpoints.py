@@ -213,3 +213,7 @@ def read_members(body: bytes) -> tuple[ClusterMember, ...]:
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise ValueError(f"this is no list of members: {body[:60]!r}") from error
+
+
+described = cluster.described
+"""Its old place, for programs that import it."""

@@ -54,10 +54,12 @@ class BoltFile:
         self._to_close: list[File] = []
         with self.read() as reading:
             self._free = free_pages(reading)
+        self.size_in_use = self._measure_use()
+        """The size without the free pages: about what defragmentation would leave."""
 
     @property
     def size(self) -> int:
-        """How many bytes are in use, with the free pages between them; 0 if the file is empty."""
+        """The bytes up to the last allocated page, including free pages; 0 for an empty file."""
         return self._meta.high_water * self._meta.page_bytes if self._meta.root else 0
 
     def read(self) -> Reading:
@@ -99,7 +101,13 @@ class BoltFile:
         _save(self._file, meta)
         self._meta = meta
         self._left.append((meta.txid, writing.left))
+        self.size_in_use = self._measure_use()
         self.has_failed = False
+
+    def _measure_use(self) -> int:
+        """Count the bytes of the newest tree. Pages that only older trees need count as free."""
+        pending = sum(length for _, runs in self._left for _, length in runs)
+        return self.size - (self._free.count + pending) * self._meta.page_bytes
 
     def _reclaim(self) -> None:
         """Free the pages that earlier commits have left behind, and that no reader needs."""

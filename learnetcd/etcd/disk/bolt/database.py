@@ -56,6 +56,11 @@ class Database:
         """How many bytes a copy has; 0 before the first commit."""
         return self._bolt.size
 
+    @property
+    def size_in_use(self) -> int:
+        """The size without the free pages."""
+        return self._bolt.size_in_use
+
     def read(self) -> Reading:
         """Read everything as it is now. Close the reading in the end."""
         while True:
