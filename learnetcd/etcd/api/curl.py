@@ -45,3 +45,8 @@ def encoded(fields: Mapping[str, str]) -> str:
 def escaped(path: str) -> str:
     """A path, as it may stand in a target."""
     return quote(path, UNESCAPED_IN_PATHS, "utf-8", "surrogateescape")
+
+
+def is_argument(word: str) -> bool:
+    """Whether a word survives being copied into a shell: it is valid UTF-8 without a NUL."""
+    return not any(one == "\0" or "\ud800" <= one <= "\udfff" for one in word)

@@ -116,6 +116,8 @@ def etcdctl_of(request: Request, url: str, *flags: str) -> str:
     Without `--no-sync` it would ask for the members first, and then any of them.
     """
     words = _verb(request)
+    if not all(map(curl.is_argument, words)):
+        return ""
     whom = ["--endpoints", url, "--no-sync"]
     return shlex.join(["etcdctl", *whom, *flags, *words]) if words else ""
 

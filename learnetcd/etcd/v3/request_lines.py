@@ -10,12 +10,12 @@ The gateway takes keys and values in base64. `etcdctl txn` reads its transaction
 
 Source: etcd 3.4 etcdctl/ctlv3/command.
 
-Left out: what etcdctl has no words for, such as a lease with an id that the client chooses.
+Left out: what etcdctl has no words for, such as a lease with an id that the client chooses,
+and arguments that are not text. A transaction can spell out any bytes.
 """
 
 from __future__ import annotations
 
-import json
 import re
 import shlex
 from collections.abc import Iterator
@@ -49,6 +49,7 @@ from learnetcd.core.wire.rpcpb.watch import (
 from learnetcd.etcd.api import curl
 from learnetcd.etcd.v3.message_json import to_json
 from learnetcd.etcd.v3.services import METHODS, Method
+from learnetcd.text import text_to_bytes
 
 
 def call_of(message: Message) -> tuple[Method, Message] | None:
@@ -73,6 +74,8 @@ def curl_of(method: Method, sent: Message, url: str) -> str:
 def etcdctl_of(message: Message, url: str, *flags: str) -> str:
     """The line of etcdctl; empty if it has no command for this."""
     words = [in_text(word) for word in words_of(message)]
+    if not all(map(curl.is_argument, words)):
+        return ""
     typed = shlex.join(["etcdctl", "--endpoints", url, *flags, *words])
     typed = f"ETCDCTL_API=3 {typed}"
     if isinstance(message, TxnRequest):
@@ -90,8 +93,7 @@ def words_of(message: Message) -> list[str | bytes]:
     match message:
         case PutRequest():
             lease = [f"--lease={message.lease:x}"] if message.lease else []
-            end = ["--"] if message.value.startswith(b"-") else []
-            return ["put", *lease, *end, message.key, message.value]
+            return ["put", *lease, *operands(message.key, message.value)]
         case RangeRequest():
             old = [f"--rev={message.revision}"] if message.revision else []
             own = ["--consistency=s"] if message.serializable else []
@@ -122,10 +124,15 @@ def words_of(message: Message) -> list[str | bytes]:
 def keys_of(key: bytes, range_end: bytes) -> list[str | bytes]:
     """One key, all that begin with it, or all up to another one."""
     if range_end == TO_THE_END:
-        return ["--from-key", key]
+        return ["--from-key", *operands(key)]
     if range_end and range_end == end_of_prefix(key):
-        return ["--prefix", key]
-    return [key, range_end] if range_end else [key]
+        return ["--prefix", *operands(key)]
+    return operands(key, range_end) if range_end else operands(key)
+
+
+def operands(*words: bytes) -> list[str | bytes]:
+    """Keys and values, after `--` if etcdctl would take one of them for a flag."""
+    return ["--", *words] if any(word.startswith(b"-") for word in words) else [*words]
 
 
 # --- transactions -------------------------------------------------------------------------------
@@ -158,7 +165,7 @@ def typed_comparison(compare: Compare) -> str:
         text = in_text(compare.value or b"")
     else:
         text = format(getattr(compare, field) or 0, "x" if name == "lease" else "d")
-    return f'{name}("{in_text(compare.key)}") {SIGNS[compare.result]} "{text}"'
+    return f"{name}({go_string(in_text(compare.key))}) {SIGNS[compare.result]} {go_string(text)}"
 
 
 def typed_operation(operation: RequestOp) -> str:
@@ -173,4 +180,18 @@ def typed_operation(operation: RequestOp) -> str:
 def quoted(word: str | bytes) -> str:
     """A word as `etcdctl txn` reads it: it knows double quotes only."""
     text = in_text(word)
-    return text if re.fullmatch(r"[\w./:@%+=-]+", text) else json.dumps(text, ensure_ascii=False)
+    return text if re.fullmatch(r"[\w./:@%+=-]+", text) else go_string(text)
+
+
+def go_string(text: str) -> str:
+    r"""A string literal of Go that has the same bytes: `"a\x00\xba"`."""
+    return f'"{"".join(map(escaped, text))}"'
+
+
+def escaped(character: str) -> str:
+    """One character in such a literal."""
+    if character in '"\\':
+        return f"\\{character}"
+    if character.isprintable():
+        return character
+    return "".join(f"\\x{byte:02x}" for byte in text_to_bytes(character))
