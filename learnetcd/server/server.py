@@ -320,6 +320,7 @@ def config_of(settings: Settings) -> Config:
         snapshot_entries=settings.snapshot_count,
         hold_proposals=True,
         ask_again_ms=500,
+        confirm_renewals=True,
         request_timeout_ms=TIMEOUT_MS + 2 * settings.election_timeout_ms,
         quota_bytes=quota_of(settings, profile),
         max_txn_ops=settings.max_txn_ops,

@@ -14,6 +14,9 @@ expire: every 500 ms. If it was asked to end one and nothing came of it for 7 s,
 
 Source: etcd 3.4 etcdserver/server.go, run (the leader ends expired leases); lease/lessor.go.
 
+Differs: on a real server, the leader confirms its leadership with a round of heartbeats before it
+renews a lease. A deposed leader of etcd 3.4 still renews, which its successor knows nothing about.
+
 Left out: checkpoints, in which a leader notes the time that is left. etcd makes none unless it is
 told to. Those of other leaders are applied.
 """
@@ -37,6 +40,7 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseKeepAliveResponse,
     LeaseLeasesResponse,
     LeaseRevokeRequest,
+    LeaseRevokeResponse,
     LeaseStatus,
     LeaseTimeToLiveRequest,
     LeaseTimeToLiveResponse,
@@ -82,7 +86,8 @@ def note(member: Member, request: object, answer: object) -> None:
         return
     if isinstance(answer, LeaseGrantResponse):
         clock.renew(member.v3.store.leases.find(answer.ID), now_ns(member))
-    elif isinstance(request, LeaseRevokeRequest):
+    elif isinstance(request, LeaseRevokeRequest) and isinstance(answer, LeaseRevokeResponse):
+        # Only if it succeeded: after a rejected revoke the lease still exists, and must expire.
         clock.forget(request.ID)
         member.v3.ending.pop(request.ID, None)
 

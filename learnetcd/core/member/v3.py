@@ -15,6 +15,8 @@ Source: etcd 3.4 etcdserver/server.go, applyEntryNormal.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from learnetcd.core.mvcc.lease_clock import LeaseClock
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.mvcc.watch import WatcherHub
@@ -29,6 +31,7 @@ class V3:
     __slots__ = (
         "cluster_id",
         "database_bytes",
+        "database_bytes_in_use",
         "ending",
         "last_branch",
         "lease_clock",
@@ -36,7 +39,7 @@ class V3:
         "store",
         "watchers",
     )
-    NOT_STATE = ("last_branch", "shares_store")
+    NOT_STATE = ("database_bytes_in_use", "last_branch", "shares_store")
 
     def __init__(self, store: Mvcc, cluster_id: int) -> None:
         """Begin with what was saved."""
@@ -53,6 +56,8 @@ class V3:
         """Leases whose end this leader has proposed, with its clock then."""
         self.database_bytes = 0
         """The size of the database on disk, as the driver has measured it last."""
+        self.database_bytes_in_use = 0
+        """That size without free pages. Only status reports read it, so it is not an input."""
         self.last_branch: BranchTaken | None = None
         """That of the last transaction here. Nothing but views looks at it."""
 
@@ -81,6 +86,7 @@ class V3:
         copy.lease_clock = None if self.lease_clock is None else self.lease_clock.fork()
         copy.ending = self.ending.copy()
         copy.database_bytes = self.database_bytes
+        copy.database_bytes_in_use = self.database_bytes_in_use
         copy.last_branch = self.last_branch
         return copy
 
@@ -91,7 +97,14 @@ def store_in(snapshot: Snapshot, config: Config) -> Mvcc:
         return Mvcc(shortest_ttl(config))
     assert isinstance(snapshot.v3, Mvcc), f"the v3 store of a snapshot is {snapshot.v3!r}"
     # A fork: the snapshot is a value that other members may hold, too.
-    return snapshot.v3.fork()
+    store = snapshot.v3.fork()
+    # The minimum TTL is a setting of this member: a database does not contain it.
+    leases = store.leases
+    leases.shortest_ttl = shortest_ttl(config)
+    for lease in leases.all():
+        if leases.shortest_ttl > lease.TTL:  # etcd 3.4 lease/lessor.go, initFromBackend
+            leases.by_id[lease.ID] = replace(lease, TTL=leases.shortest_ttl)
+    return store
 
 
 def shortest_ttl(config: Config) -> int:

@@ -100,6 +100,9 @@ def submit(member: Member, request_id: int, request: V3Request, effects: list[Ef
             case LeaseKeepAliveRequest() | LeaseTimeToLiveRequest():
                 leases.require_clock(member)
                 clients.wait(member, request_id, request)
+                if member.config.confirm_renewals and isinstance(message, LeaseKeepAliveRequest):
+                    clients.ask_for_index(member, request_id)
+                    return True
                 # A lease that the cluster has granted may not be applied here yet.
                 member.fresh_reads[request_id] = member.raft.log.commit_index
                 clients.answer_fresh_reads(member, effects)

@@ -110,6 +110,9 @@ class Config:
     step_work: int = UNLIMITED
     """How many records one step may handle for compaction, and for v3 watchers; the rest follows in
     later steps. A server also runs every request that needs more outside its event loop."""
+    confirm_renewals: bool = False
+    """A leader renews a lease only after a quorum has confirmed that it still leads. Otherwise it
+    answers from memory, as etcd 3.4 does, even if it was deposed while it was frozen."""
 
     def __post_init__(self) -> None:
         """Refuse knobs that can't work together."""

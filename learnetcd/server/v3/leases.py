@@ -28,6 +28,7 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseKeepAliveRequest,
     LeaseTimeToLiveRequest,
 )
+from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.etcd.peer.leases import Question, told_by, written
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.transport.peers import Peers
@@ -63,9 +64,24 @@ async def by_the_leader(driver: MemberDriver, peers: Peers, question: Question) 
             except Refused as refused:
                 if refused.status != NOT_LEADER:
                     raise
-            response = await peers.ask_leader(*written(question))
+            response = await forward(driver, peers, question)
             told = None if response is None else told_by(response, question)
             if told is not None:
                 return replace(told, header=header(driver.member))
             await trio.sleep(ASK_AGAIN_S)
     raise Refused(NO_LEADER if driver.member.raft.leader == NO_MEMBER else TIMEOUT)
+
+
+async def forward(driver: MemberDriver, peers: Peers, question: Question) -> HttpResponse | None:
+    """Ask the leader, but only while it leads: waiting for a frozen one could outlast the lease."""
+    leader, response = driver.member.raft.leader, None
+
+    async def give_up_when_deposed() -> None:
+        await driver.until(lambda member: member.raft.leader != leader)
+        nursery.cancel_scope.cancel()
+
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(give_up_when_deposed)
+        response = await peers.ask_leader(*written(question))
+        nursery.cancel_scope.cancel()
+    return response

@@ -7,6 +7,7 @@ from learnetcd.core.member.inputs import DatabaseMeasured, RequestCancelled
 from learnetcd.core.member.request import KeyRequest, Method, Outcome
 from learnetcd.core.member.v3_request import V3Command, V3Request
 from learnetcd.core.mvcc.account_rules import Caller
+from learnetcd.core.mvcc.leases import SHORTEST_TTL
 from learnetcd.core.tracing import discard
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.kv import (
@@ -253,6 +254,18 @@ def test_a_lease_lives_as_long_as_a_client_keeps_it_alive(three):
     assert ask(three, 1, LeaseTimeToLiveRequest(99)).response.TTL == -1
 
 
+def test_a_deposed_leader_does_not_renew_a_lease(cluster):
+    three = cluster(confirm_renewals=True)
+    three.elect(1)
+    lease = grant(three, 1, 30)
+    assert ask(three, 1, LeaseKeepAliveRequest(lease)).response.TTL == 30
+    three.cut = {1}
+    three.elect(2)
+    request_id = three.submit(1, V3Request(LeaseKeepAliveRequest(lease)))
+    three.settle()
+    assert request_id not in three.answers
+
+
 def test_only_the_leader_knows_how_long_a_lease_lives(three):
     lease = grant(three, 1, 3)
     for message in (LeaseKeepAliveRequest(lease), LeaseTimeToLiveRequest(lease)):
@@ -357,6 +370,26 @@ def test_a_member_that_starts_from_a_snapshot_does_nothing_twice(cluster):
     agree(three)
     (kv,) = ask(three, 2, RangeRequest(b"a")).response.kvs
     assert kv.version == 20
+
+
+@pytest.mark.parametrize("restarts", [True, False], ids=["restart", "leader's snapshot"])
+def test_the_minimum_ttl_holds_with_a_store_that_was_read_from_a_database(cluster, restarts):
+    three = cluster(election_ticks=50, snapshot_entries=4, keep_entries=1)
+    three.elect(1)
+    three.cut = set() if restarts else {2}
+    for lease in range(1, 11):
+        assert ask(three, 1, LeaseGrantRequest(1, lease)).response.TTL == 8
+    # A database does not hold the setting, so a store that is read from one has the default.
+    for member in three.members.values():
+        if member.raft.log.snapshot.v3 is not None:
+            member.raft.log.snapshot.v3.leases.shortest_ttl = SHORTEST_TTL
+    if restarts:
+        three.crash(2)
+        three.start(2)
+    three.cut = set()
+    three.beat(3)
+    assert ask(three, 2, LeaseGrantRequest(1)).response.TTL == 8
+    agree(three)
 
 
 def test_entries_that_the_database_has_already_are_passed_by(three):

@@ -9,7 +9,7 @@ from learnetcd.core.mvcc.account_rules import NOBODY, Caller
 from learnetcd.core.mvcc.errors import LONG_NAME
 from learnetcd.core.wire.rpcpb import auth, errors, kv
 from learnetcd.core.wire.rpcpb.internal import InternalAuthenticateRequest
-from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 
 ALICE = Caller("alice", 1)
@@ -104,3 +104,16 @@ def test_every_member_tells_its_driver_whose_tokens_count(three):
         assert isinstance(learnt, LearnToken)
         assert (learnt.token.partition(".")[0], learnt.user) == ("abc", "alice")
         assert forgotten == [ForgetTokens("alice"), ForgetTokens(None)]
+
+
+@pytest.mark.parametrize("user", ["alice", "unknown", ""])
+def test_a_lease_expires_after_a_rejected_revoke(three, user):
+    ask(three, LeaseGrantRequest(3, 7), root(three))
+    ask(three, kv.PutRequest(b"b", b"1", lease=7), root(three))
+    caller = Caller(user, three.leader.v3.store.accounts.revision)
+    assert ask(three, LeaseRevokeRequest(7), caller).outcome is Outcome.REFUSED
+    end = three.now + 4_000
+    while three.leader.deadline() <= end:
+        three.fire_timer(1)
+        three.settle()
+    assert not any(7 in member.v3.store.leases for member in three.members.values())
