@@ -28,6 +28,7 @@ import json
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager
+from dataclasses import replace
 
 from learnetcd.ctl import endpoints
 from learnetcd.ctl.credentials import authorization
@@ -66,11 +67,12 @@ class EndpointClient:
 
     def ask(self, request: Request) -> HttpAnswer:
         """Send a request until an endpoint answers; `Trouble` if none does in time."""
-        deadline = None if request.waits else time.monotonic() + self.settings.total_timeout
+        deadline = self._deadline(request)
         troubles: list[Trouble] = []
         for number in self._turns():
             endpoint = self.endpoints[number]
             self._show(request, endpoint)
+            self._first = (number + 1) % len(self.endpoints)  # unless this one answers
             try:
                 answer = self._ask_at(endpoint, request, deadline)
             except DeadlineExceeded:
@@ -87,6 +89,11 @@ class EndpointClient:
                 return answer
         raise NobodyAnswered(troubles)
 
+    def _deadline(self, request: Request) -> float | None:
+        if request.waits and not request.limit_s:
+            return None
+        return time.monotonic() + (request.limit_s or self.settings.total_timeout)
+
     def _ask_at(self, endpoint: Endpoint, request: Request, deadline: float | None) -> HttpAnswer:
         """Ask one endpoint; `Trouble` if it has no useful answer."""
         with self._begun(endpoint, request, deadline) as begun_answer:
@@ -99,12 +106,13 @@ class EndpointClient:
         """Send a request whose answer has no end to the first endpoint that takes it, and return
         the answer as it comes. `Trouble` if no endpoint takes it, or if the connection breaks.
         """
+        deadline = self._deadline(replace(request, waits=True))
         troubles: list[Trouble] = []
         for number in self._turns():
             endpoint = self.endpoints[number]
             self._show(request, endpoint)
             try:
-                with self._begun(endpoint, request, None) as answer:
+                with self._begun(endpoint, request, deadline) as answer:
                     self._first = number
                     yield from answer.pieces
                     return
@@ -134,10 +142,10 @@ class EndpointClient:
         elif self.settings.curl:
             say(request.shell_line(endpoint, self.settings.in_curl))
 
-    def _turns(self) -> Iterator[int]:
+    def _turns(self) -> list[int]:
         """Return the numbers of the endpoints, the one that answered last first."""
         count = len(self.endpoints)
-        return ((self._first + turn) % count for turn in range(count))
+        return [(self._first + turn) % count for turn in range(count)]
 
     def add_credentials(self) -> None:
         """Send the user name and the password, if there are any, with each request."""

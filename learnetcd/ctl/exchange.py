@@ -55,6 +55,8 @@ class Request:
     is_repeatable: bool = False
     """Whether a write can be repeated with the same effect and the same answer. `mk` can't: the
     second one reports that the key exists. Reads always can."""
+    limit_s: float = 0
+    """A time limit of its own, in place of the command's; it also ends a watch."""
 
     def target(self, root: str = "") -> str:
         """Return the escaped path and query; `root` is the path of the endpoint, before `/v2`."""

@@ -74,6 +74,7 @@ class V3Database:
 
     async def defragment(self) -> None:
         """Write the database anew, without what deleted keys have left."""
+        await self.save()  # or the copy would keep the records of a compaction that just ended
         async with self._lock:
             await self._write(self._storage.defragment)
 
@@ -94,5 +95,6 @@ class V3Database:
     def _measure(self) -> None:
         """Tell the member how large the file is, for its quota."""
         size = self._storage.database_bytes
+        self._driver.member.v3.database_bytes_in_use = self._storage.database_bytes_in_use
         if size != self._driver.member.v3.database_bytes:
             self._driver.feed(DatabaseMeasured(self._driver.at, size))

@@ -35,6 +35,7 @@ def started(url, *words):
     process = subprocess.Popen(
         [*CTL, "--endpoints", url, *words],
         env=environment(ETCDCTL_API="3"),
+        stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,

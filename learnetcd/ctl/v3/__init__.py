@@ -18,6 +18,7 @@ over its variable; etcdctl refuses to have both.
 |---|---|
 | from a command line to a call | `verbs` `flags` `numbers` `settings` `line` |
 | the requests | `gateway` `grpc` |
+| locks | `session` `supervision` |
 | the verbs | the package `commands` |
 | what the user reads | `output` `go_fields` `failures` `hints` `explain` |
 | more comfort | `completion` `shell` |

@@ -18,8 +18,12 @@ import json
 from collections.abc import Iterator
 from http import HTTPStatus
 
+from learnetcd.core.mvcc.transaction import only_reads
+from learnetcd.core.wire.rpcpb.kv import TxnRequest
 from learnetcd.ctl.exchange import HttpAnswer, Request
 from learnetcd.ctl.v3.gateway import refusal
+from learnetcd.etcd.v3 import lock_queue
+from learnetcd.etcd.v3.message_json import from_json
 
 LOGGED = (
     "The request became an entry of the Raft log. A majority of the members has it on disk, so "
@@ -49,8 +53,6 @@ WAYS = {
     "maintenance/status": ALONE,
     "maintenance/defragment": ALONE,
     "maintenance/transfer-leadership": "The leader told the other member to stand for election.",
-    "lock/lock": QUEUE,
-    "election/campaign": QUEUE,
 }
 """By path. All other requests are logged."""
 
@@ -63,6 +65,8 @@ def sentences(request: Request, answer: HttpAnswer, *, is_traced: bool) -> Itera
     way = WAYS.get(request.path.removeprefix("/v3/"), LOGGED)
     if way is FRESH and json.loads(request.body or "{}").get("serializable"):
         way = OLD
+    if request.path == "/v3/kv/txn":
+        way = way_of(from_json(TxnRequest, (request.body or "{}").encode()))
     if way is not LOGGED or not is_traced:
         yield way
     header = header_of(answer)
@@ -72,6 +76,17 @@ def sentences(request: Request, answer: HttpAnswer, *, is_traced: bool) -> Itera
             f", when its store was at revision {header['revision']}" if "revision" in header else ""
         )
         yield f"{when}{at}."
+
+
+def way_of(txn: TxnRequest) -> str:
+    """A transaction may only read, or join the queue of a lock."""
+    if only_reads(txn):
+        reads = (one.request_range for one in (*txn.success, *txn.failure))
+        return OLD if all(read and read.serializable for read in reads) else FRESH
+    put = txn.success[0].request_put if txn.success else None
+    if put and txn == lock_queue.join(put.key.rpartition(b"/")[0], put.lease, put.value):
+        return QUEUE
+    return LOGGED
 
 
 def header_of(answer: HttpAnswer) -> dict[str, str]:

@@ -19,6 +19,7 @@ from collections.abc import Iterator
 from typing import TypeVar
 
 from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import Status
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.exchange import Request
 from learnetcd.ctl.failures import (
@@ -50,27 +51,32 @@ def ask(
     response: type[Some],
     *,
     waits: bool = False,
+    limit_s: float = 0,
 ) -> Some:
     """Send a request, and return the answer; `Trouble` if it is refused, or if none comes.
 
-    `waits`: the answer may take any time, as that of a lock does.
+    `waits`: the answer may take any time. `limit_s`: a time limit in place of the command's.
     """
-    body = answered(client, path, request, waits=waits)
+    body = answered(client, path, request, waits=waits, limit_s=limit_s)
     try:
         return from_json(response, body)
     except BadJson:
         raise NotAnEtcd from None
 
 
-def ask_a_stream(client: EndpointClient, path: str, request: Message, response: type[Some]) -> Some:
+def ask_a_stream(
+    client: EndpointClient, path: str, request: Message, response: type[Some], *, limit_s: float = 0
+) -> Some:
     """Do the same for a call that could bring several answers, but brings one for one request."""
-    return message_in(answered(client, path, request), response)
+    return message_in(answered(client, path, request, limit_s=limit_s), response)
 
 
-def answered(client: EndpointClient, path: str, request: Message, *, waits: bool = False) -> bytes:
+def answered(
+    client: EndpointClient, path: str, request: Message, *, waits: bool = False, limit_s: float = 0
+) -> bytes:
     """Send a request, and return the body of the answer."""
     try:
-        answer = client.ask(http_request(path, request, waits=waits))
+        answer = client.ask(http_request(path, request, waits=waits, limit_s=limit_s))
     except NobodyAnswered as nobody:
         raise reason(nobody) from None
     if answer.status != 200:
@@ -79,12 +85,12 @@ def answered(client: EndpointClient, path: str, request: Message, *, waits: bool
 
 
 def listen(
-    client: EndpointClient, path: str, request: Message, response: type[Some]
+    client: EndpointClient, path: str, request: Message, response: type[Some], *, limit_s: float = 0
 ) -> Iterator[Some]:
     """Send a request, and return each answer when it comes, until the connection ends."""
     unfinished = b""
     try:
-        for piece in client.pieces(http_request(path, request, waits=True)):
+        for piece in client.pieces(http_request(path, request, waits=True, limit_s=limit_s)):
             *lines, unfinished = (unfinished + piece).split(b"\n")
             yield from (message_in(line, response) for line in lines if line)
     except NobodyAnswered as nobody:
@@ -93,7 +99,9 @@ def listen(
         yield message_in(unfinished, response)
 
 
-def http_request(path: str, message: Message, *, waits: bool = False) -> Request:
+def http_request(
+    path: str, message: Message, *, waits: bool = False, limit_s: float = 0
+) -> Request:
     """Return the request for any member."""
     return Request(
         "POST",
@@ -102,6 +110,7 @@ def http_request(path: str, message: Message, *, waits: bool = False) -> Request
         waits=waits,
         is_secret=path in WITH_PASSWORD,
         is_repeatable=path not in ONLY_ONCE,
+        limit_s=limit_s,
     )
 
 
@@ -119,7 +128,7 @@ def message_in(line: bytes, response: type[Some]) -> Some:
 def refusal(body: bytes) -> Trouble:
     """Return the error that a member answered."""
     status = status_in(body)
-    return NotAnEtcd() if status is None else Trouble(status.message)
+    return NotAnEtcd() if status is None else Rejected(status)
 
 
 def reason(nobody: NobodyAnswered) -> Trouble:
@@ -128,6 +137,15 @@ def reason(nobody: NobodyAnswered) -> Trouble:
     if last.body:
         return refusal(last.body)
     return Unreached(nobody.detail) if last.is_connection_error else last
+
+
+class Rejected(Trouble):
+    """A member responded with an error."""
+
+    def __init__(self, status: Status) -> None:
+        """Take its code and message."""
+        super().__init__(status.message)
+        self.status = status
 
 
 class Unreached(Trouble):

@@ -97,21 +97,23 @@ def work(verb: Verb, call: Call) -> None:
 
 
 def log_in(call: Call) -> None:
+    """Authenticate, or end the command."""
+    try:
+        authenticate(call)
+    except Trouble as trouble:
+        if str(trouble) != "etcdserver: authentication is not enabled":
+            raise error(trouble, NO_CONNECTION) from None
+
+
+def authenticate(call: Call) -> None:
     """Get a token for the user, and send it with each request."""
     from learnetcd.core.wire.rpcpb.auth import AuthenticateRequest, AuthenticateResponse
     from learnetcd.ctl.v3.gateway import ask  # both here: few commands have a user
 
     name, colon, password = call.settings.username.partition(":")
-    if not colon:
-        password = call.text("password")
-    try:
-        request = AuthenticateRequest(name, password)
-        answer = ask(call.client, "auth/authenticate", request, AuthenticateResponse)
-    except Trouble as trouble:
-        if str(trouble) != "etcdserver: authentication is not enabled":
-            raise error(trouble, NO_CONNECTION) from None
-    else:
-        call.client.headers["Authorization"] = answer.token
+    request = AuthenticateRequest(name, password if colon else call.text("password"))
+    answer = ask(call.client, "auth/authenticate", request, AuthenticateResponse)
+    call.client.headers["Authorization"] = answer.token
 
 
 def version(call: Call) -> None:

@@ -43,7 +43,7 @@ def status(member: Member) -> StatusResponse:
         raftAppliedIndex=member.applied_index,
         errors=(*without_leader, *map(alarm_in_words, v3.store.alarms)),
         dbSize=v3.database_bytes,
-        dbSizeInUse=v3.database_bytes,
+        dbSizeInUse=v3.database_bytes_in_use,
         isLearner=is_learner(member),
     )
 

@@ -40,6 +40,7 @@ from learnetcd.server.v3.callers import Callers
 from learnetcd.server.v3.health import check_health, watch_health
 from learnetcd.server.v3.leases import keep_alive, time_to_live
 from learnetcd.server.v3.maintenance import (
+    compact,
     defragment,
     hash_all,
     hash_keys,
@@ -52,7 +53,7 @@ from learnetcd.server.v3.members import change_members, list_members, promote
 from learnetcd.server.v3.watch import watch
 
 OF_THE_MEMBER = (
-    *("KV/Range", "KV/Put", "KV/DeleteRange", "KV/Txn", "KV/Compact"),
+    *("KV/Range", "KV/Put", "KV/DeleteRange", "KV/Txn"),
     *("Lease/LeaseGrant", "Lease/LeaseRevoke", "Lease/LeaseLeases"),
     "Maintenance/Alarm",
     *("Auth/AuthEnable", "Auth/AuthDisable"),
@@ -90,6 +91,7 @@ class V3Api:
         """Streams that shall end without a leader."""
         handlers: dict[str, Handler] = {
             **dict.fromkeys(OF_THE_MEMBER, self._ask),
+            "KV/Compact": partial(compact, driver, self._callers),
             "Watch/Watch": partial(watch, driver, self._callers),
             "Lease/LeaseKeepAlive": partial(keep_alive, driver, peers),
             "Lease/LeaseTimeToLive": partial(time_to_live, driver, peers, self._callers),

@@ -3,6 +3,7 @@
     etcdctl endpoint status         leader, term, size of the database
     etcdctl endpoint hashkv         one number for all keys: it is the same on all members
     etcdctl move-leader ID          answered when the new leader is known
+    etcdctl compact --physical REV  answered when the old revisions have left the database
     etcdctl defrag                  the database gets as short as it can be
     etcdctl snapshot save FILE      the whole database, in pieces, and their SHA-256
 
@@ -33,6 +34,7 @@ from learnetcd.core.wire.rpcpb.errors import (
     Refused,
     Status,
 )
+from learnetcd.core.wire.rpcpb.kv import CompactionRequest
 from learnetcd.core.wire.rpcpb.maintenance import (
     DefragmentResponse,
     HashKVRequest,
@@ -44,6 +46,8 @@ from learnetcd.core.wire.rpcpb.maintenance import (
 from learnetcd.etcd.v3 import state
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.v3.call import Call
+from learnetcd.server.v3.callers import Callers
+from learnetcd.server.v3.member_requests import ask
 
 TRANSFER_TIMEOUT = Status(
     Code.UNKNOWN, "etcdserver: request timed out, leader transfer took too long"
@@ -71,6 +75,16 @@ async def hash_all(driver: MemberDriver, call: Call) -> Message:
     store = driver.member.v3.store.fork()
     number = await trio.to_thread.run_sync(state.checksum, store)
     return HashResponse(header(driver.member, store.revision), number)
+
+
+async def compact(driver: MemberDriver, callers: Callers, call: Call) -> Message:
+    """Discard old revisions. With `physical`, respond once they have left the database."""
+    request = await call.request()
+    assert isinstance(request, CompactionRequest), f"{request} is not a compaction"
+    response = await ask(driver, request, await callers.of(call))
+    if request.physical:
+        await driver.database.save()
+    return response
 
 
 async def defragment(driver: MemberDriver, call: Call) -> Message:

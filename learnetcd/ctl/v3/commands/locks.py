@@ -4,11 +4,13 @@
     $ learnetcd ctl elect main 10.0.0.1                leads until Ctrl+C; others wait
     $ learnetcd ctl elect --listen main                shows each leader
 
-The member does the waiting. This page has the lease that the lock or the leader hangs on: as long
-as the command runs, a thread keeps it alive. If the command is killed or cut off, the lease ends
-after its time to live, and the next client gets its turn.
+The client puts a key into the queue (`learnetcd.etcd.v3.lock_queue`), attached to the lease of its
+`session`, and watches the key ahead. No member keeps any state for it, so after a failure it simply
+continues at the next one. If the client is killed or partitioned, its lease expires, and the next
+client gets its turn.
 
-Source: etcd 3.4 etcdctl/ctlv3/command/lock_command.go, elect_command.go.
+Source: etcd 3.4 etcdctl/ctlv3/command/lock_command.go, elect_command.go;
+clientv3/concurrency.
 
 Differs: `ctl` ends the lease with the command. etcdctl leaves it to expire.
 """
@@ -19,42 +21,41 @@ import os
 import signal
 import subprocess
 import time
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
-from threading import Event, Thread
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
 
-from learnetcd.core.wire.rpcpb.election import (
-    CampaignRequest,
-    CampaignResponse,
-    LeaderKey,
-    LeaderRequest,
-    LeaderResponse,
+from learnetcd.core.wire.rpcpb.kv import (
+    RangeRequest,
+    RangeResponse,
+    RequestOp,
+    TxnRequest,
+    TxnResponse,
 )
-from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
-from learnetcd.core.wire.rpcpb.lease import (
-    LeaseGrantRequest,
-    LeaseGrantResponse,
-    LeaseKeepAliveRequest,
-    LeaseKeepAliveResponse,
-    LeaseRevokeRequest,
-    LeaseRevokeResponse,
+from learnetcd.core.wire.rpcpb.lock import LockResponse
+from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
+from learnetcd.core.wire.rpcpb.watch import (
+    FilterType,
+    WatchCreateRequest,
+    WatchRequest,
+    WatchResponse,
 )
-from learnetcd.core.wire.rpcpb.lock import LockRequest, LockResponse
-from learnetcd.core.wire.rpcpb.values import ResponseHeader
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.failures import Trouble
-from learnetcd.ctl.v3.commands import keys
+from learnetcd.ctl.v3.commands import keys, watching
 from learnetcd.ctl.v3.failures import error, misused
-from learnetcd.ctl.v3.gateway import ask, ask_a_stream, listen
+from learnetcd.ctl.v3.gateway import ask, listen
 from learnetcd.ctl.v3.go_fields import quoted
 from learnetcd.ctl.v3.output import show
+from learnetcd.ctl.v3.session import RETRY_S, Session, ask_until_answered, session
+from learnetcd.ctl.v3.supervision import has_time, supervise
+from learnetcd.etcd.v3 import lock_queue
 from learnetcd.text import text_to_bytes
 
 LOCK_TTL_S = 10
 LEADER_TTL_S = 60
-TRY_AGAIN_S = 0.5
+WATCH_S = 3.0
+"""A waiting client looks again this often: a frozen or partitioned member sends no events."""
 
 
 # --- locks --------------------------------------------------------------------------------------
@@ -67,17 +68,15 @@ def lock(call: Call) -> None:
     name, *command = call.arguments
     ttl = call.number("ttl") if "ttl" in call.flags else LOCK_TTL_S
     with session(call, ttl) as own:
-        request = LockRequest(text_to_bytes(name), own.lease)
-        with until_interrupted():
-            held = ask(call.client, "lock/lock", request, LockResponse, waits=True)
+        held = wait_for_turn(call, own, text_to_bytes(name), b"", "mutex: session is expired")
         if command:
-            run(command, held)
+            run(command, held, own)
         else:
             hold(call, held.key, own, "session expired")
 
 
-def run(command: Sequence[str], held: LockResponse) -> None:
-    """Run a command, and wait for its end. It decides itself what Ctrl+C means."""
+def run(command: Sequence[str], held: LockResponse, own: Session) -> None:
+    """Run a command while the lock is held."""
     variables = {
         "ETCD_LOCK_KEY": os.fsdecode(held.key),
         "ETCD_LOCK_REV": str((held.header or ResponseHeader()).revision),
@@ -90,9 +89,11 @@ def run(command: Sequence[str], held: LockResponse) -> None:
         raise error(f"exec: {quoted(command[0])}: executable file not found in $PATH") from None
     except (OSError, ValueError) as trouble:
         raise error(getattr(trouble, "strerror", None) or str(trouble)) from None
-    while process.returncode is None:
-        with suppress(KeyboardInterrupt):
-            process.wait()
+    if not supervise(process, own):
+        raise error(
+            "session expired: the lock's lease could not be renewed, so the command was stopped "
+            "(a longer --ttl survives longer outages)"
+        )
     if process.returncode > 0:
         raise error(f"exit status {process.returncode}")
     if process.returncode < 0:
@@ -102,9 +103,13 @@ def run(command: Sequence[str], held: LockResponse) -> None:
 def hold(call: Call, key: bytes, own: Session, otherwise: str) -> None:
     """Show a key, and hold it until Ctrl+C; `otherwise`: the error if the lease ends before."""
     with suppress(KeyboardInterrupt):
-        answer = ask(call.client, "kv/range", RangeRequest(key), RangeResponse)
-        show(call, answer, keys.lines(call, answer))
-        own.has_ended.wait()
+        answer = ask_until_answered(
+            call, "kv/range", RangeRequest(key), RangeResponse, own.seconds_left
+        )
+        if answer.kvs and own.seconds_left > 0:
+            show(call, answer, keys.lines(call, answer))
+        while answer.kvs and own.seconds_left > 0:
+            time.sleep(min(RETRY_S, max(own.seconds_left, 0)))
         raise error(otherwise)
 
 
@@ -124,69 +129,79 @@ def elect(call: Call) -> None:
     if not proposal:
         raise misused("no proposal argument but -l not set")
     with session(call, LEADER_TTL_S) as own:
-        request = CampaignRequest(name, own.lease, proposal[0])
-        with until_interrupted():
-            won = ask(call.client, "election/campaign", request, CampaignResponse, waits=True)
-        hold(call, (won.leader or LeaderKey()).key, own, "elect: session expired")
+        won = wait_for_turn(call, own, name, proposal[0], "elect: session expired")
+        hold(call, won.key, own, "elect: session expired")
 
 
 def observe(call: Call, name: bytes) -> None:
-    """Show each leader, and each of its proposals."""
+    """Show each leader, and each of its proclamations."""
+
+    def show_leader(header: ResponseHeader | None, leader: KeyValue) -> None:
+        answer = RangeResponse(header, (leader,))
+        show(call, answer, keys.lines(call, answer))
+
+    queue, shown = lock_queue.everyone(name), None
     with suppress(KeyboardInterrupt):
-        for leader in listen(call.client, "election/observe", LeaderRequest(name), LeaderResponse):
-            answer = RangeResponse(leader.header, (leader.kv,) if leader.kv else ())
-            show(call, answer, keys.lines(call, answer))
-        raise error("elect: observer lost")
+        while True:  # again only if the events that are needed next were compacted
+            found = ask(call.client, "kv/range", queue, RangeResponse)
+            candidates, header = lock_queue.Candidates(found.kvs), found.header or ResponseHeader()
+            if candidates.leader is not None and candidates.leader != shown:
+                shown = candidates.leader
+                show_leader(header, shown)
+            request = WatchCreateRequest(queue.key, queue.range_end, header.revision + 1)
+            for answer in watching.answers(call, request):
+                if answer.compact_revision:
+                    break
+                if answer.canceled:
+                    raise error("elect: observer lost")
+                for revision, shown in candidates.follow(answer.events):
+                    show_leader(replace(answer.header or header, revision=revision), shown)
 
 
-# --- the lease ----------------------------------------------------------------------------------
+# --- the queue ----------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True, slots=True)
-class Session:
-    """A lease that lives as long as the command runs."""
-
-    lease: int
-    has_ended: Event = field(default_factory=Event)
-    """Set if the lease has ended nevertheless: the member was not reached in time."""
-
-
-@contextmanager
-def session(call: Call, ttl: int) -> Iterator[Session]:
-    """Make a lease, and keep it alive until the block ends; then end it. SIGTERM is like Ctrl+C."""
-    client = EndpointClient(call.settings)  # another thread uses it
-    client.headers = call.client.headers
-    granted = ask(client, "lease/grant", LeaseGrantRequest(ttl), LeaseGrantResponse)
-    own, is_done = Session(granted.ID), Event()
-    Thread(target=keep_alive, args=(client, own, granted.TTL, is_done), daemon=True).start()
-    before = signal.signal(signal.SIGTERM, signal.default_int_handler)
+def wait_for_turn(
+    call: Call, own: Session, name: bytes, value: bytes, otherwise: str
+) -> LockResponse:
+    """Join a queue, and wait to be first; `otherwise`: the error if the lease ends before."""
     try:
-        yield own
-    finally:
-        signal.signal(signal.SIGTERM, before)
-        is_done.set()
-        with suppress(Trouble):  # without an answer, the lease expires
-            ask(client, "lease/revoke", LeaseRevokeRequest(own.lease), LeaseRevokeResponse)
-
-
-def keep_alive(client: EndpointClient, own: Session, ttl: int, is_done: Event) -> None:
-    """Renew a lease whenever a third of its time is over."""
-    request, ends_at, pause = LeaseKeepAliveRequest(own.lease), time.monotonic() + ttl, ttl / 3
-    while not is_done.wait(pause) and time.monotonic() < ends_at:
-        began = time.monotonic()
-        try:
-            answer = ask_a_stream(client, "lease/keepalive", request, LeaseKeepAliveResponse)
-        except Trouble:
-            pause = TRY_AGAIN_S
-        else:
-            ends_at, pause = began + answer.TTL, answer.TTL / 3
-    own.has_ended.set()
-
-
-@contextmanager
-def until_interrupted() -> Iterator[None]:
-    """Wait for one's turn; Ctrl+C is an error, because the client had none."""
-    try:
-        yield
-    except KeyboardInterrupt:
+        join = lock_queue.join(name, own.lease, value)
+        kv = lock_queue.own_key(ask_until_answered(call, "kv/txn", join, TxnResponse))
+        while True:
+            header, ahead = look_ahead(call, name, kv, otherwise)
+            if ahead is not None:
+                wait_for_deletion(call, ahead, header.revision)
+            elif has_time(own):
+                return LockResponse(header, kv.key)
+            else:  # after an outage: the next renewal shows whether the lease has survived it
+                time.sleep(RETRY_S)
+    except KeyboardInterrupt:  # an error, because the client never had its turn
         raise error("context canceled") from None
+
+
+def look_ahead(
+    call: Call, name: bytes, kv: KeyValue, otherwise: str
+) -> tuple[ResponseHeader, KeyValue | None]:
+    """Read the predecessor of a client's key linearizably, if that key still exists."""
+    read = RequestOp(request_range=lock_queue.predecessor(name, kv))
+    request = TxnRequest((lock_queue.created_at(kv.key, kv.create_revision),), (read,))
+    answer = ask_until_answered(call, "kv/txn", request, TxnResponse)
+    if not answer.succeeded:
+        raise error(otherwise)
+    found = answer.responses[0].response_range or RangeResponse()
+    return answer.header or ResponseHeader(), next(iter(found.kvs), None)
+
+
+def wait_for_deletion(call: Call, ahead: KeyValue, revision: int) -> None:
+    """Watch a key for a while. This is only a hint to look again, so any failure just ends it."""
+    watch = WatchCreateRequest(ahead.key, start_revision=revision + 1, filters=(FilterType.NOPUT,))
+    with suppress(Trouble):
+        for answer in listen(
+            call.client, "watch", WatchRequest(watch), WatchResponse, limit_s=WATCH_S
+        ):
+            if answer.events:
+                return
+            if answer.canceled:
+                break
+    time.sleep(RETRY_S)

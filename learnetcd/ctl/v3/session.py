@@ -1,0 +1,168 @@
+"""Sessions: a lease that lives as long as a command runs, whichever members fail meanwhile.
+
+    0.0 s    grant, TTL 10 s          valid until 10.0
+    3.3 s    renew at S1              no response: S1 is frozen
+    5.0 s    renew at S2              valid until 15.0
+
+The client counts from the moment *before* it sent a request, so its lease never expires earlier
+than it thinks. It may expire later: a new leader restarts every lease. So a session that is no
+longer valid keeps renewing, until the cluster says that the lease is gone.
+
+Source: etcd 3.4 clientv3/concurrency/session.go, clientv3/lease.go.
+"""
+
+from __future__ import annotations
+
+import signal
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from copy import copy
+from dataclasses import replace
+from math import inf
+from threading import Event, Thread
+from typing import TypeVar
+
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import AUTH_OLD_REVISION, INVALID_TOKEN, Code
+from learnetcd.core.wire.rpcpb.lease import (
+    LeaseGrantRequest,
+    LeaseGrantResponse,
+    LeaseKeepAliveRequest,
+    LeaseKeepAliveResponse,
+    LeaseRevokeRequest,
+    LeaseRevokeResponse,
+)
+from learnetcd.ctl.call import Call
+from learnetcd.ctl.failures import DeadlineExceeded, Trouble
+from learnetcd.ctl.v3.gateway import Rejected, ask, ask_a_stream
+from learnetcd.ctl.v3.line import authenticate
+
+Some = TypeVar("Some", bound=Message)
+
+RETRY_S = 0.1
+FIRST_LIMIT_S = 1.0
+"""How long a member has for a response before the next one is asked. Each timeout adds a half."""
+MEMBER_FAILED = {
+    Code.CANCELED,
+    Code.UNKNOWN,
+    Code.DEADLINE_EXCEEDED,
+    Code.INTERNAL,
+    Code.UNAVAILABLE,
+}
+CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+"""A clock that keeps running while this machine is suspended, as the cluster's does."""
+
+
+def now() -> float:
+    """The time by which a session's validity is measured."""
+    return time.clock_gettime(CLOCK)
+
+
+class Session:
+    """A lease, and what its client knows about it."""
+
+    def __init__(self, granted: LeaseGrantResponse, requested_at: float) -> None:
+        """Take a new lease."""
+        self.lease = granted.ID
+        self.ttl_s = granted.TTL
+        self.valid_until = requested_at + granted.TTL
+        """The lease cannot expire before this time."""
+        self.has_ended = False
+        """Whether the cluster has reported that the lease is gone."""
+
+    @property
+    def seconds_left(self) -> float:
+        """How much longer the lease is certain to exist."""
+        return self.valid_until - now()
+
+    def keep_alive(self, call: Call, is_done: Event) -> None:
+        """Renew the lease whenever a third of its TTL has passed."""
+
+        def renew(limit_s: float) -> None:
+            requested_at, request = now(), LeaseKeepAliveRequest(self.lease)
+            path, response = "lease/keepalive", LeaseKeepAliveResponse
+            renewed = ask_a_stream(call.client, path, request, response, limit_s=limit_s)
+            self.valid_until = requested_at + renewed.TTL
+            self.has_ended = renewed.TTL <= 0
+
+        while not (self.has_ended or is_done.wait(self._pause_s())):
+            with suppress(Trouble):
+                retry(call, renew, self.ttl_s, min(FIRST_LIMIT_S, self.ttl_s / 5))
+
+    def _pause_s(self) -> float:
+        return max(self.seconds_left - self.ttl_s * 2 / 3, RETRY_S)
+
+
+@contextmanager
+def session(call: Call, ttl_s: int) -> Iterator[Session]:
+    """Keep a new lease alive until the block ends, then revoke it. SIGTERM acts like Ctrl+C."""
+    own, is_done = grant(call, ttl_s), Event()
+    client = copy(call.client)  # for another thread, whose requests `--explain` leaves out
+    client.on_answer = lambda request, answer: None
+    Thread(target=own.keep_alive, args=(replace(call, client=client), is_done), daemon=True).start()
+    before = signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        yield own
+    finally:
+        signal.signal(signal.SIGTERM, before)
+        is_done.set()
+        with suppress(Trouble):  # without a response, the lease expires
+            request = LeaseRevokeRequest(own.lease)
+            seconds = min(call.settings.total_timeout, own.seconds_left)
+            ask_until_answered(call, "lease/revoke", request, LeaseRevokeResponse, seconds)
+
+
+def grant(call: Call, ttl_s: int) -> Session:
+    """Get a lease. Each endpoint has the command's whole time limit, as it may be frozen."""
+    attempts = len(call.client.endpoints)
+    while True:
+        requested_at, attempts = now(), attempts - 1
+        try:
+            granted = ask(call.client, "lease/grant", LeaseGrantRequest(ttl_s), LeaseGrantResponse)
+            return Session(granted, requested_at)
+        except DeadlineExceeded:
+            if not attempts:
+                raise
+
+
+# --- retries ------------------------------------------------------------------------------------
+
+
+def ask_until_answered(
+    call: Call, path: str, request: Message, response: type[Some], seconds: float = inf
+) -> Some:
+    """Send an idempotent request to one member after the other, until one of them answers."""
+    return retry(
+        call, lambda limit_s: ask(call.client, path, request, response, limit_s=limit_s), seconds
+    )
+
+
+Result = TypeVar("Result")
+
+
+def retry(
+    call: Call, attempt: Callable[[float], Result], seconds: float, limit_s: float = FIRST_LIMIT_S
+) -> Result:
+    """Repeat an attempt while members fail, for about so many seconds. It is given a time limit."""
+    give_up_at, needs_token = now() + seconds, False
+    while True:
+        try:
+            if needs_token:  # a member forgets tokens that are not used there
+                authenticate(call)
+                needs_token = False
+            return attempt(limit_s)
+        except Rejected as rejected:
+            is_token_stale = rejected.status in (INVALID_TOKEN, AUTH_OLD_REVISION)
+            if is_token_stale and call.settings.username:
+                needs_token = True
+            elif rejected.status.code not in MEMBER_FAILED:
+                raise
+            if now() >= give_up_at:
+                raise
+        except Trouble as trouble:
+            if now() >= give_up_at:
+                raise
+            if isinstance(trouble, DeadlineExceeded):
+                limit_s = min(limit_s * 1.5, max(call.settings.total_timeout, limit_s))
+        time.sleep(RETRY_S)

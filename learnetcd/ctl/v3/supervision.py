@@ -1,0 +1,74 @@
+"""Supervision: the command of `ctl lock` runs only while its session is valid.
+
+    10 s left    the session is renewed at least once in 3.3 s
+     1 s left    no member has renewed it since: SIGTERM
+     0 s left    the lease may expire now, and the next client may get the lock: SIGKILL
+
+Differs: `ctl lock` stops its command before the lock can pass to another client. etcdctl lets the
+command run on, next to that of the new holder.
+"""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+from contextlib import suppress
+from pathlib import Path
+
+from learnetcd.ctl.v3.session import Session
+
+GRACE = 0.1
+"""The part of the TTL that a command has between SIGTERM and SIGKILL."""
+CHECK_S = 0.05
+
+
+def has_time(session: Session) -> bool:
+    """Whether a command may start or continue."""
+    return session.seconds_left > GRACE * session.ttl_s
+
+
+def supervise(process: subprocess.Popen[bytes], session: Session) -> bool:
+    """Wait until a command ends; False if it had to be stopped."""
+    # The command decides what Ctrl+C means. The lock must outlive it in any case.
+    handlers = {one: signal.signal(one, signal.SIG_IGN) for one in (signal.SIGINT, signal.SIGTERM)}
+    try:
+        while process.poll() is None:
+            if not has_time(session):
+                stop(process, max(session.seconds_left, 0))
+                return False
+            with suppress(subprocess.TimeoutExpired):
+                process.wait(CHECK_S)
+        return True
+    finally:
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
+
+
+def stop(process: subprocess.Popen[bytes], grace_s: float) -> None:
+    """Ask a command to end, and kill what is left of it after so many seconds."""
+    family = with_descendants(process.pid)
+    send(family, signal.SIGTERM)
+    try:
+        process.wait(grace_s)
+    except subprocess.TimeoutExpired:
+        send(with_descendants(process.pid), signal.SIGKILL)
+    send(family[1:], signal.SIGKILL)
+    process.wait()
+
+
+def with_descendants(pid: int) -> list[int]:
+    """A process and, on Linux, all below it: a shell script does its work in child processes."""
+    found = [pid]
+    with suppress(OSError):  # it has just ended
+        for children in Path(f"/proc/{pid}/task").glob("*/children"):
+            for child in children.read_text().split():
+                found += with_descendants(int(child))
+    return found
+
+
+def send(pids: list[int], number: signal.Signals) -> None:
+    """Signal those processes that still exist."""
+    for pid in pids:
+        with suppress(OSError):
+            os.kill(pid, number)

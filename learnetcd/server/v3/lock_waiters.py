@@ -1,0 +1,223 @@
+"""Lock waiters: a Lock or Campaign call waits for its turn on behalf of its client.
+
+A call that is abandoned removes its key from the queue (`learnetcd.etcd.v3.lock_queue`). Doing so
+unconditionally would break mutual exclusion:
+
+    the client waits at S2, with key db/7b          S2 freezes
+    it calls again at S1, with the same lease       and gets the lock
+    S2 resumes, and finds its call abandoned        deleting db/7b would admit a second holder
+
+Therefore only the call that created a key removes it, and only if the key is unchanged. A later
+call that takes over a waiting key writes it once more.
+
+Source: etcd 3.4 clientv3/concurrency/mutex.go, key.go.
+
+Differs: an abandoned Lock or Campaign call keeps its key if another call with the same lease has
+taken it over, which costs that call one revision. etcd deletes the key, even under a holder.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TypeVar
+
+import trio
+
+from learnetcd.core.member.request import Answer, Outcome, V3Answer
+from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.mvcc.access import as_root
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import Code, Refused
+from learnetcd.core.wire.rpcpb.kv import (
+    Compare,
+    CompareTarget,
+    DeleteRangeRequest,
+    PutRequest,
+    RangeRequest,
+    RangeResponse,
+    RequestOp,
+    TxnRequest,
+    TxnResponse,
+)
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
+from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
+from learnetcd.etcd.v3 import lock_queue
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.v3.callers import Client
+from learnetcd.server.v3.member_requests import response_in
+from learnetcd.server.v3.member_watch import events_after
+from learnetcd.server.waiting_client import ON_QUESTION, Question
+
+TTL_S = 60
+"""The TTL of the lease that a client gets if it names none."""
+RETRY_S = 0.1
+WITHDRAWAL_ATTEMPTS = 5
+"""After so many timeouts, an abandoned key is left to expire with its lease."""
+
+Some = TypeVar("Some", bound=Message)
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Place:
+    """A client's place in a queue."""
+
+    name: bytes
+    lease: int
+    kv: KeyValue
+    """Its key, when the call began."""
+    header: ResponseHeader | None
+    """The state of the store at that time."""
+    may_withdraw: bool = False
+    """Whether this call created the key behind another one, and so removes it if abandoned."""
+
+
+async def join(client: Client, name: bytes, lease: int, value: bytes = b"") -> Place:
+    """Put a client at the end of a queue, or take over the place that its lease has there."""
+    if not lease:
+        lease = (await answer_to(client, LeaseGrantRequest(TTL_S), LeaseGrantResponse)).ID
+    while True:
+        place = await Joining(client, name, lease).place(value)
+        if place.may_withdraw or not is_withdrawable(client.driver, place):
+            return place
+        touch = RequestOp(request_put=PutRequest(place.kv.key, lease=lease, ignore_value=True))
+        condition = lock_queue.created_at(place.kv.key, place.kv.create_revision)
+        if (await answer_to(client, TxnRequest((condition,), (touch,)), TxnResponse)).succeeded:
+            return place
+
+
+def is_withdrawable(driver: MemberDriver, place: Place) -> bool:
+    """Whether the call that created a key may still remove it."""
+    if place.kv.version > 1:
+        return False
+    request = lock_queue.predecessor(place.name, place.kv)
+    try:
+        return bool(
+            driver.member.v3.store.range(replace(request, revision=place.kv.create_revision)).kvs
+        )
+    except Refused:  # compacted: it may have had a predecessor
+        return True
+
+
+async def wait_to_be_first(client: Client, place: Place) -> bool:
+    """Wait until no other client is ahead; return whether the client's key still exists then."""
+    driver = client.driver
+    try:
+        if predecessor(driver, place) is None:
+            return not is_deleted(driver, place.kv)
+        while ahead := predecessor(driver, place):
+            while not is_deleted(driver, ahead):
+                store = driver.member.v3.store
+                await events_after(driver, ahead.key, b"", store.revision, as_root(store.accounts))
+        return await still_exists(client, place)
+    except (trio.Cancelled, Refused):
+        withdraw(driver, place)
+        raise
+
+
+def predecessor(driver: MemberDriver, place: Place) -> KeyValue | None:
+    """The key just ahead of a client's. A stale store may show one too many, never one too few."""
+    request = lock_queue.predecessor(place.name, place.kv)
+    return next(iter(driver.member.v3.store.range(request).kvs), None)
+
+
+def is_deleted(driver: MemberDriver, kv: KeyValue) -> bool:
+    """Whether this member has deleted a key, even if it has created it again since."""
+    found = driver.member.v3.store.keys.get(kv.key)
+    return found is None or found.create_revision != kv.create_revision
+
+
+async def still_exists(client: Client, place: Place) -> bool:
+    """Read the client's key linearizably: a lagging member may not know that its lease expired."""
+    while True:
+        try:
+            found = await answer_to(client, RangeRequest(place.kv.key), RangeResponse)
+            return any(kv.create_revision == place.kv.create_revision for kv in found.kvs)
+        except Refused as refused:
+            if refused.status.code is not Code.UNAVAILABLE:
+                raise
+        await trio.sleep(RETRY_S)
+
+
+async def answer_to(client: Client, request: Message, response: type[Some]) -> Some:
+    """Ask the member for an answer of this class."""
+    answer = await client.ask(request)
+    assert isinstance(answer, response), f"{answer} is no {response.__name__}"
+    return answer
+
+
+# -- abandoned calls --------------------------------------------------------------------------
+
+
+class Joining(Question):
+    """The transaction that creates a key. It outlives its call, so that the key can be removed."""
+
+    def __init__(self, client: Client, name: bytes, lease: int) -> None:
+        """Nothing is proposed yet."""
+        super().__init__()
+        self._client = client
+        self._name = name
+        self._lease = lease
+        self._is_abandoned = False
+
+    async def place(self, value: bytes) -> Place:
+        """Propose the transaction, and wait for its result."""
+        driver = self._client.driver
+        request = V3Request(lock_queue.join(self._name, self._lease, value), self._client.caller)
+        request_id = driver.next_request_id()
+        ON_QUESTION.get()(request_id, request)
+        driver.submit(request_id, request, self)
+        try:
+            await self.answered.wait()
+        except trio.Cancelled:
+            self._is_abandoned = True
+            self._clean_up()
+            raise
+        return self._result()
+
+    def replied(self, answer: Answer) -> None:
+        """Wake the call, or clean up after it."""
+        super().replied(answer)
+        self._clean_up()
+
+    def _clean_up(self) -> None:
+        if self._is_abandoned and isinstance(self.answer, V3Answer) and self.answer.response:
+            withdraw(self._client.driver, self._result())
+
+    def _result(self) -> Place:
+        assert self.answer is not None, "the member has replied"
+        joined = response_in(self.answer)
+        assert isinstance(joined, TxnResponse), f"{joined} is not the response to a transaction"
+        place = Place(self._name, self._lease, lock_queue.own_key(joined), joined.header)
+        has_to_wait = predecessor(self._client.driver, place) is not None
+        return replace(place, may_withdraw=joined.succeeded and has_to_wait)
+
+
+def withdraw(driver: MemberDriver, place: Place) -> None:
+    """Give up the place of an abandoned call, in the background."""
+    if place.may_withdraw:
+        Withdrawal(driver, place.kv).propose()
+
+
+class Withdrawal(Question):
+    """The deletion of an unchanged key. It is idempotent, and so it can be retried."""
+
+    def __init__(self, driver: MemberDriver, kv: KeyValue) -> None:
+        """Nothing is proposed yet."""
+        super().__init__()
+        unchanged = Compare(target=CompareTarget.MOD, key=kv.key, mod_revision=kv.mod_revision)
+        delete = RequestOp(request_delete_range=DeleteRangeRequest(kv.key))
+        self._request = TxnRequest((unchanged,), (delete,))
+        self._driver = driver
+        self._attempts = 0
+
+    def propose(self) -> None:
+        """Propose it in the member's own name: the client's roles may have changed meanwhile."""
+        self._attempts += 1
+        root = as_root(self._driver.member.v3.store.accounts)
+        self._driver.submit(self._driver.next_request_id(), V3Request(self._request, root), self)
+
+    def replied(self, answer: Answer) -> None:
+        """Retry if the proposal was lost, for example with its leader."""
+        if answer.outcome is not Outcome.DONE and self._attempts < WITHDRAWAL_ATTEMPTS:
+            self.propose()

@@ -1,0 +1,70 @@
+"""Member watches: a request handler waits for changes of some keys.
+
+    events = await events_after(driver, b"db/7a", b"", revision=6, caller=root)
+
+The handler becomes an ordinary watcher of the member until the first events arrive, so writes to
+other keys never wake it. Between two calls nothing is buffered: the next call reads what it has
+missed from the store's history.
+"""
+
+from __future__ import annotations
+
+import trio
+
+from learnetcd.core.member.request import Answer, Outcome
+from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.mvcc.account_rules import Caller
+from learnetcd.core.store.event import Event as V2Event
+from learnetcd.core.wire.rpcpb.errors import Refused, Status
+from learnetcd.core.wire.rpcpb.values import Event
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
+from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.v3.member_requests import why_not
+
+
+async def events_after(
+    driver: MemberDriver, key: bytes, range_end: bytes, revision: int, caller: Caller
+) -> list[Event]:
+    """Wait for the next events after a revision. An empty list means that they were compacted."""
+    watcher, request_id = FirstEvents(revision), driver.next_request_id()
+    # Not from `revision + 1`: a compaction at that revision would drop its deletions unnoticed.
+    request = WatchCreateRequest(key, range_end, start_revision=revision)
+    driver.submit(request_id, V3Request(request, caller), watcher)
+    try:
+        await watcher.done.wait()
+    finally:
+        driver.cancel(request_id)
+    if watcher.rejected is not None:
+        raise Refused(watcher.rejected)
+    return watcher.events
+
+
+class FirstEvents:
+    """A watcher that collects events after a revision until its handler wakes up."""
+
+    def __init__(self, revision: int) -> None:
+        """Ignore events up to this revision."""
+        self.done = trio.Event()
+        self.events: list[Event] = []
+        self.rejected: Status | None = None
+        self._revision = revision
+
+    def replied(self, answer: Answer) -> None:
+        """Note whether the member has rejected the watch."""
+        if answer.outcome is not Outcome.WAITING:
+            self.rejected = why_not(answer)
+            self.done.set()
+
+    def responded(self, response: WatchResponse) -> None:
+        """Keep new events, and wake the handler."""
+        self.events += [
+            event
+            for event in response.events
+            if event.kv and event.kv.mod_revision > self._revision
+        ]
+        if self.events or response.canceled:
+            self.done.set()
+
+    def notified(self, event: V2Event | None, done: bool) -> None:
+        """Events of the v2 store never arrive here."""
+        raise AssertionError("a v3 watcher was notified of a v2 event")

@@ -1,0 +1,129 @@
+"""Locks and elections keep mutual exclusion while members freeze, stop and lose leadership."""
+
+import os
+import shutil
+import signal
+from contextlib import contextmanager, suppress
+
+import pytest
+
+from learnetcd.core.wire.rpcpb.kv import PutRequest, PutResponse
+from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseKeepAliveResponse
+from learnetcd.core.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequest, UnlockResponse
+from tests.conformance.clusters import Cluster
+from tests.ctl.test_v3_locks import started
+from tests.processes import OURS, TIMEOUT_S
+from tests.server.v3.json_calls import Pending, call, grant, queue, wait_for_queue
+
+FOREVER = ("--", "sh", "-c", "echo $ETCD_LOCK_KEY; exec cat")
+"""A command that holds the lock until its input ends."""
+
+
+@pytest.fixture(scope="module")
+def three(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("locks")
+    cluster = Cluster(folder, [OURS] * 3)
+    try:
+        cluster.wait_until_they_serve()
+        yield cluster
+    finally:
+        cluster.kill_all()
+        shutil.rmtree(folder)
+
+
+def roles(cluster):
+    """The leader, then the followers."""
+    leader = cluster.elected()
+    return sorted(cluster.processes.values(), key=lambda one: one is not cluster.processes[leader])
+
+
+@contextmanager
+def frozen(member):
+    member.send(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        member.send(signal.SIGCONT)
+
+
+def endpoints(*members):
+    return ",".join(member.url for member in members)
+
+
+def hold(member, name):
+    return call(member.url, "lock/lock", LockRequest(name, grant(member.url)), LockResponse).key
+
+
+def release(member, key):
+    call(member.url, "lock/unlock", UnlockRequest(key), UnlockResponse)
+
+
+def catch_up(member):
+    """Let a member that was frozen handle all that has happened to its connections."""
+    member.wait_until_it_serves()
+    for _ in range(3):
+        call(member.url, "kv/put", PutRequest(b"other", b""), PutResponse)
+
+
+def test_ctl_leaves_a_frozen_follower_and_stays_the_only_holder(three):
+    leader, follower, _ = roles(three)
+    first = hold(leader, b"a")
+    with started(endpoints(follower, leader), "lock", "--ttl=600", "a", *FOREVER) as waiter:
+        own = wait_for_queue(leader.url, b"a", 2)[1]
+        with frozen(follower):
+            release(leader, first)
+            assert waiter.stdout.readline() == f"{own.key.decode()}\n"
+        catch_up(follower)
+        assert queue(follower.url, b"a") == (own,)
+
+
+def test_a_call_that_was_abandoned_at_a_frozen_member_does_not_release_the_lock(three):
+    leader, follower, _ = roles(three)
+    first, request = hold(leader, b"b"), LockRequest(b"b", grant(leader.url))
+    with Pending(follower.url, "lock/lock", request) as abandoned:
+        wait_for_queue(follower.url, b"b", 2)
+        with frozen(follower):
+            abandoned.close()
+            release(leader, first)
+            held = call(leader.url, "lock/lock", request, LockResponse)
+    catch_up(follower)
+    assert [kv.key for kv in queue(follower.url, b"b")] == [held.key]
+
+
+@pytest.mark.parametrize("words", [("lock", "--ttl=600", "c"), ("elect", "d", "me")], ids=" ".join)
+def test_a_waiter_keeps_its_place_when_the_leader_stops(three, words):
+    name, number = b"c" if "c" in words else b"d", three.elected()
+    leader, *followers = roles(three)
+    first = hold(leader, name)
+    with started(endpoints(leader, *followers), *words) as waiter:
+        own = wait_for_queue(leader.url, name, 2)[1]
+        three.end(number)
+        three.elected()
+        three.start(number).wait_until_it_serves()
+        release(followers[0], first)
+        assert waiter.stdout.readline() == f"{own.key.decode()}\n"
+        assert queue(followers[0].url, name) == (own,)
+
+
+def test_a_renewal_at_a_follower_does_not_wait_for_a_frozen_leader(three):
+    leader, follower, _ = roles(three)
+    request = LeaseKeepAliveRequest(grant(leader.url))
+    with frozen(leader), Pending(follower.url, "lease/keepalive", request) as renewal:
+        assert renewal.next(LeaseKeepAliveResponse).TTL == 600
+    catch_up(leader)
+
+
+def test_a_command_is_stopped_with_its_children_when_its_lease_cannot_be_renewed(three):
+    _, follower, _ = roles(three)
+    script = "trap '' TERM; sleep 600 & echo $!; wait"
+    with started(follower.url, "lock", "--ttl=4", "e", "--", "sh", "-c", script) as holder:
+        child = int(holder.stdout.readline())
+        try:
+            with frozen(follower):
+                assert holder.stdout.read() == ""  # all that had it as their output have ended
+        finally:
+            with suppress(ProcessLookupError):
+                os.kill(child, signal.SIGKILL)
+        assert holder.wait(TIMEOUT_S) == 1
+        assert "session expired" in holder.stderr.read()
+    catch_up(follower)

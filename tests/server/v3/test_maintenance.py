@@ -1,0 +1,76 @@
+"""The database of a running member: freeing its space, and what a restart keeps."""
+
+import shutil
+
+import pytest
+
+from learnetcd.core.wire.rpcpb.kv import (
+    CompactionRequest,
+    CompactionResponse,
+    PutRequest,
+    PutResponse,
+)
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseGrantResponse
+from learnetcd.core.wire.rpcpb.maintenance import (
+    DefragmentRequest,
+    DefragmentResponse,
+    StatusRequest,
+    StatusResponse,
+)
+from tests.conformance.clusters import wait_until
+from tests.processes import OURS, Process
+from tests.server.v3.json_calls import call
+
+MB = 1_000_000
+
+
+@pytest.fixture
+def start(tmp_path):
+    started = []
+
+    def start(*flags):
+        started.append(Process(OURS, tmp_path / "data", *flags))
+        return started[-1].wait_until_ready()
+
+    yield start
+    for server in started:
+        server.kill()
+    shutil.rmtree(tmp_path)
+
+
+def status(url):
+    return call(url, "maintenance/status", StatusRequest(), StatusResponse)
+
+
+def fill(url):
+    """Write 2 MB of old revisions into the database, and return the newest revision."""
+    for value in [b"x" * (MB // 5)] * 10 + [b"small"]:
+        put = call(url, "kv/put", PutRequest(b"k", value), PutResponse)
+    wait_until(lambda: status(url).dbSizeInUse > 2 * MB, "all is saved", lambda: str(status(url)))
+    return put.header.revision
+
+
+def test_defragmentation_right_after_a_compaction_frees_the_space(start):
+    url = start().url
+    for _ in range(3):
+        call(url, "kv/compaction", CompactionRequest(fill(url)), CompactionResponse)
+        call(url, "maintenance/defragment", DefragmentRequest(), DefragmentResponse)
+        assert 0 < status(url).dbSizeInUse <= status(url).dbSize < MB / 10
+
+
+def test_a_physical_compaction_has_freed_its_pages_when_it_returns(start):
+    server = start()
+    request = CompactionRequest(fill(server.url), physical=True)
+    call(server.url, "kv/compaction", request, CompactionResponse)
+    after = status(server.url)
+    assert 0 < after.dbSizeInUse < MB / 10 < 2 * MB < after.dbSize
+    server.end()
+    assert 0 < status(start().url).dbSizeInUse < MB / 10
+
+
+def test_the_minimum_ttl_follows_the_election_timeout_after_a_restart(start):
+    for _ in range(2):
+        server = start("--election-timeout=5000")
+        assert call(server.url, "lease/grant", LeaseGrantRequest(1), LeaseGrantResponse).TTL == 8
+        call(server.url, "maintenance/defragment", DefragmentRequest(), DefragmentResponse)
+        server.end()
