@@ -167,6 +167,10 @@ def serve_and_record(settings: Settings) -> int:
             write=write,
             title=f"{settings.name}, live",
             others=len(settings.initial_cluster) > 1 or start.knows_others,
+            on_secret=lambda: journal.warn(
+                "the recording contains v3 passwords or tokens in plain text; do not share it",
+                file=settings.record,
+            ),
         )
 
     recorder = Recorder(settings.record, recorder_of)

@@ -35,6 +35,7 @@ from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.language import library
+from learnetcd.simulator.plaintext_secrets import WARNING, run_has_secrets
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import code_of, opened
@@ -207,9 +208,17 @@ class Session(Queries):
         return replace(recording, class_votes=self._history.votes_here())
 
     @locked
+    def sharing_warning(self) -> str:
+        """A warning if a recording or share code of this branch reveals a password or a token."""
+        has_secrets = run_has_secrets(self._timeline.setup, self._timeline.decisions())
+        return WARNING if has_secrets else ""
+
+    @locked
     def save(self, path: str | Path) -> None:
         """Write the current branch to a file."""
         user_path(path).write_text(self.recording().text(), encoding="utf-8")
+        """Write the current branch to a file. Check `sharing_warning` before passing it on."""
+        Path(path).write_text(self.recording().text(), encoding="utf-8")
         self._saved |= self._branch_lengths(self._history)
 
     @locked

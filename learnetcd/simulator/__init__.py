@@ -19,5 +19,6 @@ events, run it again, run it differently, and inspect it without disturbing it.
 
 Modules, in reading order: `request_words`, `setup`, `network`, `machine`, `clients`, `world`,
 `transitions`, `interventions`, `schedule`, `world_queries`, `digest`, `timeline`, `grains`,
-`class_vote`, `recording`, `share`, `live_recorder`, `words`, `statelines`, `sentences`.
+`class_vote`, `recording`, `share`, `plaintext_secrets`, `live_recorder`, `words`, `statelines`,
+`sentences`.
 """

@@ -82,6 +82,7 @@ from learnetcd.simulator.decisions import (
 )
 from learnetcd.simulator.digest import RECENT, mark_of_members
 from learnetcd.simulator.disks.initial_disk import InitialDisk
+from learnetcd.simulator.plaintext_secrets import decision_has_secret, run_has_secrets
 from learnetcd.simulator.recording import Mark, Pen
 from learnetcd.simulator.setup import Knob, Setup
 from learnetcd.simulator.timeline import FRAME
@@ -101,33 +102,35 @@ class LiveRecorder:
         write: Callable[[str], object],
         title: str = "",
         others: bool = False,
+        on_secret: Callable[[], object] | None = None,
     ) -> None:
         """Begin with a member that was just made of `stored`; `write` takes line after line.
 
-        `others`: whether it is one of several.
+        `others`: whether it is one of several. `on_secret` is called once, as soon as the
+        recording contains a password or a token.
         """
         assert member.started_at == 0, "a recording begins when the member's clock does"
         self._member = member
         self._decision_of = decision_in_part if others else decision_of
         self._now = 0
-        self._pen = Pen(
-            Setup(
-                members=(member.id,),
-                seed=seed,
-                profile=profile,
-                knobs=knobs_of(member.config, profile),
-                # The recording has the real times: nothing is simulated to take time.
-                network_ms=(0, 0),
-                disk_ms=(0, 0),
-                apply_ms=(0, 0),
-                wall_ms=wall_ms,
-                beginnings=(InitialDisk.of(member.id, stored),),
-                others_outside=others,
-            ),
-            title,
-            write,
+        self._on_secret = on_secret
+        setup = Setup(
+            members=(member.id,),
+            seed=seed,
+            profile=profile,
+            knobs=knobs_of(member.config, profile),
+            # The recording has the real times: nothing is simulated to take time.
+            network_ms=(0, 0),
+            disk_ms=(0, 0),
+            apply_ms=(0, 0),
+            wall_ms=wall_ms,
+            beginnings=(InitialDisk.of(member.id, stored),),
+            others_outside=others,
         )
+        self._pen = Pen(setup, title, write)
         self._next_check = FRAME
+        if run_has_secrets(setup, ()):
+            self._report_secret()
 
     def note(self, input: Input) -> None:
         """Write down the next input of the member."""
@@ -137,11 +140,19 @@ class LiveRecorder:
         if input.at > self._now:
             self._now = input.at
             self._pen.write(PassTime(input.at))
-        self._pen.write(self._decision_of(self._member.id, input))
+        decision = self._decision_of(self._member.id, input)
+        self._pen.write(decision)
+        if self._on_secret is not None and decision_has_secret(decision):
+            self._report_secret()
 
     def end(self) -> None:
         """Write the last check line."""
         self._check(last=True)
+
+    def _report_secret(self) -> None:
+        on_secret, self._on_secret = self._on_secret, None
+        if on_secret is not None:
+            on_secret()
 
     def _check(self, *, last: bool) -> None:
         digest = mark_of_members([self._member], None if last else RECENT)

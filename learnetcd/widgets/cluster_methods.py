@@ -15,6 +15,7 @@ Not every act has a method; `act` takes any line of a scene.
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Callable
 from pathlib import Path
 from threading import RLock
@@ -258,6 +259,8 @@ class Expressions:
     def save(self, path: str | Path) -> None:
         """Write this run to a file, to be opened anywhere else."""
         self.session.save(path)
+        if warning := self.session.sharing_warning():
+            warnings.warn(f"Saved: {path}. {warning}", stacklevel=2)
 
     # -- the common part ------------------------------------------------------------------------
 

@@ -1,4 +1,4 @@
-"""A password is nowhere to be read afterwards: neither in what a server writes nor tells."""
+"""A server never shows a password, and warns when it has to record one."""
 
 import base64
 import json
@@ -17,6 +17,7 @@ from learnetcd.server.observe.trace_stream import Words
 from learnetcd.server.secure.passwords import Bcrypt
 from learnetcd.server.server import Server
 from learnetcd.session.real.member_status import status_of
+from learnetcd.session.session import Session
 from learnetcd.simulator.recording import Recording
 from tests.processes import OURS, Process
 from tests.server.in_process import eventually
@@ -174,10 +175,36 @@ def test_neither_the_journal_nor_a_recording_holds_a_password(tmp_path: Path):
     assert hides_all(server.said())
     text = recording.read_text(encoding="utf-8")
     assert not [word for word in SECRETS if word in text]
+    assert "in plain text" not in server.said()
     assert "$2a$" in text  # what a log holds, a recording must hold, or it could not be played
     world = Recording.read(recording).play().world
     [member_id] = world.alive_ids
     assert world.member(member_id).statistics
+
+
+def test_a_server_warns_once_when_its_recording_gets_a_v3_password(tmp_path: Path):
+    recording = tmp_path / "a.recording"
+    server = Process(OURS, tmp_path / "data", f"--record={recording}")
+    try:
+        server.wait_until_ready()
+
+        async def add_users() -> None:
+            async with HttpClient(timeout_s=20) as client:
+                for name, password in USERS:
+                    body = json.dumps({"name": name, "password": password}).encode()
+                    response = await client.request(
+                        server.url, "POST", "/v3/auth/user/add", {}, body
+                    )
+                    assert response.status == 200
+
+        trio.run(add_users)
+    finally:
+        server.end()
+    assert server.said().count("passwords or tokens in plain text") == 1
+    assert hides_all(server.said())
+    assert Session.load(recording).sharing_warning()
+    wal = b"".join(path.read_bytes() for path in (tmp_path / "data").rglob("*.wal"))
+    assert SECRETS[0].encode() in wal, "docs/security.md says that the WAL has it"
 
 
 @pytest.mark.parametrize(

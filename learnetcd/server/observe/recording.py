@@ -74,7 +74,8 @@ class Recorder:
     def __init__(self, path: str, recorder_of: Callable[[Start, Write], InputWriter]) -> None:
         """Create the file; an existing one is not overwritten.
 
-        Only its owner can read it: it has clients' values and password hashes.
+        Only its owner can read it, because it contains clients' values, password hashes, and any
+        v3 passwords and tokens in plain text.
         """
         self.path = path
         self._tape_of = recorder_of

@@ -72,6 +72,8 @@ def export(controller: Controller, words: str) -> None:
         raise UserError(f"{path} cannot be written: {error.strerror}.") from error
     controller.own_files.add(path)
     controller.notice = f"Written: {path}"
+    if name == CODE and (warning := controller.session.full().sharing_warning()):
+        controller.notice += f". {warning}"
 
 
 def names(controller: Controller) -> list[str]:

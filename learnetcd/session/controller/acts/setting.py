@@ -74,6 +74,8 @@ def save(controller: Controller, words: str) -> None:
         raise UserError(f"{path} cannot be written: {error.strerror}.") from error
     controller.own_files.add(path)
     controller.notice = f"Saved: {path}"
+    if warning := controller.session.full().sharing_warning():
+        controller.notice += f". {warning}"
 
 
 def load(controller: Controller, words: str) -> None:

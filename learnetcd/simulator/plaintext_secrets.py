@@ -1,0 +1,61 @@
+"""Detects v3 passwords and tokens in a run, so that users are warned before they share it.
+
+As in etcd 3.4, a new v3 password and the token of a login go through the Raft log in plain text.
+A recording of a real member therefore contains them: in a client's request, in a message from a
+peer, or in the log that the member started with. They can't be removed, because a replay must
+reproduce the log byte for byte in order to match the recording's checksums.
+
+v2 passwords are hashed before they reach the log, and simulated users have no passwords.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from learnetcd.core.member.command import decode_command, may_hold_password
+from learnetcd.core.member.v3_request import V3Command, V3Request
+from learnetcd.core.wire import raftpb
+from learnetcd.core.wire.protobuf import Malformed
+from learnetcd.core.wire.rpcpb.auth import AuthUserAddRequest, AuthUserChangePasswordRequest
+from learnetcd.core.wire.rpcpb.internal import InternalAuthenticateRequest
+from learnetcd.simulator.decisions import Decision, Receive, Submit
+from learnetcd.simulator.setup import Setup
+
+WARNING = "It contains v3 passwords or tokens in plain text, so do not share it."
+
+
+def run_has_secrets(setup: Setup, decisions: Iterable[Decision]) -> bool:
+    """Whether a recording or a share code of this run contains a password or a token."""
+    payloads = (entry.payload for disk in setup.beginnings for entry in disk.entries)
+    return any(map(payload_has_secret, payloads)) or any(map(decision_has_secret, decisions))
+
+
+def decision_has_secret(decision: Decision) -> bool:
+    """Whether one line of a recording contains a password or a token."""
+    if isinstance(decision, Submit):
+        return isinstance(decision.request, V3Request) and request_has_secret(decision.request)
+    if not isinstance(decision, Receive):
+        return False
+    try:
+        message = raftpb.Message.decode(bytes.fromhex(decision.data.partition("+")[0]))
+    except (ValueError, Malformed):
+        return False
+    return any(payload_has_secret(entry.data) for entry in message.entries)
+
+
+def payload_has_secret(payload: object) -> bool:
+    """Whether the payload of a log entry contains a password or a token."""
+    if not isinstance(payload, bytes) or not may_hold_password(payload):
+        return False
+    command = decode_command(payload)
+    return isinstance(command, V3Command) and request_has_secret(command.request)
+
+
+def request_has_secret(request: V3Request) -> bool:
+    """Whether a request sets a password or issues a token."""
+    message = request.message
+    if isinstance(message, InternalAuthenticateRequest):
+        return bool(message.password or message.simple_token)
+    if isinstance(message, AuthUserAddRequest | AuthUserChangePasswordRequest):
+        return bool(message.password)
+    return False
