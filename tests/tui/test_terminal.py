@@ -94,6 +94,39 @@ def terminal(tmp_path: Path) -> Iterator[Tmux]:
     tmux.kill()
 
 
+@pytest.mark.parametrize("wrapper", ["{}", "sh -c '{}; true'"])
+def test_ctrl_z_leads_to_the_shell_and_fg_back(tmp_path: Path, wrapper: str):
+    terminal = Tmux(tmp_path / "socket", 80, 24, words="bash --norc -i", HISTFILE="/dev/null")
+    try:
+        terminal.press(wrapper.format(" ".join(COMMAND)), "Enter")
+        terminal.wait_for("F1 all keys")
+        terminal.press("C-z")
+        assert "F1 all keys" not in terminal.wait_for("Stopped")
+        terminal.press("fg", "Enter")
+        terminal.wait_for("F1 all keys")
+        terminal.press("т")
+        terminal.wait_for("There is no key 'т'")
+    finally:
+        terminal.kill()
+
+
+def test_a_dumb_terminal_is_led_to_the_narration(tmp_path: Path):
+    words = " ".join(["TERM=dumb", *COMMAND, "; echo exit code $?; sleep 60"])
+    terminal = Tmux(tmp_path / "socket", 200, 24, words=words)
+    try:
+        assert "--narrate" in terminal.wait_for("exit code 2")
+    finally:
+        terminal.kill()
+
+
+def test_the_c_locale_gets_ascii(tmp_path: Path):
+    terminal = Tmux(tmp_path / "socket", 80, 24, words=" ".join(["LC_ALL=C", *COMMAND]))
+    try:
+        assert terminal.wait_for("F1 all keys").isascii()
+    finally:
+        terminal.kill()
+
+
 def test_a_lecture_in_a_terminal(terminal: Tmux):
     start = terminal.wait_for("Press n")
     assert start.count("fires in") == 3

@@ -5,7 +5,11 @@ app (input) -> commands (what it does) -> shell (drawing)
 
 from __future__ import annotations
 
+import os
+import signal
+
 from textual import events
+from textual.app import SuspendNotSupported
 
 from learnetcd.session.controller.keys import KEYS_BY_NAME, LEAVE
 from learnetcd_tui.canvas import Target
@@ -47,10 +51,27 @@ class Application(Commands):
 
     async def on_event(self, event: events.Event) -> None:
         """Keys are taken here, at once and in their order; the rest is Textual's."""
-        if isinstance(event, events.Key):
-            self.take_key(event.key, event.character)
-        else:
+        if not isinstance(event, events.Key):
             await super().on_event(event)
+        elif event.key == "ctrl+z":
+            self.suspend_job()
+        else:
+            self.take_key(event.key, event.character)
+
+    def suspend_job(self) -> None:
+        """Return to the shell until `fg`.
+
+        Like a terminal, this signals the whole process group. Textual's own action stops only this
+        process, which hangs under `make tui` and where no shell has job control.
+        """
+        try:
+            with self.suspend():
+                handler = signal.signal(signal.SIGTSTP, signal.SIG_DFL)
+                os.killpg(os.getpgrp(), signal.SIGTSTP)
+                signal.signal(signal.SIGTSTP, handler)
+        except SuspendNotSupported:
+            self.controller.notice = "Ctrl+Z needs a terminal with a shell. To undo, press z."
+        self.draw()
 
     def take_key(self, pressed: str, character: str | None) -> None:
         """Give a key to the open list, the prompt or the jump; otherwise it is an act."""
@@ -78,6 +99,8 @@ class Application(Commands):
                 self.press_key(key)
             else:
                 self.move(pressed)
+        elif character and character.isprintable():
+            self.controller.notice = f"There is no key {character!r}. F1 lists all keys."
         if self.guide is not None:
             self.guide.look(self.controller.session.full())
         self.draw()

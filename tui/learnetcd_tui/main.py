@@ -68,7 +68,8 @@ def has_screen() -> bool:
     """
     # The screen is drawn through the error stream, so that stands for the terminal, too.
     is_terminal = all(stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr))
-    return is_terminal or "TEXTUAL_DRIVER" in os.environ
+    can_draw = os.environ.get("TERM") not in ("dumb", "unknown")  # these cannot move the cursor
+    return (is_terminal and can_draw) or "TEXTUAL_DRIVER" in os.environ
 
 
 def lessons_named(name: str) -> Sequence[Lesson]:
@@ -269,4 +270,5 @@ def is_ascii_only() -> bool:
     """Can this terminal show more than ASCII?"""
     if os.environ.get("LEARNETCD_ASCII"):
         return True
-    return "utf" not in locale.getpreferredencoding(do_setlocale=False).lower()
+    # Not the preferred encoding: with LC_ALL=C, Python switches that to UTF-8 (PEP 540).
+    return "utf" not in locale.getencoding().lower()

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from learnetcd.session.controller.keys import KEYS
 from learnetcd_tui.canvas import Line, Target, fit
+from learnetcd_tui.line_editor import CURSOR
 from learnetcd_tui.panes.status import notice_rows
 from learnetcd_tui.picture import Picture
 
@@ -31,5 +32,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 def prompt_line(label: str, typed: str, hint: str, width: int) -> Line:
     """`C → 1|23▏   cut into groups: ...`."""
-    line = Line(f" {label} → ", "key").add(typed, "strong").add("▏", "focus")
+    before, _, after = typed.partition(CURSOR)
+    line = Line(f" {label} → ", "key").add(before, "strong").add(CURSOR, "focus")
+    line.add(after, "strong")
     return line.add("   ").add(fit(hint, width - line.width - 1), "dim")
