@@ -4,7 +4,7 @@ import pytest
 
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import load_scene, scenes
-from learnetcd.simulator.language.scene_runner import SceneRunner
+from learnetcd.simulator.language.scene_runner import SceneRunner, play
 
 ONE_OF_EACH_TOPIC = sorted({info.topic: info.name for info in scenes()}.values())
 
@@ -12,7 +12,7 @@ ONE_OF_EACH_TOPIC = sorted({info.topic: info.name for info in scenes()}.values()
 @pytest.mark.parametrize("name", [*ONE_OF_EACH_TOPIC, "fig8", "cut-leader", "apply-after-sync"])
 def test_a_session_plays_the_run_that_was_tested(name):
     scene = load_scene(name)
-    runner, session = SceneRunner(scene.setup), Session.open(name)
+    runner, session = SceneRunner(scene.setup.holding_proposals()), Session.open(name)
     for act in scene.start:
         runner.do(act, scene.grain)
     assert session.digest() == runner.world.digest()
@@ -20,3 +20,4 @@ def test_a_session_plays_the_run_that_was_tested(name):
         runner.do(act, scene.grain)
         session.act(act.text)
     assert session.digest() == runner.world.digest()
+    assert runner.decisions == play(scene).decisions

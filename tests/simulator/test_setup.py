@@ -57,9 +57,9 @@ def test_knobs_of_one_member_go_before_those_of_all_and_those_before_the_profile
         ("knob read_option tea", "can't be set up"),
         ("broken own-tern", "Did you mean 'own-term'"),
         ("network 9 3", "makes no sense"),
-        ("weather wet", "is no line of a setup"),
-        ("timer 1 14", "is no line of a setup"),
-        ("hello", "is no line of a setup"),
+        ("weather wet", "is not a valid setup line"),
+        ("timer 1 14", "is not a valid setup line"),
+        ("hello", "is not a valid setup line"),
     ],
 )
 def test_what_cant_be_built_is_refused(line, said):
