@@ -215,10 +215,8 @@ class Session(Queries):
 
     @locked
     def save(self, path: str | Path) -> None:
-        """Write the current branch to a file."""
-        user_path(path).write_text(self.recording().text(), encoding="utf-8")
         """Write the current branch to a file. Check `sharing_warning` before passing it on."""
-        Path(path).write_text(self.recording().text(), encoding="utf-8")
+        user_path(path).write_text(self.recording().text(), encoding="utf-8")
         self._saved |= self._branch_lengths(self._history)
 
     @locked
