@@ -54,7 +54,20 @@ def test_systemd_is_told_when_the_server_is_ready(tmp_path: Path, monkeypatch: p
         assert systemd.recv(100) == b"READY=1"
 
 
-@pytest.mark.parametrize("address", ["", "/nobody/listens", "@nobody listens"])
-def test_without_systemd_nothing_is_sent(address: str, monkeypatch: pytest.MonkeyPatch):
+@pytest.mark.parametrize(
+    ("address", "tried"),
+    [("", []), ("/nobody/listens", ["/nobody/listens"]), ("@nobody", ["\0nobody"])],
+)
+def test_only_the_named_socket_is_notified_and_its_absence_is_harmless(
+    address: str, tried: list[str], monkeypatch: pytest.MonkeyPatch
+):
+    addresses = []
+
+    def send_to_nobody(self, data, address):
+        addresses.append(address)
+        raise ConnectionRefusedError
+
+    monkeypatch.setattr(socket.socket, "sendto", send_to_nobody)
     monkeypatch.setenv("NOTIFY_SOCKET", address)
     tell_systemd_ready()
+    assert addresses == tried

@@ -3,6 +3,7 @@
 import errno
 import json
 import os
+import select
 import signal
 import socket
 import threading
@@ -241,7 +242,11 @@ def test_it_serves_on_when_its_output_is_not_read(start: Start, tmp_path: Path):
     os.mkfifo(pipe)
     reader = os.open(pipe, os.O_RDONLY | os.O_NONBLOCK)
     server = start(f"--log-outputs=stderr,{pipe}")
-    assert b"ready" in os.read(reader, 10_000)
+    # Each output has its own writer, so the pipe may get the line later than stderr.
+    received = b""
+    while b"ready" not in received:
+        assert select.select([reader], [], [], TIMEOUT_S)[0], received
+        received += os.read(reader, 10_000)
     os.close(reader)
     assert server.end() == -signal.SIGTERM  # about which it would have something to say
     assert "stopping (signal: SIGTERM)" in server.said()
