@@ -361,15 +361,15 @@ $ lock <lockname> -- make -j 4""",
         "shell",
         "a prompt for these commands, with completion; shows the curl line of each",
         " ",
-        "v3.commands.shell:shell",
+        "v3.shell:shell",
     ),
     Verb(
         "completion",
         "print the completion script for bash, zsh or fish",
         "<shell>",
-        "v3.commands.completion:completion",
+        "v3.completion:completion",
     ),
-    Verb("version", "print the version", " ", "v3.commands.line:version"),
+    Verb("version", "print the version", " ", "v3.line:version"),
 )
 
 GROUPS = {verb.name.split()[0] for verb in VERBS if " " in verb.name}
