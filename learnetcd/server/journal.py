@@ -11,7 +11,7 @@ The journal is not the trace. Trace events tell a learner why a member acts; the
 operator how the server is. A line that can't be written is lost, and the server goes on: a closed
 terminal must not stop a database.
 
-Left out: journald's own protocol. Under systemd, stderr goes to its journal anyway.
+Left out: journald's own protocol. `systemd/journal` means stderr, which systemd collects.
 
 Source: etcd 3.4 embed/config_logging.go.
 """
@@ -38,6 +38,7 @@ LEVELS = {
     "info": logging.INFO,
     "warn": logging.WARNING,
     "error": logging.ERROR,
+    "dpanic": logging.CRITICAL,
     "panic": logging.CRITICAL,
     "fatal": logging.CRITICAL,
 }
@@ -117,7 +118,7 @@ class LineWriter(logging.StreamHandler):  # type: ignore[type-arg]  # of text, a
 
 def writer_for(output: str) -> LineWriter:
     """The writer for `stdout`, `stderr`, `default` or a file."""
-    if output in {"stderr", "default"}:
+    if output in {"stderr", "default", "systemd/journal"}:
         return LineWriter(sys.stderr)
     if output == "stdout":
         return LineWriter(sys.stdout)

@@ -24,6 +24,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 from functools import partial
 from itertools import count
+from pathlib import Path
 from typing import cast
 from urllib.parse import urlsplit
 
@@ -54,7 +55,7 @@ from learnetcd.server.failures import log_failed_request
 from learnetcd.server.gates import Gates
 from learnetcd.server.http.client import HttpClient
 from learnetcd.server.http.explain_header import Explaining
-from learnetcd.server.http.server import Handle, HttpServer, listen, listen_securely
+from learnetcd.server.http.server import Handle, HttpServer, for_tls, listen, listen_at_path
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.observe import leadership
 from learnetcd.server.observe.process_metrics import usage
@@ -99,6 +100,7 @@ class Ports:
 
     clients: list[socket.socket]
     peers: list[socket.socket]
+    metrics: list[socket.socket]
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -126,6 +128,7 @@ class Server:
     peers: Peers
     clients_server: HttpServer
     peers_server: HttpServer
+    api: Api
     v3_api: V3Api
     v3_service: Service
 
@@ -198,6 +201,7 @@ def open_ports(settings: Settings, opened: ExitStack) -> Ports:
     return Ports(
         clients=listening(settings.listen_client_urls, CLIENT_PORT),
         peers=listening(settings.listen_peer_urls, PEER_PORT),
+        metrics=listening(settings.listen_metrics_urls, CLIENT_PORT),
     )
 
 
@@ -245,6 +249,7 @@ def assemble(
         passwords=Bcrypt(settings.bcrypt_cost),
         client_certificates_count=settings.client_cert_auth,
         set_log_level=journal.set_level,
+        extensive_metrics=settings.metrics == "extensive",
     )
     driver = MemberDriver(
         member,
@@ -276,9 +281,10 @@ def assemble(
     largest_message = settings.max_request_bytes + AROUND_REQUEST
     v3_service = Service(v3_api.handlers, facts.meters, largest_message, rules_of(settings))
     clients_server.connect_http2 = partial(GrpcConnection, v3_service)
-    gateway = Gateway(v3_service, clients_server, facts.origins, explaining)
-    # The answer may be a stream, a type that the API does not know.
-    api.elsewhere = cast("Elsewhere", gateway.handle)
+    if settings.enable_grpc_gateway:
+        gateway = Gateway(v3_service, clients_server, facts.origins, explaining)
+        # The answer may be a stream, a type that the API does not know.
+        api.elsewhere = cast("Elsewhere", gateway.handle)
     peers_server = HttpServer(peers.handle, driver, None, peers_tls)
     peers_server.on_failure = partial(fail_peer_request, driver)
     driver.in_batch = clients_server.poller.in_batch
@@ -290,6 +296,7 @@ def assemble(
         peers,
         clients_server,
         peers_server,
+        api,
         v3_api,
         v3_service,
     )
@@ -384,6 +391,16 @@ async def run_parts(server: Server, started: Callable[[Server], None], begun: tr
         nursery.start_soon(server.v3_api.end_streams_without_leader)
         nursery.start_soon(keep_compacting, driver, server.settings)
         nursery.start_soon(serve_clients, server, started)
+        if server.ports.metrics:
+            nursery.start_soon(serve_monitoring, server)
+
+
+async def serve_monitoring(server: Server) -> None:
+    """Serve `--listen-metrics-urls`, also before there is a quorum: probes need an answer then."""
+    clients = server.clients_server
+    monitoring = HttpServer(server.api.handle_monitoring, server.driver, tls=clients.tls)
+    monitoring.descriptors = clients.descriptors
+    await monitoring.run(server.ports.metrics)
 
 
 async def serve_clients(server: Server, started: Callable[[Server], None]) -> None:
@@ -442,15 +459,19 @@ def descriptors_for_clients() -> int:
 
 
 def listen_at(url: str, default_port: int) -> socket.socket:
-    """Listen at the port of a URL."""
+    """Listen at the port of a URL, or at its path if it is `unix://PATH`."""
     parts = urlsplit(url)
     host = parts.hostname or ""
-    take = listen_securely if parts.scheme == "https" else listen
     try:
-        return take("127.0.0.1" if host == "localhost" else host, parts.port or default_port)
+        if parts.scheme.startswith("unix"):
+            listener = listen_at_path(Path(parts.netloc + parts.path))
+        else:
+            host = "127.0.0.1" if host == "localhost" else host
+            listener = listen(host, parts.port or default_port)
     except OSError as error:
         why = os.strerror(error.errno) if error.errno else str(error)
         raise UserError(f"Can't listen on {url}: {why}.") from error
+    return for_tls(listener) if parts.scheme in {"https", "unixs"} else listener
 
 
 def end_by(number: int) -> None:

@@ -11,8 +11,10 @@ from learnetcd.errors import UserError
 from learnetcd.server.bootstrap.preflight import check_own_urls
 from learnetcd.server.options.configuration import read_settings
 from learnetcd.server.options.flags import FLAGS, FORMERLY, OURS
+from learnetcd.server.options.replaced_flags import LATER
 from learnetcd.server.options.setting_sources import WrongUsage
-from tests.processes import environment
+from tests.processes import REAL, Process, environment
+from tests.server.options.test_etcd_command_lines import STARTS_ETCD
 
 TIMEOUT_S = 10
 
@@ -21,7 +23,10 @@ DIFFERENT_DEFAULTS = {
     "max-concurrent-streams": ("math.MaxUint32", "4294967295"),  # the same, in other words
     "enable-v2": ("false", "true"),  # Differs: we have nothing else
 }
-OUTSIDE_ITS_HELP = {"config-file", "version", "log-output", "unsafe-no-fsync"}
+OUTSIDE_ITS_HELP = {
+    *("config-file", "version", "log-output", "unsafe-no-fsync", "enable-grpc-gateway"),
+    "experimental-enable-lease-checkpoint-persist",
+}
 
 
 def help_of_etcd() -> dict[str, str]:
@@ -44,6 +49,21 @@ def test_our_table_holds_the_flags_of_etcd_and_their_defaults():
         if name in theirs and theirs[name] != flag.default
     }
     assert different == DIFFERENT_DEFAULTS
+
+
+@pytest.mark.parametrize("words", STARTS_ETCD, ids=" ".join)
+def test_etcd_starts_with_the_command_lines_that_our_tests_claim(words, folder: Path):
+    etcd = Process(REAL, folder / "data", *words, name="n1")
+    try:
+        etcd.wait_until_it_says("elected leader")
+    finally:
+        etcd.kill()
+
+
+def test_etcd_knows_none_of_the_later_flags(folder: Path):
+    assert [
+        name for name in LATER if exit_code_of_etcd(folder, [f"--{name}=1", "x"], {}) != 2
+    ] == []
 
 
 def exit_code_of_etcd(folder: Path, words: list[str], environ: dict[str, str]) -> int:
@@ -103,6 +123,8 @@ def test_etcd_knows_each_flag_of_ours(name: str, folder: Path):
         (["--max-wals=x"], {}),
         (["--max-wals=-1"], {}),
         (["--max-wals="], {}),
+        (["--max-wals=08"], {}),
+        (["--cipher-suites=x"], {}),
         (["--max-wals=99999999999999999999"], {}),
         (["--initial-cluster-state=maybe"], {}),
         (["--proxy=foo"], {}),

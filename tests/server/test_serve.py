@@ -164,9 +164,11 @@ def test_the_command_line_is_answered(
 
 
 def test_warnings_come_before_anything_is_served(start: Start):
-    server = start("--metrics=basic")
+    server = start("--unsafe-no-fsync")
     lines = server.said().splitlines()
-    said = "Without effect here: --metrics (/metrics has one level of detail)."
+    said = (
+        "Without effect here: --unsafe-no-fsync (every write is on the disk before it is answered)."
+    )
     assert f" W | {said}" in lines[1]
 
 

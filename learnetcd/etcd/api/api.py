@@ -97,6 +97,15 @@ class Api:
             return HttpResponse(200, headers)
         return self._answer(request, *paths).plus(headers)
 
+    def handle_monitoring(self, request: HttpRequest) -> Result:
+        """Answer a request to one of `--listen-metrics-urls`."""
+        paths = target.paths_of(request)
+        if paths is None:
+            return responses.bad_request()
+        if paths[1] not in {"/health", "/metrics"}:
+            return responses.not_found()
+        return self._answer(request, *paths)
+
     def _answer(self, request: HttpRequest, path: str, clean_path: str) -> Result:
         if clean_path != path and request.method != "CONNECT":
             return responses.moved(request.method, target.location(clean_path, request.query))

@@ -2,17 +2,24 @@
 
     GET /health     200 {"health":"true"}        503 {"health":"false"}
 
-A member that merely runs is not healthy: it must know a leader, and an entry must get through the
-log. So the health check is a quorum read. It costs an entry of the log, and writes nothing.
+A member that merely runs is not healthy. No alarm may be active, it must know a leader, and an
+entry must get through the log. So the health check is a quorum read, which costs a log entry.
+
+`?exclude=NOSPACE` ignores that alarm. Kubernetes' liveness probe uses it, because restarting a
+member does not free any space.
 
 Source: etcd 3.4 etcdserver/api/etcdhttp/metrics.go, checkHealth.
 """
 
 from __future__ import annotations
 
+from functools import partial
+from urllib.parse import parse_qsl
+
 from learnetcd.core.member.request import Answer, KeyRequest, Method, Outcome, ReadKind
 from learnetcd.etcd.api.call import Call
 from learnetcd.etcd.api.http import HttpResponse, Result, Submission
+from learnetcd.etcd.api.meters import Meters
 from learnetcd.etcd.api.responses import refusal, text
 
 TIMEOUT_MS = 1000
@@ -21,17 +28,25 @@ TIMEOUT_MS = 1000
 
 def health(call: Call) -> Result:
     """GET /health."""
-    if not call.member.raft.leader:
-        return verdict(is_healthy=False)
+    meters = call.facts.meters
+    if has_alarm(call) or not call.member.raft.leader:
+        return verdict(meters, is_healthy=False)
     question = KeyRequest(Method.GET, "/", read=ReadKind.QUORUM)
-    return Submission(question, verdict_of, timeout_ms=TIMEOUT_MS)
+    return Submission(question, partial(verdict_of, meters), timeout_ms=TIMEOUT_MS)
 
 
-def verdict_of(answer: Answer) -> HttpResponse:
+def has_alarm(call: Call) -> bool:
+    """Whether any member has an alarm that the request does not exclude."""
+    excluded = {value for name, value in parse_qsl(call.request.query) if name == "exclude"}
+    return any(one.alarm.name not in excluded for one in call.member.v3.store.alarms)
+
+
+def verdict_of(meters: Meters, answer: Answer) -> HttpResponse:
     """Healthy if the cluster gave any answer, even a refusal."""
-    return verdict(is_healthy=answer.outcome is not Outcome.UNKNOWN)
+    return verdict(meters, is_healthy=answer.outcome is not Outcome.UNKNOWN)
 
 
-def verdict(*, is_healthy: bool) -> HttpResponse:
-    """The response."""
+def verdict(meters: Meters, *, is_healthy: bool) -> HttpResponse:
+    """Count the check, and build its response."""
+    meters.health_checks[is_healthy] += 1
     return text('{"health":"true"}') if is_healthy else refusal(503, '{"health":"false"}')

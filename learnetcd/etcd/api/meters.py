@@ -158,6 +158,8 @@ class Meters:
     leader_since_ns: int = 0
     """Since when, by the wall clock."""
     leader_changes: int = 0
+    health_checks: Counter[bool] = field(default_factory=Counter)
+    """Requests for `/health`, by their result."""
     calls: dict[tuple[str, str], CallCounts] = field(default_factory=dict)
     """By the path of a gRPC method and its type, such as `unary`."""
 

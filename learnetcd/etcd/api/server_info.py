@@ -105,6 +105,8 @@ class Facts:
     """What the process uses now."""
     set_log_level: Callable[[str], None] = any_level
     """Log as much as `debug`, `info`, `warn` or `error` says."""
+    extensive_metrics: bool = False
+    """Whether `/metrics` has the latency of each gRPC method."""
 
     cluster_header: tuple[str, str] = field(init=False)
     """The header with the id of the cluster."""

@@ -74,6 +74,11 @@ class Stream:
         )
 
 
+def address_of(connected: socket.socket) -> str:
+    """The IP address of a client; `@`, as in Go, if it uses a Unix socket."""
+    return "@" if connected.family == socket.AF_UNIX else str(connected.getpeername()[0])
+
+
 class Connection:
     """One client of the server."""
 
@@ -369,7 +374,7 @@ class Connection:
     def address(self) -> str:
         """The client's address; "" if it is gone already."""
         try:
-            return str(self.transport.raw.getpeername()[0])
+            return address_of(self.transport.raw)
         except OSError:
             return ""
 

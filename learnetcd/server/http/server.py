@@ -18,6 +18,7 @@ import errno
 import socket
 import sys
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import Protocol, TypeAlias
 
 import trio
@@ -25,13 +26,14 @@ import trio
 from learnetcd.etcd.api.http import LARGEST_FORM, HttpRequest, Result
 from learnetcd.server import journal
 from learnetcd.server.failures import log_failed_request
-from learnetcd.server.http.connection import Connection, Stream
+from learnetcd.server.http.connection import Connection, Stream, address_of
 from learnetcd.server.http.poller import Poller
 from learnetcd.server.http.task_pool import TaskPool
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.secure.tls import NotTrusted, SecuredSocket, Tls, common_name
 from learnetcd.server.secure.tls_errors import why
 
+BACKLOG = 4096
 LOOK_AROUND_S = 1
 ANSWERS_S = 1
 """When the server stops: the time for open requests. The cluster may first need a new leader; and
@@ -147,7 +149,8 @@ class HttpServer:
                 await trio.sleep(0.1)  # until another connection ends
                 continue
             connected.setblocking(False)
-            connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if connected.family != socket.AF_UNIX:
+                connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if isinstance(listener, SecuredListener):
                 self.nursery.start_soon(self._shake_hands, connected)
             else:
@@ -171,7 +174,7 @@ class HttpServer:
         assert self.tls is not None, "a TLS port has a certificate"
         address = "unknown"
         try:
-            address = connected.getpeername()[0]  # fails if the client is gone
+            address = address_of(connected)  # fails if the client is gone
             secured = await self.tls.handshake(connected)
         except (OSError, NotTrusted) as error:
             journal.warn_rarely("no handshake", address=address, reason=why(error))
@@ -243,15 +246,34 @@ class SecuredListener(socket.socket):
 
 def listen_securely(host: str, port: int) -> SecuredListener:
     """Listen for TLS at a port."""
-    plain = listen(host, port)
+    return for_tls(listen(host, port))
+
+
+def for_tls(plain: socket.socket) -> SecuredListener:
+    """Mark a listening socket as one whose clients begin with a TLS handshake."""
     secured = SecuredListener(plain.family, plain.type, plain.proto, plain.detach())
     secured.setblocking(False)
     return secured
 
 
+def listen_at_path(path: Path) -> socket.socket:
+    """Listen at a Unix socket. Like etcd, replace one that an earlier server has left."""
+    if path.is_socket():
+        path.unlink()
+    listener = socket.socket(socket.AF_UNIX)
+    try:
+        listener.bind(str(path))
+        listener.listen(BACKLOG)
+    except OSError:
+        listener.close()
+        raise
+    listener.setblocking(False)
+    return listener
+
+
 def listen(host: str, port: int) -> socket.socket:
     """Listen at a port."""
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    listener = socket.create_server((host, port), family=family, backlog=4096)
+    listener = socket.create_server((host, port), family=family, backlog=BACKLOG)
     listener.setblocking(False)
     return listener

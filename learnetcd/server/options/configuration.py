@@ -16,7 +16,7 @@ Source: etcd 3.4 embed/config.go (Validate), etcdserver/config.go.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from ipaddress import ip_address
 from typing import Any
@@ -29,8 +29,10 @@ from learnetcd.server.options.flags import Fate
 from learnetcd.server.options.retention import retention_of
 from learnetcd.server.options.setting_sources import Given, gather
 from learnetcd.server.options.settings import InitialMember, Settings
+from learnetcd.server.secure.cipher_suites import check_suites
 
 MAX_ELECTION_TIMEOUT_MS = 50_000
+BCRYPT_COSTS = range(4, 32)
 
 
 def read_settings(
@@ -39,7 +41,6 @@ def read_settings(
     """The settings of a server, and warnings for its operator."""
     given, warnings = gather(words, environ, read_file)
     refuse_two_ways_to_find_a_cluster(given)
-    refuse_unsupported(given)
     settings = complete(given)
     check_addresses(settings)
     check_timers(settings)
@@ -53,7 +54,11 @@ def read_settings(
     check_watching(settings)
     check_own(settings)
     check_certificates(settings)
+    warnings += check_suites(settings.cipher_suites)
     warnings += warning_of_plain_http(settings)
+    warnings += warnings_of_ignored_values(settings)
+    if settings.bcrypt_cost not in BCRYPT_COSTS:
+        settings = replace(settings, bcrypt_cost=Settings().bcrypt_cost)
     return settings, [*warnings, *warning_of_unused(given)]
 
 
@@ -71,14 +76,6 @@ def refuse_two_ways_to_find_a_cluster(given: Iterable[Given]) -> None:
         raise UserError(f"{' and '.join(sorted(ways))} each name the members: keep only one.")
 
 
-def refuse_unsupported(given: Iterable[Given]) -> None:
-    """Refuse flags that ask for a protection which does not exist here."""
-    for found in given:
-        flag = found.flag
-        if flag.fate is Fate.REFUSED and found.value != flag.kind.read(flag.default):
-            raise UserError(f"{found.origin} is not supported: {flag.help}.")
-
-
 def warning_of_unused(given: Iterable[Given]) -> list[str]:
     """One warning that names all settings without effect, grouped by reason."""
     origins: dict[str, list[str]] = {}
@@ -87,6 +84,22 @@ def warning_of_unused(given: Iterable[Given]) -> list[str]:
             origins.setdefault(found.flag.help, []).append(found.origin)
     parts = [f"{', '.join(sorted(names))} ({why})" for why, names in sorted(origins.items())]
     return [f"Without effect here: {'; '.join(parts)}."] if parts else []
+
+
+def warnings_of_ignored_values(settings: Settings) -> Iterator[str]:
+    """Name the values that etcd accepts although they have no effect."""
+    if settings.bcrypt_cost not in BCRYPT_COSTS:
+        yield f"--bcrypt-cost={settings.bcrypt_cost} is ignored: expected a number from 4 to 31."
+    if settings.metrics not in {"basic", "extensive"}:
+        yield f"--metrics={settings.metrics} is ignored: expected 'basic' or 'extensive'."
+    retention = settings.auto_compaction_retention
+    if settings.auto_compaction_mode == "revision" and not retention.isdecimal():
+        yield (
+            f"--auto-compaction-retention={retention} is ignored, so nothing is compacted: "
+            "--auto-compaction-mode=revision expects a number of revisions."
+        )
+    if settings.listen_metrics_urls and settings.proxy != "off":
+        yield "--listen-metrics-urls is ignored: a proxy has no metrics."
 
 
 # --- one set of values --------------------------------------------------------------------------
@@ -153,8 +166,11 @@ def check_addresses(settings: Settings) -> None:
     for flag, urls in (
         ("--listen-peer-urls", settings.listen_peer_urls),
         ("--listen-client-urls", settings.listen_client_urls),
+        ("--listen-metrics-urls", settings.listen_metrics_urls),
     ):
         for url in urls:
+            if url.startswith("unix") and flag != "--listen-peer-urls":
+                continue
             refuse_files(flag, url)
             host = urlsplit(url).hostname or ""
             if host != "localhost" and not is_ip_address(host):
@@ -166,12 +182,12 @@ def check_addresses(settings: Settings) -> None:
         ("--initial-advertise-peer-urls", settings.initial_advertise_peer_urls),
         ("--advertise-client-urls", settings.advertise_client_urls),
     ):
-        if not urls or not all(urlsplit(url).hostname for url in urls):
+        if not urls or not all(url.startswith("unix") or urlsplit(url).hostname for url in urls):
             raise UserError(f"{flag} needs at least one URL, each with a host and a port.")
 
 
 def refuse_files(flag: str, url: str) -> None:
-    """Refuse Unix sockets."""
+    """Differs: members reach each other only by TCP; etcd can also use Unix sockets for that."""
     if url.startswith("unix"):
         raise UserError(
             f"{flag}: {url} is not supported: use http://HOST:PORT or https://HOST:PORT."
@@ -229,6 +245,8 @@ def check_own(settings: Settings) -> None:
 def is_loopback(url: str) -> bool:
     """Whether only this machine can reach the URL."""
     host = urlsplit(url).hostname or ""
+    if url.startswith("unix"):
+        return True
     return host == "localhost" or (is_ip_address(host) and ip_address(host).is_loopback)
 
 

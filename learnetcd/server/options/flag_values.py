@@ -7,8 +7,7 @@
 A `ValueKind` reads the text, or says in a few words what it expects instead. It accepts what Go
 accepts, the language of etcd.
 
-Differs: numbers in flags are decimal. etcd also reads `0x10`, and `010` as eight. And etcd refuses
-a list of URLs with an empty place, as in `URL,`; ours accepts it.
+Differs: etcd rejects a list of URLs with an empty item, as in `URL,`; ours accepts it.
 
 Source: etcd 3.4 pkg/flags, pkg/types/urls.go; Go's packages flag, strconv and time.
 """
@@ -58,28 +57,26 @@ def read_switch(text: str) -> bool:
 
 
 def read_number(text: str) -> int:
-    """A whole number, 0 or more."""
-    if not re.fullmatch("[0-9]+", text) or (len(text) > 1 and text.startswith("0")):
-        raise BadValue("it takes a whole number, 0 or more")
-    if int(text) >= 1 << 63:
+    """A whole number, 0 or more. As in Go, `0x10` is sixteen and `010` is eight."""
+    try:
+        if not re.fullmatch("[0-9][0-9a-zA-Z_]*", text):
+            raise ValueError(text)
+        number = int(text, 8 if re.match("0[0-9_]", text) else 0)
+    except ValueError:
+        raise BadValue("it takes a whole number, 0 or more") from None
+    if number >= 1 << 63:
         raise BadValue(f"it takes a whole number up to {(1 << 63) - 1}")
-    return int(text)
+    return number
 
 
 def read_integer(text: str) -> int:
-    """A whole number, negative or not."""
+    """A whole number, with or without a sign."""
     try:
-        return -read_number(text[1:]) if text.startswith("-") else read_number(text)
+        if text.startswith("-"):
+            return -read_number(text[1:])
+        return read_number(text.removeprefix("+"))
     except BadValue as error:
         raise BadValue("it takes a whole number") from error
-
-
-def read_cost(text: str) -> int:
-    """A cost that bcrypt takes."""
-    cost = read_number(text)
-    if not 4 <= cost <= 31:
-        raise BadValue("it takes a number from 4 to 31")
-    return cost
 
 
 def read_duration(text: str) -> str:
@@ -145,11 +142,11 @@ def read_route(text: str) -> tuple[str, str]:
     return read_url(url), read_url(way)
 
 
-def one_of(*words: str) -> ValueKind:
-    """One of a few words."""
+def one_of(*words: str, may_be_empty: bool = False) -> ValueKind:
+    """One of a few words; an empty value, if allowed, means the default."""
 
     def read_word(text: str) -> str:
-        if text not in words:
+        if text not in words and (text or not may_be_empty):
             raise BadValue(f"it takes one of {', '.join(map(repr, words))}")
         return text
 
@@ -160,7 +157,6 @@ TEXT = ValueKind(read_text)
 SWITCH = ValueKind(read_switch, in_yaml=bool, placeholder="true|false", is_switch=True)
 NUMBER = ValueKind(read_number, in_yaml=int, placeholder="N")
 INTEGER = ValueKind(read_integer, in_yaml=int, placeholder="N")
-COST = ValueKind(read_cost, in_yaml=int, placeholder="N")
 DURATION = ValueKind(read_duration, placeholder="TIME")
 URLS = ValueKind(read_urls, placeholder="URL,...")
 ROUTES = ValueKind(read_routes, placeholder="URL=URL,...")

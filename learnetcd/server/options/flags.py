@@ -1,11 +1,9 @@
 """The flags of `learnetcd serve`: all of etcd 3.4's, and what each of them does here.
 
 An operator can move a member from etcd to learnetcd and keep its flags, its variables or its file.
-So every flag of etcd has a row here. The row says which of three things happens:
+So every flag that etcd takes has a row here, including those that its help omits. A row is one of:
 
     HONOURED    it does what it does in etcd
-    REFUSED     only its default is supported; with any other value the server does not start,
-                because a server that only seems to be encrypted is worse than none
     UNUSED      it has no effect here; one warning names all of these, and the server starts
 
 The same row serves the flag `--max-wals`, the variable `ETCD_MAX_WALS` and the line `max-wals:` of
@@ -20,7 +18,6 @@ from enum import Enum, auto
 
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.options.flag_values import (
-    COST,
     DURATION,
     IGNORED,
     INTEGER,
@@ -43,7 +40,6 @@ class Fate(Enum):
     """What a flag does here."""
 
     HONOURED = auto()
-    REFUSED = auto()
     UNUSED = auto()
 
 
@@ -58,7 +54,7 @@ class Flag:
     kind: ValueKind
     """The kind of its value."""
     help: str
-    """What it does; or, if it is refused or unused, what happens instead."""
+    """What it does; or, if it is unused, what happens instead."""
     fate: Fate = Fate.HONOURED
     field: str = ""
     """The field of `Settings` that it fills, if that has another name."""
@@ -103,6 +99,7 @@ def as_text(value: object) -> str:
 
 SAVED_IN_PARTS = "v3 keys go into the database ten times a second, as many as there are"
 NOT_COMPARED = "members don't compare their v3 keys: `etcdctl endpoint hashkv` shows their hashes"
+NO_CHECKPOINTS = "a lease lives for its whole time again under each new leader"
 LOST_SINCE_2 = "etcd itself has ignored it since 2.0"
 
 MEMBER = "Member"
@@ -117,11 +114,6 @@ UNSAFE = "Unsafe"
 OURS = "Only here, not in etcd"
 SOURCES = "Where settings come from"
 FORMERLY = "From before etcd 2.0"
-
-
-def refused(group: str, name: str, kind: ValueKind, default: str, instead: str) -> Flag:
-    """A row for a flag of which only the default is supported."""
-    return Flag(group, name, kind, instead, Fate.REFUSED, etcd_default=default)
 
 
 def unused(group: str, name: str, kind: ValueKind, default: str, instead: str) -> Flag:
@@ -188,11 +180,13 @@ FLAGS = (
         "Refuse a change of members that would lose the quorum."),
     Flag(CLUSTER, "pre-vote", SWITCH,
         "Before an election, ask whether it can be won; only then raise the term."),
-    Flag(CLUSTER, "auto-compaction-mode", one_of("periodic", "revision"),
+    Flag(CLUSTER, "auto-compaction-mode", one_of("periodic", "revision", may_be_empty=True),
         "What is forgotten of v3 keys by itself: all before a time, or before a revision."),
     Flag(CLUSTER, "auto-compaction-retention", TEXT,
         "Keep the past of so many hours (or '30m'), or so many revisions (0: all)."),
     Flag(CLUSTER, "enable-v2", SWITCH, "Serve the v2 API (off in etcd 3.4 by default)."),
+    Flag(CLUSTER, "enable-grpc-gateway", SWITCH,
+        "Serve the v3 API as JSON below /v3, which `learnetcd ctl` and our client use."),
 
     Flag(SECURITY, "cert-file", TEXT, "The certificate that it shows to clients, at https."),
     Flag(SECURITY, "key-file", TEXT, "Its key."),
@@ -217,28 +211,29 @@ FLAGS = (
     Flag(SECURITY, "peer-auto-tls", SWITCH,
         "Make a self-signed certificate for other members at the first start."),
     Flag(SECURITY, "peer-crl-file", TEXT, "A list of revoked certificates of members."),
-    refused(SECURITY, "cipher-suites", TEXT, "",
-        "TLS 1.2 and newer with the ciphers of this machine's OpenSSL"),
+    Flag(SECURITY, "cipher-suites", LIST,
+        "The TLS cipher suites to allow, by their IANA names (default: Python's choice)."),
     Flag(SECURITY, "cors", ORIGINS, "Web origins whose pages may read the answers (*: all)."),
     Flag(SECURITY, "host-whitelist", NAMES, "Host names that clients may use (*: all)."),
 
     unused(AUTH, "auth-token", TEXT, "simple",
         "clients get 'simple' tokens; there are no signed ones (jwt)"),
-    Flag(AUTH, "bcrypt-cost", COST,
+    Flag(AUTH, "bcrypt-cost", NUMBER,
         "How slow it is to guess a password from its hash; each step doubles the time."),
     Flag(AUTH, "auth-token-ttl", NUMBER,
         "How long a token of the v3 API is good after its last use, in s."),
 
     unused(MONITORING, "enable-pprof", SWITCH, "false", "there is no Go runtime to profile"),
-    unused(MONITORING, "metrics", TEXT, "basic", "/metrics has one level of detail"),
-    refused(MONITORING, "listen-metrics-urls", URLS, "",
-        "/metrics and /health are answered at --listen-client-urls"),
+    Flag(MONITORING, "metrics", TEXT,
+        "basic, or extensive: /metrics also has a latency histogram for each gRPC method."),
+    Flag(MONITORING, "listen-metrics-urls", URLS,
+        "More addresses at which it serves /metrics and /health, and nothing else."),
 
     Flag(LOGGING, "logger", one_of("capnslog", "zap"),
         "capnslog: plain lines. zap: one JSON object a line."),
     Flag(LOGGING, "log-outputs", LIST, "Where it logs to: stdout, stderr, files."),
     Flag(LOGGING, "log-output", LIST, "The old name of --log-outputs.", field="log_outputs"),
-    Flag(LOGGING, "log-level", one_of("debug", "info", "warn", "error", "panic", "fatal"),
+    Flag(LOGGING, "log-level", one_of("debug", "info", "warn", "error", "dpanic", "panic", "fatal"),
         "The least important level that is logged."),
     Flag(LOGGING, "debug", SWITCH, "The old name of --log-level=debug.", etcd_default="false"),
     unused(LOGGING, "log-package-levels", TEXT, "", "all packages log at one --log-level"),
@@ -258,12 +253,13 @@ FLAGS = (
 
     unused(EXPERIMENTAL, "experimental-initial-corrupt-check", SWITCH, "false", NOT_COMPARED),
     unused(EXPERIMENTAL, "experimental-corrupt-check-time", DURATION, "0s", NOT_COMPARED),
-    refused(EXPERIMENTAL, "experimental-enable-v2v3", TEXT, "",
+    unused(EXPERIMENTAL, "experimental-enable-v2v3", TEXT, "",
         "v2 keys have a store of their own, beside that of the v3 keys"),
     unused(EXPERIMENTAL, "experimental-backend-bbolt-freelist-type", TEXT, "array",
         "the list of free pages is an array in the database"),
-    unused(EXPERIMENTAL, "experimental-enable-lease-checkpoint", SWITCH, "false",
-        "a lease lives for its whole time again under each new leader"),
+    unused(EXPERIMENTAL, "experimental-enable-lease-checkpoint", SWITCH, "false", NO_CHECKPOINTS),
+    unused(EXPERIMENTAL, "experimental-enable-lease-checkpoint-persist", SWITCH, "false",
+        NO_CHECKPOINTS),
     unused(EXPERIMENTAL, "experimental-compaction-batch-limit", INTEGER, "1000",
         "a compaction is one step"),
     Flag(EXPERIMENTAL, "experimental-peer-skip-client-san-verification", SWITCH,
@@ -275,7 +271,7 @@ FLAGS = (
 
     Flag(UNSAFE, "force-new-cluster", SWITCH,
         "Start a new cluster of this member alone, with its data; all others are lost."),
-    refused(UNSAFE, "unsafe-no-fsync", SWITCH, "false",
+    unused(UNSAFE, "unsafe-no-fsync", SWITCH, "false",
         "every write is on the disk before it is answered"),
 
     Flag(OURS, "profile", PROFILE, "The variant of Raft: the paper's, etcd 3.3's, or etcd 3.5's."),
@@ -297,6 +293,7 @@ FLAGS = (
             "cluster-active-size", "cluster-remove-delay", "cluster-sync-interval", "config",
             "force", "max-result-buffer", "max-retry-attempts", "peer-heartbeat-interval",
             "peer-election-timeout", "retry-interval", "snapshot", "v", "vv",
+            "test.coverprofile", "test.outputdir",
         )
     ),
 )

@@ -47,10 +47,6 @@ def help_text() -> str:
         if flag.fate is Fate.HONOURED:
             groups[flag.group] += about(flag)
     parts = [INTRODUCTION, *(f"{group}:\n{lines}" for group, lines in groups.items())]
-    parts.append(
-        "Only the default is supported; with another value the server does not start:\n"
-        + by_reason(Fate.REFUSED)
-    )
     parts.append("Accepted without effect; one warning names them:\n" + by_reason(Fate.UNUSED))
     return "\n".join([*parts, EXIT_CODES])
 

@@ -76,7 +76,7 @@ def retention_of(settings: Settings, now_ms: int = 0, revision: int = 0) -> Rete
     )
     number = int(text) if text.isascii() and text.isdecimal() else None
     if not is_periodic:
-        if number is None:
+        if number is None and duration(text) is None:
             raise UserError(f"--auto-compaction-retention: a number of revisions, not {text!r}.")
         return ByRevision(number) if number else None
     seconds = duration(text) if number is None else number * 3600

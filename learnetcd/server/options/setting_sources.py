@@ -27,7 +27,7 @@ import yaml
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.options.environment_file import from_environment_file
-from learnetcd.server.options.flag_values import BadValue, ValueKind
+from learnetcd.server.options.flag_values import DURATION, BadValue, ValueKind
 from learnetcd.server.options.flags import FLAG_OF_NAME, FLAGS, Fate, Flag
 from learnetcd.server.options.replaced_flags import meant, warnings_of_unknown
 
@@ -262,10 +262,17 @@ def load_yaml(path: str, text: str) -> dict[object, object]:
     raise UserError(f"{path}: 'NAME: VALUE' lines are expected.{hint}")
 
 
+WITH_EXPONENT = re.compile(r"[0-9]{1,19}(\.0|(\.[0-9]+)?[eE]\+?[0-9]{1,2})")
+"""A whole number such as `8e9`, which PyYAML reads as a string or a float."""
+
+
 def read_yaml(path: str, name: str, flag: Flag, value: object) -> object:
     """A value of the file. As in etcd, a number is not accepted as text, nor text as a number."""
-    # Unsupported settings get their own refusal later, in any type: etcd has changed some types.
-    if type(value) is not flag.kind.in_yaml and flag.fate is not Fate.REFUSED:
+    if flag.kind is DURATION and type(value) is int:
+        value = f"{value}ns"  # the only form that etcd reads
+    elif flag.kind.in_yaml is int and WITH_EXPONENT.fullmatch(str(value)):
+        value = int(float(str(value)))
+    if type(value) is not flag.kind.in_yaml and flag.fate is Fate.HONOURED:
         wanted = {bool: "true or false", int: "a number", list: "a list", str: "a text"}
         raise UserError(
             f"{name} in {path}: {wanted[flag.kind.in_yaml]} is expected, not {value!r}."

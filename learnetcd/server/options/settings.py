@@ -125,6 +125,8 @@ class Settings:
 
     enable_v2: bool = True
     """Serve the v2 API. Differs: the v2 API is on by default; etcd 3.4 needs `--enable-v2`."""
+    enable_grpc_gateway: bool = True
+    """Serve the v3 API as JSON, below `/v3`."""
     cert_file: str = ""
     """The certificate for clients."""
     key_file: str = ""
@@ -139,6 +141,8 @@ class Settings:
     """The host for which client certificates must be issued."""
     auto_tls: bool = False
     """Make a self-signed certificate for clients at the first start."""
+    cipher_suites: tuple[str, ...] = ()
+    """The allowed TLS cipher suites, for clients and peers; empty for the defaults."""
     cors: tuple[str, ...] = ("*",)
     """Web origins whose pages may read the answers; `*` is every origin."""
     host_whitelist: tuple[str, ...] = ("*",)
@@ -148,6 +152,13 @@ class Settings:
     """How slow it is to guess a password from its hash; each step doubles the time."""
     auth_token_ttl: int = 300
     """How long a token of the v3 API is good after its last use, in seconds."""
+
+    # --- monitoring -----------------------------------------------------------------------------
+
+    listen_metrics_urls: tuple[str, ...] = ()
+    """More addresses at which it serves `/metrics` and `/health`, and nothing else."""
+    metrics: str = "basic"
+    """`extensive` adds a latency histogram for each gRPC method."""
 
     # --- the proxy ------------------------------------------------------------------------------
 

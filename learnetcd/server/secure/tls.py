@@ -33,6 +33,7 @@ from typing import TYPE_CHECKING, Any
 import trio
 
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.server.secure.cipher_suites import restrict
 from learnetcd.server.secure.tls_errors import unusable
 
 if TYPE_CHECKING:
@@ -63,6 +64,8 @@ class TlsFiles:
     """Whether it must fit the address of the client that shows it."""
     is_self_signed: bool = False
     """Whether we made our certificate ourselves: then neither side can check the other."""
+    cipher_suites: tuple[str, ...] = ()
+    """The allowed suites, by their IANA names; empty for the defaults."""
 
     @property
     def names(self) -> tuple[str, ...]:
@@ -267,6 +270,7 @@ def naming_bad_file(files: TlsFiles) -> Iterator[None]:
 def _server_context(files: TlsFiles) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.minimum_version = ssl.TLSVersion.TLSv1_2
+    restrict(context, files.cipher_suites)
     context.options |= ssl.OP_NO_TICKET | ssl.OP_NO_RENEGOTIATION
     context.num_tickets = 0
     # The first that the client knows, too: clients of gRPC only know h2.
@@ -282,6 +286,7 @@ def _server_context(files: TlsFiles) -> ssl.SSLContext:
 def _client_context(files: TlsFiles) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_2
+    restrict(context, files.cipher_suites)
     if files.is_self_signed:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE

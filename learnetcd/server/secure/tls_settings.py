@@ -30,6 +30,7 @@ def secured(settings: Settings) -> Settings:
     """The settings, with self-signed certificates if asked for; a `UserError` if a file is bad."""
     settings = with_own_certificates(settings)
     check(clients_files(settings), settings.listen_client_urls, "")
+    require_certificate(clients_files(settings), settings.listen_metrics_urls, "metrics", "")
     check(peers_files(settings), settings.listen_peer_urls, "peer-")
     return settings
 
@@ -44,6 +45,7 @@ def clients_files(settings: Settings) -> TlsFiles:
         settings.client_cert_auth,
         allowed_host=settings.client_cert_allowed_hostname,
         is_self_signed=settings.auto_tls,
+        cipher_suites=settings.cipher_suites,
     )
 
 
@@ -59,20 +61,25 @@ def peers_files(settings: Settings) -> TlsFiles:
         settings.peer_cert_allowed_hostname,
         looks_at_addresses=not settings.experimental_peer_skip_client_san_verification,
         is_self_signed=settings.peer_auto_tls,
+        cipher_suites=settings.cipher_suites,
     )
 
 
 # -- bad files --------------------------------------------------------------------------------
 
 
+def require_certificate(files: TlsFiles, urls: tuple[str, ...], port: str, prefix: str) -> None:
+    """Reject a TLS port without a certificate; `port` is `client`, `peer` or `metrics`."""
+    if any(url.startswith(("https:", "unixs:")) for url in urls) and not files.cert_file:
+        raise UserError(
+            f"--listen-{port}-urls has an https URL, which needs --{prefix}cert-file and "
+            f"--{prefix}key-file, or --{prefix}auto-tls."
+        )
+
+
 def check(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
     """Refuse bad files before the start."""
-    if any(url.startswith("https:") for url in urls) and not files.cert_file:
-        where = "--listen-peer-urls" if prefix else "--listen-client-urls"
-        raise UserError(
-            f"{where} has an https URL, which needs --{prefix}cert-file and --{prefix}key-file, or "
-            f"--{prefix}auto-tls."
-        )
+    require_certificate(files, urls, "peer" if prefix else "client", prefix)
     if bool(files.cert_file) != bool(files.key_file):
         raise UserError(
             f"--{prefix}cert-file and --{prefix}key-file go together: one of them is missing."

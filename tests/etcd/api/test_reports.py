@@ -7,6 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest, AlarmType
 from learnetcd.etcd.api.meters import Deliveries, Histogram, Meters
 from learnetcd.etcd.api.metrics import METRICS
 from learnetcd.etcd.api.server_info import Usage
@@ -20,6 +21,32 @@ def values(alone: Alone) -> dict[str, str]:
     assert text.endswith("\n")
     lines = [line for line in text.splitlines() if not line.startswith("#")]
     return dict(line.rsplit(" ", 1) for line in lines)
+
+
+# -- health -----------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("alarms", "query", "status"),
+    [
+        ([], "", 200),
+        (["NOSPACE"], "", 503),
+        (["CORRUPT"], "", 503),
+        (["NOSPACE"], "exclude=NOSPACE", 200),
+        (["NOSPACE"], "exclude=NOSPACE&serializable=true", 200),
+        (["NOSPACE"], "exclude=nospace", 503),
+        (["NOSPACE"], "exclude=CORRUPT,NOSPACE", 503),
+        (["NOSPACE", "NOSPACE"], "exclude=NOSPACE", 200),
+        (["NOSPACE", "CORRUPT"], "exclude=NOSPACE", 503),
+        (["NOSPACE", "CORRUPT"], "exclude=CORRUPT&exclude=NOSPACE", 200),
+    ],
+)
+def test_an_alarm_makes_a_member_unhealthy_unless_it_is_excluded(alone, alarms, query, status):
+    for member, name in enumerate(alarms, 1):
+        alone.member.v3.store.alarm(AlarmRequest(AlarmAction.ACTIVATE, member, AlarmType[name]))
+    response = alone.ask("GET", "/health", query)
+    assert response.status == status
+    assert json.loads(response.body) == {"health": "true" if status == 200 else "false"}
 
 
 # -- stats ------------------------------------------------------------------------------------

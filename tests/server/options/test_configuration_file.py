@@ -70,8 +70,8 @@ def test_beside_a_configuration_file_nothing_else_counts_and_that_is_said():
         ('[Member]\nETCD_NAME="a"', "Use --environment-file for it."),
         ('ETCD_NAME="a" # remark: b', "Use --environment-file for it."),
         (CONF, "Use --environment-file for it."),
-        ("cipher-suites: TLS_A", "cipher-suites in f is not supported: TLS 1.2 and newer"),
-        ("cipher-suites: [TLS_A, TLS_B]", "cipher-suites in f is not supported: TLS 1.2 and newer"),
+        ("cipher-suites: TLS_A", "cipher-suites in f: a list is expected"),
+        ("cipher-suites: [TLS_A, TLS_B]", "unknown cipher suite 'TLS_A'"),
         (
             "peer-transport-security: {client-cert-auth: true}",
             "--peer-client-cert-auth needs --peer-trusted-ca-file, the authority that "
@@ -106,7 +106,8 @@ def test_what_has_another_name_today_is_told_by_its_meaning_in_a_file_too():
     assert warnings == [
         "f: 'peer-transport-security: ca-file' is not a setting, and is ignored. "
         "Use trusted-ca-file with client-cert-auth instead.",
-        "f: 'tls-min-version' is not a setting, and is ignored.",
+        "f: 'tls-min-version' is not a setting, and is ignored. "
+        "It belongs to a later etcd than 3.4.23: leave it out.",
     ]
 
 

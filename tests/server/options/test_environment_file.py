@@ -61,8 +61,6 @@ def test_every_variable_of_the_package_is_honoured_or_named_in_the_one_warning(v
             assert warnings == []
             if flag.name not in {"version", "debug"}:
                 assert getattr(settings, flag.setting) == flag.kind.read(text)
-        case Fate.REFUSED:
-            assert (text, warnings) == (flag.default, [])
         case Fate.UNUSED:
             assert warnings == [f"Without effect here: {variable} ({flag.help})."]
 

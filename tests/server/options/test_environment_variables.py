@@ -53,10 +53,10 @@ def test_a_proxy_is_told_by_the_variables_of_the_package_how_long_to_wait():
 def test_what_has_no_effect_is_named_in_one_warning_by_what_happens_instead():
     _, [warning] = settings_of(
         "--backend-batch-interval=1s",
-        environ={"ETCD_METRICS": "basic", "ETCD_BACKEND_BATCH_LIMIT": "5"},
+        environ={"ETCD_ENABLE_PPROF": "true", "ETCD_BACKEND_BATCH_LIMIT": "5"},
     )
     assert warning == (
-        "Without effect here: ETCD_METRICS (/metrics has one level of detail); "
+        "Without effect here: ETCD_ENABLE_PPROF (there is no Go runtime to profile); "
         "--backend-batch-interval, ETCD_BACKEND_BATCH_LIMIT "
         "(v3 keys go into the database ten times a second, as many as there are)."
     )

@@ -24,7 +24,7 @@ def test_every_honoured_flag_fills_a_field_and_every_field_has_its_flag():
 
 @pytest.mark.parametrize("flag", FLAGS, ids=lambda flag: flag.name)
 def test_every_default_can_be_typed(flag: Flag):
-    """So the help shows what could stand there, and `refused` compares like with like."""
+    """So the help shows what could stand there."""
     if flag.name != "initial-cluster" and flag.default:
         flag.kind.read(flag.default)
 

@@ -15,7 +15,7 @@ def test_the_help_names_every_flag_once_and_says_what_becomes_of_it():
     for flag in FLAGS:
         mentioned = re.findall(rf"(?m)--{flag.name}(?:,| '|$)", flags_text)
         assert len(mentioned) == 1, flag.name
-    honoured, rest = flags_text.split("Only the default is supported")
+    honoured, rest = flags_text.split("Accepted without effect")
     for flag in FLAGS:
         assert (f"--{flag.name} '{flag.default}'" in honoured) == (flag.fate is Fate.HONOURED)
         assert flag.help in (honoured if flag.fate is Fate.HONOURED else rest)

@@ -80,7 +80,7 @@ def test_the_flags_say_what_is_kept(mode: str, text: str, kept: int | None):
 
 @pytest.mark.parametrize(
     ("mode", "text"),
-    [("periodic", "x"), ("periodic", "-1"), ("periodic", "-1h"), ("revision", "5m")],
+    [("periodic", "x"), ("periodic", "-1"), ("periodic", "-1h"), ("revision", "x")],
 )
 def test_a_value_that_means_nothing_is_refused(mode: str, text: str):
     with pytest.raises(UserError, match=f"a number of .*, not '{text}'"):

@@ -118,15 +118,15 @@ def test_a_proxy_is_in_no_list_and_advertises_no_address():
             "--discovery is for new clusters",
         ),
         (["--client-cert-auth"], "--client-cert-auth needs --trusted-ca-file"),
-        (["--cipher-suites=x"], "--cipher-suites is not supported: TLS 1.2 and newer with the"),
+        (["--cipher-suites=x"], "--cipher-suites: unknown cipher suite 'x'"),
         (
             ["--proxy=on", "--proxy-refresh-interval=0"],
             "--proxy-refresh-interval must be more than 0 ms.",
         ),
         (["--proxy=readonly", "--trace-stream"], "need a member, and --proxy runs none."),
         (["--own=raft.py", "--record=a.recording"], "--own and --record don't go together"),
-        (["--unsafe-no-fsync"], "--unsafe-no-fsync is not supported: every write is on the disk"),
-        (["--listen-metrics-urls=http://a:1"], "are answered at --listen-client-urls"),
+        (["--cipher-suites=TLS_RSA_WITH_RC4_128_SHA"], "RC4 and 3DES are not available"),
+        (["--listen-metrics-urls=http://a:1"], "must name an IP address to listen on"),
         (
             [
                 "--trace-stream",
