@@ -1,13 +1,13 @@
-"""Raft: how several members agree on one log, although any of them may crash at any moment.
+"""Raft: how several members agree on one log, even though any of them may crash at any time.
 
-A cluster agrees on a *log*; every member applies the same log to its own store, so the stores are
-equal. Raft (Ongaro and Ousterhout, 2014) makes one member the *leader* of a numbered *term*. The
-leader appends commands to its log and copies them to the others. An entry is *committed* when a
-majority holds it durably. It can't be lost any more then, because every later leader needs the
-votes of a majority, and a voter refuses candidates whose log is behind its own. Everything here
-serves these sentences.
+Every member applies the same *log* of commands to its own store, so all stores stay identical. This
+is a replicated state machine. Raft (Ongaro and Ousterhout, 2014) elects one member as the *leader*
+of a numbered *term*. The leader appends commands to its log and replicates them to the others. An
+entry is *committed* once a majority has stored it durably. From then on it cannot be lost, because
+any later leader needs votes from a majority, and a voter rejects candidates whose log is less up to
+date than its own.
 
-The safety rules are in `rules`, and a reader can switch each of them off to see what it prevents.
+The safety rules are in `rules`. You can disable each of them to see what it prevents.
 
     from learnetcd.core.raft import PROFILES, Configuration, Raft, Snapshot, Stored
 
@@ -16,31 +16,32 @@ The safety rules are in `rules`, and a reader can switch each of them off to see
 
 **Inputs.** `tick()` (or `elapse_to(now)`, `deadline()`, `fire_timer()`), `step(message)`,
 `propose(payload, ...)`, `read(context)`, `campaign()`, `transfer(target)`, `forget_leader()`,
-`unreachable(member)`, `snapshot_reported(member, delivered)`; from the host's state machine
-`snapshot_taken(snapshot)` and `compact(index)`. `propose` raises `ProposalRefused` when there is no
-leader, a transfer runs, the leader was removed, or the quota of uncommitted bytes is used up.
+`unreachable(member)` and `snapshot_reported(member, delivered)`. The host's state machine calls
+`snapshot_taken(snapshot)` and `compact(index)`. `propose` raises `ProposalRefused` if there is no
+leader, a leadership transfer is in progress, the leader has been removed, or the quota of
+uncommitted bytes is exhausted.
 
-**Outputs.** `poll()` returns a `Ready` or None: messages to `send`, a `Save` to make durable,
-entries to `apply`, `reads` that are ready. The host answers by `saved(batch)` when a batch (and all
-before it) is durable, by `change_applied(change)` for each applied `ConfigChange`, which returns
-the new `Configuration`, and by `applied(index)`. The core keeps back messages that promise
-durability until `saved`. The host carries out saves in order, and applies in order. This is
-etcd/raft's asynchronous form; a synchronous host saves, applies and confirms at once, and polls
-again.
+**Outputs.** `poll()` returns None or a `Ready`, which holds messages to `send`, a `Save` to make
+durable, entries to `apply`, and `reads` that can be served. The host saves and applies in order,
+and reports its progress with three calls: `saved(batch)` when that batch and all earlier ones are
+durable, `change_applied(change)` for each applied `ConfigChange` (it returns the new
+`Configuration`), and `applied(index)`. Messages that promise durability are held back until
+`saved`. This is etcd/raft's asynchronous interface; a synchronous host simply saves, applies,
+reports and polls again.
 
 **Inspection.** `id`, `term`, `vote`, `role` (`Follower`, `Candidate` or `Leader`, each with its own
-fields), `leader`, `configuration`, `log` (a `RaftLog`: `first_index`, `last_index`, `last_term`,
-`term_at`, `entry`, `entries`, `durable_index`, `commit_index`, `applied_index`, `snapshot_index`),
-and as a leader `role.progress[member]` (a `Progress`: `match_index`, `next_index`, `mode`,
-`paused`, `inflight`, `recent_active`, `pending_snapshot`). `fork(tracer)` copies it all.
+fields), `leader`, `configuration` and `log` (a `RaftLog`: `first_index`, `last_index`, `last_term`,
+`term_at`, `entry`, `entries`, `durable_index`, `commit_index`, `applied_index`, `snapshot_index`).
+A leader also has `role.progress[member]` (a `Progress`: `match_index`, `next_index`, `mode`,
+`paused`, `inflight`, `recent_active`, `pending_snapshot`). `fork(tracer)` copies the whole state.
 
-**Quorums and configurations** are pure functions: `majority`, `committed_index`,
+**Quorums and configurations** are pure functions and values: `majority`, `committed_index`,
 `joint_committed_index`, `vote_result`, `joint_vote_result`; `Configuration`, `ConfigChange`,
 `changed`, `simple`, `enter_joint`, `leave_joint`.
 
-What is left out: sending a snapshot in pieces (the transport's job), priorities, witnesses.
+Left out: sending snapshots in chunks (the transport does that), priorities and witnesses.
 
-Pages, in reading order: `quorum`, `configuration`, `chunks`, `seeded_random`, `entry`,
+Modules, in reading order: `quorum`, `configuration`, `chunks`, `seeded_random`, `entry`,
 `broken_rules`, `rules`, `messages`, `ready`, `overrides`, `config`, `log`, `progress`, `roles`,
 `raft`, `send_after_sync`, `election`, `replication`, `compaction`, `membership`, `transfer`,
 `reads`.

@@ -1,15 +1,15 @@
-"""Broken rules: each rule of Raft without one of its clauses, for lessons.
+"""Broken rules: Raft's safety rules with one clause removed, for lessons.
 
     rule own-term off        -> COMMIT without "entry is of the leader's own term"
                              -> sooner or later: state machine safety is violated
 
-The reason for a rule is what happens without it. So each clause that protects something can be
-switched off by name: in the terminal by one key (the list of rules), in a scene by `rule NAME off`.
-`learnetcd check search --broken NAME` finds a run that shows what goes wrong. Each broken rule
+The best way to understand a rule is to see what happens without it. Each clause that protects
+something can be disabled by name, from the list of rules in the TUI or with `rule NAME off` in a
+scene. `learnetcd check model --broken NAME` then finds a run that goes wrong. Each broken rule
 names the invariant that it can violate.
 
-Left out: clauses whose absence breaks nothing that an invariant can see, such as that a joint
-configuration is left before another change begins.
+Left out: clauses whose absence no invariant can detect, such as leaving a joint configuration
+before starting another change.
 """
 
 from __future__ import annotations
@@ -19,17 +19,17 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class BrokenRule:
-    """A rule that forgets one of its clauses, for a lesson."""
+    """A rule with one of its clauses removed."""
 
     name: str
-    """What the reader types: "vote-memory"."""
+    """The name that the user types, such as "vote-memory"."""
     rule: str
-    """The field of `Rules`."""
+    """The name of the affected field of `Rules`."""
     clause: str
     sentence: str
-    """What goes wrong without it."""
+    """What goes wrong without the clause."""
     breaks: str
-    """The invariant that a run can violate now."""
+    """The invariant that a run can then violate."""
 
     def is_in_force(self, rules: object) -> bool:
         """Whether these `Rules` lack the clause."""

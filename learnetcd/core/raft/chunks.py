@@ -1,13 +1,13 @@
-"""Chunks: a list that can be forked at almost no cost.
+"""Chunks: a list that is cheap to copy.
 
     chunks   [ 64 items ][ 64 items ][ 64 items ]   shared by all forks, never changed in place
     tail     [ 17 items ]                            each fork has its own
 
-A log grows by appending and shrinks at its ends; time travel needs a copy of it every few hundred
-steps. `fork()` copies only the short tail. A changed item copies its chunk, and a new chunk the
-references to the others: 1,600 of them in a log of 100,000 entries.
+A log grows by appending and shrinks at either end, and rewinding needs a copy of it every few
+hundred steps. `fork()` copies only the short tail. Replacing an item copies its chunk, and adding a
+chunk copies the references to the others, about 1,600 for a log of 100,000 entries.
 
-Items are found by an absolute index, which stays the same when the front is dropped.
+Items are addressed by an absolute index, which does not change when the front is dropped.
 """
 
 from __future__ import annotations
@@ -38,11 +38,11 @@ class Chunks(Generic[Item]):
         self.extend(items)
 
     def __len__(self) -> int:
-        """Count the items that are still held."""
+        """Count the items that have not been dropped."""
         return self.end - self.start
 
     def __getitem__(self, index: int) -> Item:
-        """Find an item by its absolute index."""
+        """Return the item at an absolute index."""
         position = index - self._base
         chunk = position >> SHIFT
         if index < self.start:
@@ -65,7 +65,7 @@ class Chunks(Generic[Item]):
             self._tail[position - (len(self._chunks) << SHIFT)] = item
 
     def append(self, item: Item) -> None:
-        """Add one item at the end."""
+        """Append one item."""
         self.end += 1
         self._tail.append(item)
         if len(self._tail) == SIZE:
@@ -73,12 +73,12 @@ class Chunks(Generic[Item]):
             self._tail = []
 
     def extend(self, items: Iterable[Item]) -> None:
-        """Add items at the end."""
+        """Append several items."""
         for item in items:
             self.append(item)
 
     def slice(self, low: int, high: int) -> list[Item]:
-        """List the items low to high - 1; both within start and end."""
+        """Return the items `low` to `high - 1`, which must be within `start` and `end`."""
         found: list[Item] = []
         while low < high:
             position = low - self._base
@@ -91,11 +91,11 @@ class Chunks(Generic[Item]):
         return found
 
     def __iter__(self) -> Iterator[Item]:
-        """Go through all items."""
+        """Iterate over all items."""
         return iter(self.slice(self.start, self.end))
 
     def truncate(self, end: int) -> None:
-        """Drop everything from the absolute index `end` on."""
+        """Drop the item at the absolute index `end` and all that follow it."""
         self.end = min(self.end, end)
         position = end - self._base
         chunk = position >> SHIFT
@@ -114,7 +114,7 @@ class Chunks(Generic[Item]):
             self._base += whole << SHIFT
 
     def fork(self) -> Chunks[Item]:
-        """Copy it, sharing the chunks."""
+        """Return a copy that shares the chunks."""
         copy: Chunks[Item] = Chunks.__new__(Chunks)
         copy.start, copy.end = self.start, self.end
         copy._base = self._base

@@ -1,13 +1,14 @@
-"""Compaction: the log forgets old entries, and a slow follower gets a snapshot in their place.
+"""Log compaction: old entries are discarded, and a lagging follower receives a snapshot instead.
 
     leader     snapshot at 100 | 101 102 103            S3 needs entry 40: it is gone
     S3         ... 38 39                                InstallSnapshot(100)
     S3         snapshot at 100 |                        then 101, 102, 103 as usual
 
-A log that is never cut grows for ever. The host takes a snapshot of its state machine and lets the
-core forget the entries that it covers; a follower that is further behind gets the snapshot.
+Without compaction, the log would grow forever. The host takes a snapshot of its state machine and
+tells the core to discard the entries that it covers. A follower that still needs those entries
+receives the snapshot.
 
-Source: Raft §7, Figure 13. Left out: sending a snapshot in pieces; the transport does that.
+Source: Raft §7, Figure 13. Left out: sending a snapshot in chunks, which the transport does.
 """
 
 from __future__ import annotations
@@ -30,9 +31,9 @@ if TYPE_CHECKING:
 
 
 def send_snapshot(raft: Raft, member: int, progress: Progress) -> bool:
-    """Send the latest snapshot to a member whose next entry is gone."""
+    """Send the latest snapshot to a member whose next entry has been compacted."""
     if not progress.recent_active:
-        raft.trace(SnapshotHeldBack(member))  # it would be large, and probably lost
+        raft.trace(SnapshotHeldBack(member))  # it is large, and would probably be lost
         return False
     snapshot = raft.log.snapshot
     next_index = progress.next_index
@@ -43,7 +44,7 @@ def send_snapshot(raft: Raft, member: int, progress: Progress) -> bool:
 
 
 def accept_snapshot(raft: Raft, message: InstallSnapshot) -> None:
-    """Take a snapshot in place of the log, if it reaches beyond what is committed here."""
+    """Replace the log with a snapshot, if the snapshot is ahead of the local commit index."""
     snapshot, log = message.snapshot, raft.log
     reason = ""
     if snapshot.index <= log.commit_index:
@@ -66,10 +67,10 @@ def accept_snapshot(raft: Raft, message: InstallSnapshot) -> None:
 
 
 def last_to_forget(raft: Raft, wished: int) -> int:
-    """The last entry that may be forgotten: entries after a snapshot on its way are needed next.
+    """Return the last index that may be compacted, keeping what follows any snapshot in transit.
 
-    Without this, a slow snapshot would arrive too late: the member would need a newer one by then,
-    and so on for ever (etcdserver/server.go, snapshot: it pauses compaction).
+    Otherwise a follower could need a newer snapshot by the time a slow one arrives, and never catch
+    up (etcdserver/server.go, snapshot, pauses compaction for the same reason).
     """
     if not isinstance(raft.role, Leader):
         return wished
@@ -82,7 +83,9 @@ def last_to_forget(raft: Raft, wished: int) -> int:
 
 
 def snapshot_reported(raft: Raft, member: int, delivered: bool) -> None:
-    """Learn from the transport what became of a snapshot; probe after it, or before it."""
+    """Handle the outcome of sending a snapshot: probe after it if it arrived, otherwise before
+    it.
+    """
     if not isinstance(raft.role, Leader) or member not in raft.role.progress:
         return
     progress = raft.role.progress[member]
@@ -92,5 +95,5 @@ def snapshot_reported(raft: Raft, member: int, delivered: bool) -> None:
         progress.pending_snapshot = 0
     reason = "its snapshot was delivered" if delivered else "its snapshot was lost"
     replication.change_mode(raft, member, progress, Mode.PROBE, reason)
-    # Wait for its own word, or for the next heartbeat, before the next append.
+    # Send the next append only after the follower's acknowledgment or the next heartbeat.
     progress.waiting = True

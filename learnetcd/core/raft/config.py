@@ -1,10 +1,10 @@
-"""Configuration of a core: every knob, and the profiles, which are named sets of knobs.
+"""The settings of a member, and the profiles, which are named sets of settings.
 
-A profile is data. No code asks for a profile's name; it asks for the knob, so that each difference
-between the paper and etcd is one line here and one lesson.
+No code checks a profile's name. It checks an individual setting, so each difference between the
+paper and etcd is one line here, and one lesson.
 
-    paper      the extended paper, to the letter where it speaks
-    etcd-3.3   an empty entry at each new term, check-quorum, commit index remembered
+    paper      follows the extended Raft paper exactly
+    etcd-3.3   adds a no-op entry at the start of each term, check-quorum, a persisted commit index
     etcd-3.5   adds pre-vote
 """
 
@@ -17,96 +17,94 @@ from learnetcd.core.raft.rules import SOUND, Rules
 from learnetcd.fast_dataclass import fast_dataclass
 
 UNLIMITED = 1 << 62
-"""A limit that nothing reaches."""
+"""A limit that is never reached."""
 
 
 class ReadOption(Enum):
-    """How a leader makes sure that it still leads before it gives out a read index."""
+    """How a leader verifies its leadership before returning a read index."""
 
     SAFE = "safe"
-    """By a round of heartbeats."""
+    """With a round of heartbeats."""
     LEASE = "lease"
-    """By its clock: rests on check-quorum and on clocks that run at nearly one speed."""
+    """With its clock. This requires check-quorum and bounded clock drift."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Config:
-    """The knobs of one member."""
+    """The settings of one member."""
 
     election_ticks: int = 10
-    """A follower waits from this many ticks to just under twice as many, drawn anew each time."""
+    """The minimum election timeout. Each timeout is random, and less than twice this value."""
     heartbeat_ticks: int = 1
-    """A leader sends heartbeats this often."""
+    """The interval between a leader's heartbeats."""
     tick_ms: int = 100
     """The length of a tick."""
 
     max_append_bytes: int = 1 << 20
-    """Entries in one message: together no more bytes than this, but at least one entry."""
+    """The maximum size of the entries in one message. One entry is always allowed."""
     max_apply_bytes: int = UNLIMITED
-    """Committed entries that are being applied at one time: together no more bytes than this."""
+    """The maximum size of the committed entries being applied at one time."""
     max_uncommitted_bytes: int = UNLIMITED
-    """Payloads that a leader holds uncommitted before it drops proposals."""
+    """The size of uncommitted payloads above which a leader drops proposals."""
     max_inflight_appends: int = 256
-    """Appends on the way to one follower before the leader waits for an answer."""
+    """The maximum number of unacknowledged appends per follower."""
     max_inflight_bytes: int = UNLIMITED
 
     pre_vote: bool = False
-    """Ask whether an election could be won before raising the term (Thesis §9.6)."""
+    """Check whether an election can be won before incrementing the term (Thesis §9.6)."""
     check_quorum: bool = False
-    """A leader that hears no quorum for an election timeout steps down; members that hear a leader
-    ignore candidates (Raft §6, Thesis §6.2)."""
+    """A leader steps down if it does not hear from a quorum for an election timeout, and members
+    that hear from a leader ignore candidates (Raft §6, Thesis §6.2)."""
     read_option: ReadOption = ReadOption.SAFE
     forward_proposals: bool = True
-    """A follower passes proposals to its leader instead of dropping them."""
+    """A follower forwards proposals to its leader instead of dropping them."""
     check_changes: bool = True
-    """Changes of members are checked by `START_CHANGE` before they enter the log. Unsafe to switch
-    off: two changes side by side may make two majorities that share no member."""
+    """Check membership changes against `START_CHANGE` before appending them. Disabling this is
+    unsafe, because concurrent changes can produce disjoint majorities."""
     step_down_on_removal: bool = False
     """A leader that removed itself steps down when the change is applied."""
 
     empty_entry: bool = True
-    """A new leader begins its term with an empty entry, and so commits what is older (Raft §8)."""
+    """A new leader appends a no-op entry, which also commits all earlier entries (Raft §8)."""
     answer_old_terms: bool = False
-    """Requests of an older term are refused aloud (Raft Figure 2), not in silence as in etcd."""
+    """Explicitly reject requests from an older term (Raft Figure 2). etcd ignores them."""
     remember_commit_index: bool = True
-    """The commit index is part of the hard state, as in etcd; in the paper it is volatile.
-    (Up to the last committed change of members, and up to the last snapshot, it is remembered in
-    any case.)"""
+    """Persist the commit index, as etcd does; in the paper it is volatile. It is always persisted
+    at least up to the last committed membership change and the last snapshot."""
 
     snapshot_entries: int = UNLIMITED
-    """The member takes a snapshot when more entries than this were applied since the last one."""
+    """Take a snapshot when more than this many entries have been applied since the last one."""
     keep_entries: int = 5_000
-    """Entries kept before a snapshot, for followers that are only a little behind."""
+    """How many entries to keep before a snapshot, for followers that lag only slightly."""
     request_timeout_ms: int = 5_000
-    """A client gets the outcome "unknown" when its request has waited this long."""
+    """How long a request may wait before its client is told that the outcome is unknown."""
     hold_proposals: bool = False
-    """A member holds proposals back while there is no leader, as etcd's servers do; otherwise they
-    are dropped, as by etcd's Raft core. It also holds proposals back while its disk is busy, and
-    then proposes them together; otherwise it proposes each at once."""
+    """Queue proposals while there is no leader, as etcd's server does, instead of dropping them
+    like etcd's Raft library. Also batch the proposals that arrive while the disk is busy."""
     expiry_ms: int = 500
-    """A leader tells the cluster the time this often, while a key may expire. As often, it ends
-    leases of the v3 interface whose time is over."""
+    """How often a leader proposes the current time while any key has a TTL, and how often it checks
+    for expired v3 leases."""
 
     rules: Rules = SOUND
-    """The safety rules; a broken rule is for lessons only."""
+    """The safety rules. Broken rules are for lessons only."""
     parts: Overrides = OURS
-    """What a learner's code does in place of ours; for lessons only, too."""
+    """A student's functions that replace ours. For lessons only."""
 
-    # Programs may give the fields above by their place, so newer ones come after them.
+    # Programs may pass the fields above by position, so new fields go below.
     skip_terms: bool = True
-    """After a refusal a leader goes back by whole terms, as etcd does since 3.5; otherwise by one
-    entry. The paper describes both (§5.3)."""
+    """After a rejection, move next_index back by a whole term, as etcd has done since 3.5, instead
+    of by one entry. The paper describes both (§5.3)."""
     ask_again_ms: int = UNLIMITED
-    """A member asks again for a read index that has not come after this time. Etcd's servers do so
-    every 500 ms; etcd's Raft core leaves it to them."""
+    """Retry a read index request after this long. etcd's server retries every 500 ms, whereas its
+    Raft library does not retry."""
     quota_bytes: int = 2 << 30
-    """Writes of the v3 interface are refused when the database is as large as this."""
+    """v3 writes are rejected once the database reaches this size."""
     max_txn_ops: int = 128
-    """The most operations in one list of a transaction of the v3 interface."""
+    """The maximum number of operations in each list of a v3 transaction."""
     max_request_bytes: int = 1536 * 1024
-    """The largest entry that a request of the v3 interface may need."""
+    """The maximum size of the log entry for a v3 request."""
     kept_events: int = 1000
-    """How many events the v2 store keeps for watchers that come late: 1000 in etcd, and at most."""
+    """The size of the v2 store's event history. etcd keeps 1,000, which is also the maximum."""
     step_work: int = UNLIMITED
     """How many records one step may handle for compaction, and for v3 watchers; the rest follows in
     later steps. A server also runs every request that needs more outside its event loop."""
@@ -115,7 +113,7 @@ class Config:
     answers from memory, as etcd 3.4 does, even if it was deposed while it was frozen."""
 
     def __post_init__(self) -> None:
-        """Refuse knobs that can't work together."""
+        """Reject inconsistent settings."""
         if self.heartbeat_ticks <= 0:
             raise ValueError(f"heartbeat_ticks is {self.heartbeat_ticks}, expected at least 1")
         if self.election_ticks <= self.heartbeat_ticks:

@@ -1,44 +1,44 @@
-"""Configuration: the members, which of them vote, and how that may change.
+"""Cluster configuration: who the members are, which of them vote, and how that may change.
 
-The members cannot all switch to a new set of voters at the same instant. While some still use
-the old set and others already the new one, a majority of each could act without the other:
+Members cannot all switch to a new set of voters at the same instant. While some use the old set and
+others the new one, a majority of each could act independently:
 
     old (1 2 3), new (1 2 3 4 5):     {1 2} is a majority of the old,  {3 4 5} one of the new
 
-That would be two leaders in one term. So a configuration never takes a step larger than one whose
-quorums still overlap, and there are two such steps:
+That could elect two leaders in one term. A configuration therefore changes only in steps small
+enough that the quorums before and after overlap. There are two kinds:
 
-- **Simple**: one voter more or one voter less. Any majority before and any majority after
-  share a member (Thesis §4.1).
-- **Joint**: any change, in two steps. First both sets of voters rule together and each decision
-  needs a majority of both; then the outgoing half is dropped (Raft §6, Figure 11; Thesis §4.3).
+- **Simple**: add or remove one voter. Any majority before the change overlaps any majority after it
+  (Thesis §4.1).
+- **Joint**: any change, in two steps. First, every decision requires a majority of both the old and
+  the new voters. Then the outgoing half is dropped (Raft §6, Figure 11; Thesis §4.3).
 
-A learner gets the log but is never counted; a new member had best start as one, so that its empty
-log does not hold up the quorum while it catches up (Thesis §4.2.1). A voter that becomes a learner
-in a joint step still votes in the outgoing half, so it waits in `learners_next`:
+A learner receives the log but never counts toward a quorum. A new member should start as a learner,
+so that it does not delay commits while it catches up (Thesis §4.2.1). A voter that is demoted in a
+joint change still votes in the outgoing half, so it waits in `learners_next`:
 
-    voters=(1 2 3)                                         4 shall replace 3
+    voters=(1 2 3)                                         replace 3 with 4
       enter joint: add voter 4, add learner 3
     voters=(1 2 4)&&(1 2 3) learners_next=(3)              3 still votes, in the outgoing half
       leave joint
     voters=(1 2 4) learners=(3)
 
-All this is data and pure functions: `changed(configuration, change)` is the next configuration,
-or raises `ConfigChangeRefused`.
+This module contains only values and pure functions. `changed(configuration, change)` returns the
+next configuration or raises `ConfigChangeRefused`.
 
 Source: Raft §6; Thesis chapter 4; etcd/raft confchange/confchange.go, raftpb/confchange.go.
 
-What goes wrong without it. Swap 3 for 4 in a simple step and {1 3} of (1 2 3) misses {2 4} of
-(1 2 4): two leaders, or an acknowledged write that is lost. Let a member be voter and learner at
-once and a log that may still be empty is counted. And legal steps are unsafe too when two are in
-flight: "remove 1" and "remove 2" turn (1 2 3) into (3) for a member that applied both, so {3}
-decides alone, while {1 2} decide for the members that applied neither.
+Each check prevents a specific failure. If a simple step swapped 3 for 4, the majority {1 3} of (1 2
+3) would not overlap {2 4} of (1 2 4), which allows two leaders or a lost write. If a member could
+be both voter and learner, a possibly empty log would count toward a quorum. Even legal steps are
+unsafe when two are in flight: "remove 1" and "remove 2" turn (1 2 3) into (3) for a member that has
+applied both, so {3} is a quorum, while {1 2} is one for members that have applied neither.
 
-Left out: that last danger. This page knows one configuration and one change; the leader lets only
-one change at a time into the log.
+Left out: preventing that last case. This module sees one configuration and one change; the leader
+admits only one change at a time into the log.
 
-Differs: Raft §6 and Thesis §4.1 use a configuration from the moment it is in the log. As in etcd, a
-learnetcd member uses it when its entry is applied, so a truncated log never takes it back.
+Differs: in Raft §6 and Thesis §4.1, a configuration takes effect as soon as it is in the log. As in
+etcd, ours takes effect when its entry is applied, so truncating the log never has to undo one.
 """
 
 from collections.abc import Callable, Iterable
@@ -52,44 +52,45 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Configuration:
-    """The members at one moment, and what each counts for.
+    """The members of the cluster and their voting status.
 
-    Each tuple is sorted. A learner is no voter in either half; a member in `learners_next` is a
-    voter of the outgoing half only; `auto_leave` is set only while joint (`check_invariants`).
+    Each tuple is sorted. A learner is not a voter in either half, a member of `learners_next` votes
+    only in the outgoing half, and only a joint configuration has `auto_leave` set
+    (`check_invariants`).
     """
 
     voters: tuple[int, ...]
-    """Members whose majority decides; while joint, the incoming half."""
+    """The voting members. In a joint configuration, this is the incoming half."""
     outgoing: tuple[int, ...] = ()
-    """While joint, the voters of before, whose majority is needed too; otherwise empty."""
+    """In a joint configuration, the previous voters, whose majority is also required."""
     learners: tuple[int, ...] = ()
-    """Members that get the log and are never counted."""
+    """Members that receive the log but do not count toward a quorum."""
     learners_next: tuple[int, ...] = ()
-    """Outgoing voters that become learners when the joint configuration is left."""
+    """Outgoing voters that become learners when the joint configuration ends."""
     auto_leave: bool = False
-    """While joint: the leader itself proposes to leave, as soon as entering is applied."""
+    """Whether the leader proposes leaving the joint configuration as soon as it is applied."""
 
     @property
     def joint(self) -> bool:
-        """Whether two sets of voters rule together."""
+        """Whether this is a joint configuration."""
         return bool(self.outgoing)
 
     @property
     def members(self) -> tuple[int, ...]:
-        """All members that get the log, sorted: replay must give the same order."""
-        # Those in learners_next are among the outgoing voters.
+        """All members that receive the log, sorted so that replays are deterministic."""
+        # Members of learners_next are already among the outgoing voters.
         return tuple(sorted({*self.voters, *self.outgoing, *self.learners}))
 
     def is_voter(self, member: int) -> bool:
-        """Whether a majority may need this member, in either half."""
+        """Whether the member votes in either half."""
         return member in self.voters or member in self.outgoing
 
     def is_learner(self, member: int) -> bool:
-        """Whether this member gets the log without being counted."""
+        """Whether the member receives the log without voting."""
         return member in self.learners
 
     def __str__(self) -> str:
-        """The notation of etcd's own tests and logs."""
+        """Return the notation used in etcd's tests and logs."""
         text = f"voters={_listed(self.voters)}"
         if self.outgoing:
             text += f"&&{_listed(self.outgoing)}"
@@ -107,54 +108,54 @@ def _listed(members: tuple[int, ...]) -> str:
 
 
 class ChangeKind(Enum):
-    """What can be done to one member."""
+    """An operation on one member."""
 
     ADD_VOTER = "add voter"
-    """Make the member a voter: a new one, or a learner that is promoted."""
+    """Add a voter, or promote a learner."""
     ADD_LEARNER = "add learner"
-    """Make the member a learner: a new one, or a voter that is demoted."""
+    """Add a learner, or demote a voter."""
     REMOVE = "remove"
-    """Take the member out, whatever it is."""
+    """Remove a voter or a learner."""
     UPDATE = "update"
-    """Something that Raft doesn't look at, such as the member's address, is changed."""
+    """Change something that Raft ignores, such as the member's address."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Change:
-    """One thing done to one member."""
+    """A change to one member."""
 
     kind: ChangeKind
-    """What is done."""
+    """The operation."""
     member: int
-    """The member. 0 is none: in that way etcd nullifies a change that it decided against."""
+    """The member's id. etcd sets it to 0 to cancel a change that it has rejected."""
 
 
 class Transition(Enum):
-    """Which of the two steps a change takes, and how a joint one ends."""
+    """Whether a change is simple or joint, and how a joint configuration ends."""
 
     AUTO = "auto"
-    """Simple for a single change; several go through a joint configuration that leaves itself."""
+    """Simple for a single change. Several use a joint configuration that ends automatically."""
     JOINT_IMPLICIT = "joint implicit"
-    """Joint even for a single change; the leader leaves it by itself."""
+    """Joint even for a single change. The leader ends the joint configuration automatically."""
     JOINT_EXPLICIT = "joint explicit"
-    """Joint even for a single change, until a client proposes to leave: time to look around."""
+    """Joint even for a single change. The joint configuration lasts until a client ends it."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class ConfigChange:
-    """The content of a log entry that changes the configuration."""
+    """The payload of a log entry that changes the configuration."""
 
     changes: tuple[Change, ...]
-    """What is done, in this order. Empty, with the transition left at AUTO: leave joint."""
+    """The changes, in order. No changes with the AUTO transition means "leave joint"."""
     transition: Transition = Transition.AUTO
-    """How to get there."""
+    """How the cluster moves to the new configuration."""
     context: bytes = b""
     """Data for the members that apply the entry, such as a peer URL. Raft never reads it."""
     legacy: bool = False
-    """The entry is of etcd's older kind, which holds exactly one change and is always simple."""
+    """Whether it uses etcd's older encoding, which holds exactly one simple change."""
 
     def __post_init__(self) -> None:
-        """Hold the older kind to what its bytes can say."""
+        """Check that a legacy change can be expressed in the older encoding."""
         if self.legacy:
             assert len(self.changes) == 1, f"a legacy change holds one, not {len(self.changes)}"
             assert self.transition is Transition.AUTO, f"legacy cannot say {self.transition.value}"
@@ -162,39 +163,39 @@ class ConfigChange:
     @property
     def leaves_joint(self) -> bool:
         """Whether this is the second step of a joint change (etcd/raft ConfChangeV2.LeaveJoint)."""
-        # Nothing to change but a joint transition asked for is no leaving: it enters.
+        # An empty change that requests a joint transition enters a joint configuration.
         return not self.changes and self.transition is Transition.AUTO
 
     @property
     def enters_joint(self) -> bool:
         """Whether this is the first step of a joint change (etcd/raft ConfChangeV2.EnterJoint)."""
-        # Two changes might still be one simple step (two new learners, say), but whether they are
-        # depends on the configuration that they meet. As etcd, we spend a joint step instead.
+        # Two changes might fit in one simple step (two new learners, for example), but that depends
+        # on the current configuration. Like etcd, we always use a joint step.
         return self.transition is not Transition.AUTO or len(self.changes) > 1
 
     @property
     def leaves_automatically(self) -> bool:
-        """Whether the joint configuration that this change enters ends by itself."""
+        """Whether the joint configuration that this change enters ends automatically."""
         return self.enters_joint and self.transition is not Transition.JOINT_EXPLICIT
 
 
 class ConfigChangeRefused(ValueError):
-    """The change is illegal in this configuration; the configuration stays as it was."""
+    """The change is illegal in this configuration, which remains unchanged."""
 
     def __init__(self, reason: str, found: object, expected: str) -> None:
-        """Keep the three parts apart: `reason` is what etcd calls it."""
+        """Store the parts of the message. `reason` is etcd's wording of the error."""
         super().__init__(reason, found, expected)
         self.reason = reason
         self.found = found
         self.expected = expected
 
     def __str__(self) -> str:
-        """One sentence."""
+        """Return the error message."""
         return f"{self.reason}: found {self.found}, expected {self.expected}"
 
 
 def changed(configuration: Configuration, change: ConfigChange) -> Configuration:
-    """The configuration after the entry with this change is applied."""
+    """Return the configuration that results from applying a change."""
     if change.leaves_joint:
         return leave_joint(configuration)
     if change.enters_joint:
@@ -212,8 +213,8 @@ def simple(configuration: Configuration, changes: Iterable[Change]) -> Configura
             "a configuration without an outgoing half; leave the joint one first",
         )
     result = _with_changes(configuration, changes)
-    # Thesis §4.1: majorities of n and of n + 1 voters overlap. Two voters changed, or one swapped
-    # for another, is already too much. Learners are free: no majority counts them.
+    # Thesis §4.1: majorities of n and n + 1 voters overlap. That no longer holds if two voters
+    # change, or one replaces another. Learners can change freely, since no quorum counts them.
     moved = sorted(set(configuration.voters) ^ set(result.voters))
     if len(moved) > 1:
         raise ConfigChangeRefused(
@@ -228,10 +229,10 @@ def simple(configuration: Configuration, changes: Iterable[Change]) -> Configura
 def enter_joint(
     configuration: Configuration, auto_leave: bool, changes: Iterable[Change]
 ) -> Configuration:
-    """Let the voters of now and of after the changes rule together."""
+    """Return the joint configuration of the current voters and the voters after the changes."""
     check_invariants(configuration)
     if configuration.joint:
-        # A third set of voters would need a third majority: finish one change first.
+        # A third set of voters would need a third majority, so one change must finish first.
         raise ConfigChangeRefused(
             "config is already joint",
             configuration,
@@ -248,7 +249,7 @@ def enter_joint(
 
 
 def leave_joint(configuration: Configuration) -> Configuration:
-    """Drop the outgoing half; the members of `learners_next` become learners."""
+    """Drop the outgoing half, and turn the members of `learners_next` into learners."""
     check_invariants(configuration)
     if not configuration.joint:
         raise ConfigChangeRefused(
@@ -263,13 +264,13 @@ def leave_joint(configuration: Configuration) -> Configuration:
 
 
 def _with_changes(configuration: Configuration, changes: Iterable[Change]) -> Configuration:
-    """Do one change after the other; a voter must be left at the end, not at each step."""
+    """Apply the changes in order. Only the final result must have a voter."""
     result = configuration
     for change in changes:
-        if change.member != 0:  # a nullified change is skipped
+        if change.member != 0:  # skip a canceled change
             result = _with_change(result, change)
-    # An empty configuration may be started from (that is how the first voter comes in), never
-    # arrived at: without a voter nothing could be decided again, not even to add one.
+    # A cluster may start with no voters, which is how the first one is added, but it may never
+    # return to that state: it could not commit anything again, not even a new voter.
     if not result.voters:
         raise ConfigChangeRefused("removed all voters", result, "at least one voter to be left")
     return result
@@ -297,13 +298,13 @@ def _with_voter(configuration: Configuration, member: int) -> Configuration:
 def _with_learner(configuration: Configuration, member: int) -> Configuration:
     rest = _without(configuration, member)
     if member in rest.outgoing:
-        # Its vote still counts in the outgoing half, and a voter is no learner: wait.
+        # It still votes in the outgoing half, so it cannot be a learner yet.
         return replace(rest, learners_next=_inserted(rest.learners_next, member))
     return replace(rest, learners=_inserted(rest.learners, member))
 
 
 def _without(configuration: Configuration, member: int) -> Configuration:
-    # The outgoing half is history and stays as it is: its majority is still asked.
+    # The outgoing half never changes, because its majority is still required.
     return replace(
         configuration,
         voters=_dropped(configuration.voters, member),
@@ -321,9 +322,10 @@ def _dropped(members: tuple[int, ...], member: int) -> tuple[int, ...]:
 
 
 def check_invariants(configuration: Configuration) -> None:
-    """Refuse a configuration that no legal changes lead to (etcd/raft confchange checkInvariants).
+    """Reject a configuration that legal changes cannot produce.
 
-    Checked before and after each change: one that came from a snapshot may be anything.
+    This runs before and after each change, because a configuration loaded from a snapshot could
+    contain anything (etcd/raft confchange checkInvariants).
     """
     for members in (
         configuration.voters,
@@ -340,7 +342,7 @@ def check_invariants(configuration: Configuration) -> None:
         raise ConfigChangeRefused(
             "a learner votes", configuration, "learners to be in neither half of the voters"
         )
-    # Each one waits because its vote in the outgoing half keeps it from being a learner at once.
+    # A member is in learners_next only because it still votes in the outgoing half.
     if not set(configuration.learners_next).issubset(configuration.outgoing):
         raise ConfigChangeRefused(
             "a learner waits for nothing", configuration, "learners_next to be outgoing voters"
@@ -358,12 +360,12 @@ def check_invariants(configuration: Configuration) -> None:
 
 
 def short_name(member: int) -> str:
-    """The name of a member in lessons: S4."""
+    """Return a member's name as the lessons show it, such as S4."""
     return member_name(member)
 
 
 def members_in_words(configuration: Configuration, name: Callable[[int], str] = short_name) -> str:
-    """The members in words: "S1 S2 S3", "S1 S2, learner S3", "S1 S2 S4 jointly with S1 S2 S3"."""
+    """Describe the members: "S1 S2, learner S3", or "S1 S2 S4 jointly with S1 S2 S3"."""
 
     def listed(members: tuple[int, ...]) -> str:
         return " ".join(name(member) for member in members)
@@ -379,7 +381,7 @@ def members_in_words(configuration: Configuration, name: Callable[[int], str] = 
 
 
 def describe(change: ConfigChange, name: Callable[[int], str] = short_name) -> str:
-    """The change in words: "add voter S4, remove S1"."""
+    """Describe a change: "add voter S4, remove S1"."""
     if change.leaves_joint:
         return "leave the joint configuration"
     parts = [f"{one.kind.value} {name(one.member)}" for one in change.changes if one.member != 0]

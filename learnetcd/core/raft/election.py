@@ -1,16 +1,17 @@
-"""Elections: timers, candidates, votes.
+"""Leader election: timers, candidates and votes.
 
-    S2's timer fires          S2: term 1, votes for itself
-    S2 -- RequestVote 1 -->   S1, S3: "not voted in term 1, and its log is not behind mine: yes"
-    S1 -- yes -->             S2 has 2 of 3: it leads term 1; S3's answer is not needed
+    S2's timer fires          S2 enters term 1 and votes for itself
+    S2 -- RequestVote 1 -->   S1 and S3 have not voted in term 1, and S2's log is up to date
+    S1 -- granted -->         S2 has 2 of 3 votes and becomes leader without waiting for S3
 
-A vote is a promise: it leaves after it is on disk, even the candidate's own. The timeout is drawn
-anew each time, from one to just under two election timeouts, so that a split vote is not repeated.
+A vote is a promise, so it counts only once it is on disk. That includes the candidate's own vote.
+Each timeout is chosen at random between one and two election timeouts, which makes a repeated split
+vote unlikely.
 
 Source: Raft §5.2, §5.4.1, Figure 2; Thesis §9.6 for pre-vote, §6.2 for check-quorum.
 
-Left out: priorities. What goes wrong without the rules here: two leaders in one term, or a leader
-that lacks a committed entry; both are scenes.
+Without these rules, one term could have two leaders, or a leader could lack a committed entry.
+There is a scene for each. Left out: priorities.
 
 Next page: `replication`.
 """
@@ -56,7 +57,7 @@ if TYPE_CHECKING:
 
 
 def draw_timeout(raft: Raft) -> None:
-    """Draw a new election timeout, from one to just under two of the shortest."""
+    """Choose a random election timeout: at least the minimum, and less than twice that."""
     shortest = raft.config.election_ticks
     raft.draws += 1
     raft.election_timeout = shortest + draw(raft.seed, raft.id, raft.draws, shortest)
@@ -64,27 +65,27 @@ def draw_timeout(raft: Raft) -> None:
 
 
 def votes_needed(raft: Raft) -> int:
-    """Count the votes that win (in the larger half, while the configuration is joint)."""
+    """Return the number of votes needed to win (in the larger half of a joint configuration)."""
     configuration = raft.configuration
     return quorum_of(raft)(max(len(configuration.voters), len(configuration.outgoing)))
 
 
 def quorum_of(raft: Raft) -> Callable[[int], int]:
-    """The function that says how many members make a quorum."""
+    """Return the function that computes the size of a quorum."""
     return raft.config.parts.quorum or majority
 
 
 def result_of(raft: Raft, votes: Mapping[int, bool]) -> VoteResult:
-    """What the answers so far decide: to an election, or to a leader's heartbeats."""
+    """Tally the responses to an election, or to a leader's heartbeats."""
     configuration = raft.configuration
     return joint_vote_result(configuration.voters, configuration.outgoing, votes, quorum_of(raft))
 
 
-# -- standing ----------------------------------------------------------------------------------
+# -- campaigning -------------------------------------------------------------------------------
 
 
 def start_election(raft: Raft, reason: str, transfer: bool = False) -> None:
-    """Stand for election, if this member may."""
+    """Start an election, if this member is eligible."""
     if isinstance(raft.role, Leader):
         return
     if not raft.promotable:
@@ -101,7 +102,7 @@ def start_election(raft: Raft, reason: str, transfer: bool = False) -> None:
 
 
 def has_unapplied_change(raft: Raft) -> bool:
-    """Whether a change of members is committed here and not applied."""
+    """Whether this member has a membership change that is committed but not yet applied."""
     log = raft.log
     if log.commit_index <= log.applied_index:
         return False
@@ -110,7 +111,7 @@ def has_unapplied_change(raft: Raft) -> bool:
 
 
 def campaign(raft: Raft, reason: str, term: int, transfer: bool) -> None:
-    """Ask every voter, oneself included."""
+    """Request a vote from every voter, including this member."""
     assert isinstance(raft.role, Candidate), "only a candidate asks for votes"
     pre_vote = raft.role.pre_vote
     ask = RequestPreVote if pre_vote else RequestVote
@@ -118,15 +119,15 @@ def campaign(raft: Raft, reason: str, term: int, transfer: bool) -> None:
     raft.trace(ElectionStarted(term, pre_vote, reason, votes_needed(raft)))
     for voter in voters(raft):
         if voter == raft.id:
-            # Even the own vote counts only once it is durable: a candidate that crashes and
-            # comes back must not vote for another one in this term.
+            # Even the candidate's own vote counts only once it is durable. Otherwise it could
+            # crash, restart and vote for another member in the same term.
             raft.send_promise(reply(raft.id, raft.id, term, granted=True))
         else:
             raft.send(ask(raft.id, voter, term, raft.log.last_index, raft.log.last_term, transfer))
 
 
 def voters(raft: Raft) -> list[int]:
-    """Every voter of either half, in order: replay must ask them in the same order."""
+    """Return the voters of both halves, sorted so that a replay contacts them in the same order."""
     configuration = raft.configuration
     if not configuration.outgoing:
         return list(configuration.voters)
@@ -137,7 +138,7 @@ def voters(raft: Raft) -> list[int]:
 
 
 def vote_facts(raft: Raft, request: RequestVote | RequestPreVote) -> VoteFacts:
-    """Gather what the rule of voting looks at."""
+    """Collect the inputs to the voting rule."""
     return VoteFacts(
         candidate=request.sender,
         term=request.term,
@@ -153,10 +154,10 @@ def vote_facts(raft: Raft, request: RequestVote | RequestPreVote) -> VoteFacts:
 
 
 def answer_vote_request(raft: Raft, request: RequestVote | RequestPreVote) -> None:
-    """Vote, or refuse (Raft Figure 2, RequestVote). Learners vote too.
+    """Grant or reject a vote (Raft Figure 2, RequestVote).
 
-    A learner may have been made a voter without knowing it yet; if it refused, the voters that do
-    know could wait for it for ever.
+    Learners vote too. A learner may have been promoted without knowing it yet, and if it refused to
+    vote, the members that do know could wait forever.
     """
     pre_vote = isinstance(request, RequestPreVote)
     reply = RequestPreVoteReply if pre_vote else RequestVoteReply
@@ -176,7 +177,7 @@ def answer_vote_request(raft: Raft, request: RequestVote | RequestPreVote) -> No
 
 
 def count_vote(raft: Raft, reply: RequestVoteReply | RequestPreVoteReply) -> None:
-    """Count an answer; win, lose, or go on waiting."""
+    """Count a response, then win, lose or keep waiting."""
     candidate = raft.role
     if not isinstance(candidate, Candidate):
         return
@@ -203,14 +204,14 @@ def count_vote(raft: Raft, reply: RequestVoteReply | RequestPreVoteReply) -> Non
 
 
 def enter_role(raft: Raft, role: Role) -> None:
-    """Change the role: to one that may follow the present one."""
+    """Change roles, asserting that the transition is legal."""
     change = (raft.role.name, role.name)
     assert change in TRANSITIONS, f"no {change[0]} becomes {change[1]}"
     raft.role = role
 
 
 def follow(raft: Raft, leader: int) -> bool:
-    """Hear from the leader of the present term; False if this member itself leads the term."""
+    """Handle contact from the current term's leader. Return False if this member is the leader."""
     role = raft.role
     if isinstance(role, Leader):
         return False
@@ -224,7 +225,7 @@ def follow(raft: Raft, leader: int) -> bool:
 
 
 def enter_term(raft: Raft, term: int) -> None:
-    """Begin a term, or a new role in the same term: timers start again."""
+    """Enter a new term, or a new role in the same term, and reset the timers."""
     if term != raft.term:
         raft.term = term
         raft.vote = NO_MEMBER
@@ -233,7 +234,7 @@ def enter_term(raft: Raft, term: int) -> None:
 
 
 def become_follower(raft: Raft, term: int, leader: int) -> None:
-    """Follow `leader`, or no leader yet, in `term` (Raft §5.1)."""
+    """Become a follower in `term`. The leader may still be unknown (Raft §5.1)."""
     old_role, old_term = raft.role, raft.term
     if term > old_term:
         raft.trace(TermRaised(old_term, term, vote_cleared=raft.vote != NO_MEMBER))
@@ -252,12 +253,12 @@ def become_follower(raft: Raft, term: int, leader: int) -> None:
 
 
 def become_pre_candidate(raft: Raft) -> None:
-    """Ask first whether an election could be won; term, vote and timer stay as they are."""
+    """Enter the pre-vote phase, leaving the term, the vote and the timer unchanged."""
     enter_role(raft, Candidate(pre_vote=True))
 
 
 def become_candidate(raft: Raft) -> None:
-    """Raise the term and vote for oneself."""
+    """Increment the term and vote for this member."""
     stood_before = isinstance(raft.role, Candidate) and not raft.role.pre_vote
     enter_term(raft, raft.term + 1)
     raft.vote = raft.id
@@ -267,13 +268,13 @@ def become_candidate(raft: Raft) -> None:
 
 
 def become_leader(raft: Raft) -> None:
-    """Lead the term that was won (Raft Figure 2, rules for leaders)."""
+    """Take over as leader after winning an election (Raft Figure 2, rules for leaders)."""
     assert isinstance(raft.role, Candidate), "only a candidate becomes leader"
     elected_by = tuple(sorted(voter for voter, yes in raft.role.votes.items() if yes))
     enter_term(raft, raft.term)
     last_index = raft.log.last_index
-    # The log may hold one change of members that is not applied: up to the last entry, assume that
-    # it does.
+    # The log may contain an unapplied membership change, so conservatively assume that the last
+    # entry is one.
     leader = Leader({}, pending_change_index=last_index, elected_by=elected_by)
     enter_role(raft, leader)
     for member in raft.configuration.members:
@@ -285,20 +286,20 @@ def become_leader(raft: Raft) -> None:
     own.recent_active = True
     raft.trace(BecameLeader(raft.term, elected_by))
     if raft.config.empty_entry:
-        # Raft §8: an entry of its own term tells the leader what is committed, and commits with it
-        # whatever older entries a quorum holds.
+        # Raft §8: committing a no-op entry of its own term also commits all earlier entries, and
+        # tells the leader how much of the log is committed.
         appended = replication.append_as_leader(raft, (b"",))
         assert appended, "the first entry of a term always fits the quota"
 
 
 def new_progress(raft: Raft, next_index: int, recent_active: bool = False) -> Progress:
-    """Begin to track a member: Raft Figure 2, nextIndex and matchIndex."""
+    """Start tracking a member's nextIndex and matchIndex (Raft Figure 2)."""
     window = Inflight(raft.config.max_inflight_appends, raft.config.max_inflight_bytes)
     return Progress(next_index, window, recent_active)
 
 
 def check_quorum(raft: Raft) -> None:
-    """Step down unless a quorum answered during the last election timeout (Thesis §6.2)."""
+    """Step down unless a quorum responded during the last election timeout (Thesis §6.2)."""
     if not raft.config.check_quorum:
         return
     assert isinstance(raft.role, Leader), "only a leader counts who answers"

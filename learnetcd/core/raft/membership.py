@@ -1,16 +1,16 @@
-"""Membership: changes of members travel through the log, and act when they are applied.
+"""Membership changes go through the log and take effect when they are applied.
 
     propose(add S4)  ->  entry 7: +S4  ->  committed by S1 S2 S3  ->  applied: now S1 S2 S3 S4
 
-Two changes under way at once could make two majorities that share no member, so a leader starts a
-change only when the one before it is applied. A change of more than one voter goes through a joint
-configuration, which needs a majority of the old and of the new members for everything.
+Two concurrent changes could produce two disjoint majorities, so a leader starts a change only after
+the previous one has been applied. Changing more than one voter requires a joint configuration, in
+which every decision needs a majority of both the old and the new voters.
 
 Source: Raft §6; Thesis §4.1, §4.3; etcd/raft confchange.
 
-Differs: in the thesis, a change of members takes effect when it is stored. Here, as in etcd, it
-takes effect when it is applied. So a candidate must have applied every change that it knows to be
-committed, and a new leader assumes that its log may hold one change that it has not applied.
+Differs: in the thesis, a membership change takes effect when it is appended. Here, as in etcd, it
+takes effect when it is applied. A candidate must therefore have applied every change that it knows
+to be committed, and a new leader assumes that its log may contain one unapplied change.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 def checked_payloads(
     raft: Raft, payloads: Sequence[bytes | ConfigChange]
 ) -> Iterator[bytes | ConfigChange]:
-    """Let commands pass; replace a change that may not start by an empty entry, as etcd does."""
+    """Pass commands through, and replace a disallowed change with an empty entry, as etcd does."""
     index = raft.log.last_index
     for payload in payloads:
         index += 1
@@ -54,7 +54,7 @@ def checked_payloads(
 
 
 def checked_payload(raft: Raft, change: ConfigChange, index: int) -> bytes | ConfigChange:
-    """Ask the rule whether a change may start now, at `index`."""
+    """Return the change if it may start at `index`, and an empty payload otherwise."""
     assert isinstance(raft.role, Leader), "only a leader puts changes into the log"
     rule = raft.config.parts.start_change or raft.config.rules.start_change
     verdict = rule.verdict(change_facts(raft, change))
@@ -67,7 +67,7 @@ def checked_payload(raft: Raft, change: ConfigChange, index: int) -> bytes | Con
 
 
 def change_facts(raft: Raft, change: ConfigChange) -> ChangeFacts:
-    """Gather what the rule of starting a change looks at."""
+    """Collect the inputs to the rule for starting a change."""
     assert isinstance(raft.role, Leader), "only a leader starts changes"
     return ChangeFacts(
         pending_index=raft.role.pending_change_index,
@@ -78,7 +78,7 @@ def change_facts(raft: Raft, change: ConfigChange) -> ChangeFacts:
 
 
 def change_applied(raft: Raft, change: ConfigChange) -> Configuration:
-    """Switch to the configuration that a change leads to."""
+    """Switch to the configuration that results from a change."""
     old = raft.configuration
     raft.configuration = changed(old, change)
     if raft.configuration != old:
@@ -90,11 +90,11 @@ def change_applied(raft: Raft, change: ConfigChange) -> Configuration:
 
 
 def lead_new_configuration(raft: Raft, leader: Leader) -> None:
-    """Track the members that are there now; a smaller quorum may commit at once."""
+    """Update the tracked members. A smaller quorum may allow an immediate commit."""
     configuration = raft.configuration
     for member in configuration.members:
         if member not in leader.progress:
-            # It has not had the chance to answer: do not count that against the quorum.
+            # It has had no chance to respond yet, so the quorum check treats it as active.
             next_index = max(raft.log.last_index, 1)
             leader.progress[member] = election.new_progress(raft, next_index, recent_active=True)
     for member in set(leader.progress) - set(configuration.members):
@@ -102,18 +102,18 @@ def lead_new_configuration(raft: Raft, leader: Leader) -> None:
     if not configuration.is_voter(raft.id):
         if raft.config.step_down_on_removal:
             election.become_follower(raft, raft.term, NO_MEMBER)
-        return  # Raft §6: until then it leads a cluster of which it is no member
+        return  # Raft §6: until it steps down, it leads a cluster that it is not part of
     if not replication.commit_and_tell(raft):
         for member, _ in replication.others(raft):
             replication.send_append(raft, member, even_if_empty=False)
-    # A smaller quorum may have confirmed a read already, and no other member may be left.
+    # A smaller quorum may already have confirmed a read, and no further response may come.
     reads.release_reads(raft, leader)
     if leader.transfer_target != NO_MEMBER and not configuration.is_voter(leader.transfer_target):
         transfer.abort_transfer(raft)
 
 
 def applied(raft: Raft, index: int) -> None:
-    """Note what the state machine has applied; leave a joint configuration when it is time."""
+    """Record the applied index, and leave a joint configuration if it ends automatically."""
     log = raft.log
     leader = raft.role if isinstance(raft.role, Leader) else None
     if leader and raft.config.max_uncommitted_bytes < UNLIMITED:
@@ -125,11 +125,11 @@ def applied(raft: Raft, index: int) -> None:
 
 
 def leave_joint_when_applied(raft: Raft, leader: Leader) -> None:
-    """Propose to leave a joint configuration that asked to be left by itself."""
+    """Propose leaving the joint configuration once the entry that entered it is applied."""
     if raft.log.applied_index < leader.pending_change_index:
         return
     try:
         replication.propose(raft, (ConfigChange(()),))
     except replication.ProposalRefused:
-        return  # tried again when the next entry is applied
+        return  # retried when the next entry is applied
     raft.trace(JointLeft(members_in_words(raft.configuration)))

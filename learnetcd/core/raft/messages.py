@@ -1,21 +1,20 @@
-"""Messages between members: one class for each kind.
+"""The messages that members exchange, with one class for each type.
 
-    RequestVote        -> RequestVoteReply            vote for me            Raft §5.2
-    RequestPreVote     -> RequestPreVoteReply         would I win?           Thesis §9.6
-    AppendEntries      -> AppendEntriesReply          store these, after that one      §5.3
-    Heartbeat          -> HeartbeatReply              I still lead           §5.2
-    InstallSnapshot    -> AppendEntriesReply          take the snapshot instead        §7
-    TimeoutNow                                        stand for election now Thesis §3.10
-    ForwardProposal, ForwardTransfer                  a follower passes a request to its leader
-    ForwardRead        -> ForwardReadReply            ... and a question     Thesis §6.4
+    RequestVote        -> RequestVoteReply       vote for me                       Raft §5.2
+    RequestPreVote     -> RequestPreVoteReply    would you vote for me?            Thesis §9.6
+    AppendEntries      -> AppendEntriesReply     append these entries              Raft §5.3
+    Heartbeat          -> HeartbeatReply         I am still the leader             Raft §5.2
+    InstallSnapshot    -> AppendEntriesReply     replace your log with this        Raft §7
+    TimeoutNow                                   start an election now             Thesis §3.10
+    ForwardProposal, ForwardTransfer             a follower forwards a request
+    ForwardRead        -> ForwardReadReply       a follower needs a read index     Thesis §6.4
 
-Every message has a sender, a receiver and a term. The term is the sender's. Only forwarded requests
-carry none (0): they play no part in elections.
+Every message carries a sender, a receiver and the sender's term. Forwarded requests are the
+exception: their term is 0, because they play no part in elections.
 
-Differs: the heartbeat of the paper is an empty AppendEntries. As in etcd, ours is a message of its
-own without the check of the previous entry, so that it is small and can be answered at once. In
-return, its commit index must never be higher than the last entry that the receiver is known to
-hold.
+Differs: in the paper, a heartbeat is an empty AppendEntries. As in etcd, ours is a separate message
+with no consistency check, so it is small and can be acknowledged immediately. In exchange, its
+commit index must never exceed the last entry that the receiver is known to have.
 
 Next page: `log`.
 """
@@ -29,36 +28,36 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Message:
-    """What all messages have."""
+    """The fields common to all messages."""
 
     sender: int
     receiver: int
     term: int
-    """The sender's term, or the term that a (pre-)candidate asks for."""
+    """The sender's term, or the term that a pre-candidate is asking about."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class RequestVote(Message):
-    """A candidate asks for a vote in `term`."""
+    """A candidate requests a vote in `term`."""
 
     last_index: int
-    """Index of the candidate's last entry: its log must not be behind the voter's."""
+    """The index of the candidate's last entry. Its log must be as up to date as the voter's."""
     last_term: int
-    """Term of that entry; compared before the index."""
+    """The term of that entry, which is compared before the index."""
     transfer: bool = False
-    """The old leader asked for this election: the lease of a living leader does not count."""
+    """The current leader requested this election, so voters disregard its lease."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class RequestVoteReply(Message):
-    """The answer; a granted vote leaves only after it is on disk."""
+    """The response to RequestVote. A granted vote is sent only after it is on disk."""
 
     granted: bool
 
 
 @fast_dataclass(frozen=True, slots=True)
 class RequestPreVote(Message):
-    """Would you vote for me in `term`, which is one above my own? No member's term changes."""
+    """Asks whether the receiver would vote in `term`, the sender's next one. No term changes."""
 
     last_index: int
     last_term: int
@@ -67,76 +66,76 @@ class RequestPreVote(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class RequestPreVoteReply(Message):
-    """A granted one echoes the term asked for, a refusal carries the voter's own."""
+    """A granted pre-vote echoes the requested term; a rejection carries the voter's own."""
 
     granted: bool
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AppendEntries(Message):
-    """Store these entries after the previous one, if you have that one."""
+    """Asks a follower to append entries, provided that it has the entry preceding them."""
 
     previous_index: int
     previous_term: int
     entries: tuple[Entry, ...]
-    """In order, without gaps, the first at previous_index + 1. Empty: a probe, or news."""
+    """Consecutive entries starting at previous_index + 1. Empty in a probe or a commit update."""
     commit_index: int
-    """The leader's; the receiver takes it only as far as this message reaches."""
+    """The leader's commit index. The receiver caps it at the last entry in this message."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AppendEntriesReply(Message):
-    """Accepted up to an index, or refused with a hint where to look."""
+    """Acknowledges entries up to an index, or rejects them with a hint for the next attempt."""
 
     index: int
-    """Accepted: the follower's log equals the leader's up to here, durably. Refused: the previous
-    index that did not match."""
+    """If accepted, the follower's log durably matches the leader's up to this index. If rejected,
+    this is the previous_index that did not match."""
     rejected: bool = False
     hint_index: int = 0
-    """Refused: the highest index at which the follower's log could match the leader's."""
+    """If rejected, the highest index at which the follower's log could match the leader's."""
     hint_term: int = 0
-    """Refused: the follower's term at hint_index."""
+    """If rejected, the follower's term at hint_index."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Heartbeat(Message):
-    """I still lead."""
+    """The leader asserts that it is still the leader."""
 
     commit_index: int
-    """Never above what the receiver is known to have."""
+    """Never higher than the last entry that the receiver is known to have."""
     read_round: int = 0
-    """The round of leadership confirmation that an answer counts for; 0: none is wanted."""
+    """The round of leadership confirmation that the response counts toward, or 0 for none."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class HeartbeatReply(Message):
-    """I heard you."""
+    """Acknowledges a heartbeat."""
 
     read_round: int = 0
 
 
 @fast_dataclass(frozen=True, slots=True)
 class InstallSnapshot(Message):
-    """The entries that you need are gone from my log: take this instead."""
+    """Sent instead of entries that the leader has already compacted."""
 
     snapshot: Snapshot
 
 
 @fast_dataclass(frozen=True, slots=True)
 class TimeoutNow(Message):
-    """You hold my whole log: stand for election at once."""
+    """Tells an up-to-date follower to start an election immediately."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class ForwardProposal(Message):
-    """A follower passes proposals to its leader."""
+    """A follower forwards proposals to its leader."""
 
     payloads: tuple[bytes | ConfigChange, ...]
 
 
 @fast_dataclass(frozen=True, slots=True)
 class ForwardTransfer(Message):
-    """A follower passes on the wish that `target` shall lead."""
+    """A follower forwards a request to transfer leadership to `target`."""
 
     target: int
 
@@ -146,12 +145,12 @@ class ForwardRead(Message):
     """A follower asks its leader for a read index."""
 
     context: int
-    """The follower's own number for the question."""
+    """The follower's identifier for this read."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class ForwardReadReply(Message):
-    """Apply up to `read_index`, then answer the question from your own state machine."""
+    """The follower may serve the read from its own store once it has applied `read_index`."""
 
     context: int
     read_index: int

@@ -1,4 +1,4 @@
-"""Progress: what a leader knows of one other member, and how fast it may send to it.
+"""Progress: what a leader knows about one follower, and how fast it may send to it.
 
                   an accepted append                         entries needed are gone
         PROBE ------------------------> REPLICATE     PROBE -------------------------> SNAPSHOT
@@ -6,13 +6,14 @@
           +---------------------------------+           +---------------------------------+
               a refusal, or unreachable                        reported as done or failed
 
-PROBE sends one append and waits: the leader does not know yet where the logs agree. REPLICATE is
-optimistic: `next_index` moves on as entries are sent, not as they are acknowledged, with a window
-of appends in flight. SNAPSHOT sends nothing until the snapshot has arrived; an acknowledgement that
-reaches the leader's log again tells that as well, and leads straight to REPLICATE.
+In PROBE, the leader does not yet know where the logs match, so it sends one append and waits.
+REPLICATE is optimistic: `next_index` advances as entries are sent rather than acknowledged, with a
+window of appends in flight. In SNAPSHOT, nothing is sent until the snapshot has arrived. An
+acknowledgment that reaches the leader's log also proves that, and leads directly to REPLICATE.
 
-`match_index` is what the member has acknowledged, durably: it only ever grows (Raft Figure 2), and
-it alone counts for commit. `next_index` is a guess; a wrong one costs messages, never safety.
+`match_index` is the highest index that the follower has durably acknowledged. It only increases
+(Raft Figure 2), and only it counts toward commitment. `next_index` is a guess; a wrong one costs
+messages but never safety.
 
 Invariant: match_index < next_index.
 
@@ -28,7 +29,7 @@ from learnetcd.core.raft.entry import Entry
 
 
 class Mode(Enum):
-    """How a leader sends to a member."""
+    """How a leader replicates to a member."""
 
     PROBE = "probe"
     REPLICATE = "replicate"
@@ -36,12 +37,12 @@ class Mode(Enum):
 
 
 class Inflight:
-    """A window of appends that were sent and not acknowledged, as (last index, bytes) each."""
+    """The window of unacknowledged appends, each stored as (last index, bytes)."""
 
     __slots__ = ("_appends", "_bytes", "_max_appends", "_max_bytes")
 
     def __init__(self, max_appends: int, max_bytes: int) -> None:
-        """Allow so many appends, and no new one when so many bytes are under way."""
+        """Limit both the number of appends in flight and their total size."""
         self._appends: list[tuple[int, int]] = []
         self._bytes = 0
         self._max_appends = max_appends
@@ -57,22 +58,22 @@ class Inflight:
         return len(self._appends) >= self._max_appends or self._bytes >= self._max_bytes
 
     def add(self, last_index: int, size: int) -> None:
-        """An append was sent."""
+        """Record that an append was sent."""
         self._appends.append((last_index, size))
         self._bytes += size
 
     def free_to(self, index: int) -> None:
-        """Everything up to `index` was acknowledged."""
+        """Release the appends that are acknowledged up to `index`."""
         while self._appends and self._appends[0][0] <= index:
             self._bytes -= self._appends.pop(0)[1]
 
     def clear(self) -> None:
-        """Forget what is under way."""
+        """Empty the window."""
         self._appends.clear()
         self._bytes = 0
 
     def fork(self) -> Inflight:
-        """Copy it."""
+        """Return an independent copy."""
         copy = Inflight(self._max_appends, self._max_bytes)
         copy._appends = self._appends.copy()
         copy._bytes = self._bytes
@@ -94,23 +95,23 @@ class Progress:
     )
 
     def __init__(self, next_index: int, inflight: Inflight, recent_active: bool = False) -> None:
-        """Begin by probing at `next_index`, knowing nothing."""
+        """Start by probing at `next_index`."""
         self.match_index = 0
         self.next_index = next_index
         self.mode = Mode.PROBE
         self.waiting = False
-        """A probe is on its way, or the window is full: send nothing before an answer."""
+        """A probe is in flight or the window is full, so nothing is sent until a response."""
         self.pending_snapshot = 0
-        """The index of the snapshot that was sent last, while in SNAPSHOT."""
+        """In SNAPSHOT mode, the index of the snapshot that was sent."""
         self.recent_active = recent_active
-        """It answered since the leader last counted its quorum."""
+        """Whether the member has responded since the leader's last quorum check."""
         self.sent_commit = 0
-        """The commit index that it was told last."""
+        """The commit index that was last sent to the member."""
         self.inflight = inflight
 
     @property
     def paused(self) -> bool:
-        """Whether nothing may be sent to it now."""
+        """Whether replication to this member is paused."""
         return self.waiting or self.mode is Mode.SNAPSHOT
 
     def _enter(self, mode: Mode) -> None:
@@ -120,14 +121,14 @@ class Progress:
         self.inflight.clear()
 
     def become_probe(self) -> None:
-        """Go back to one append at a time, from the first entry that is not acknowledged."""
+        """Fall back to one append at a time, starting at the first unacknowledged entry."""
         after_snapshot = self.pending_snapshot + 1 if self.mode is Mode.SNAPSHOT else 0
         self._enter(Mode.PROBE)
         self.next_index = max(self.match_index + 1, after_snapshot)
         self.sent_commit = min(self.sent_commit, self.next_index - 1)
 
     def become_replicate(self) -> None:
-        """Send without waiting: the member has acknowledged where the logs agree."""
+        """Start pipelining appends, now that the leader knows where the logs match."""
         self._enter(Mode.REPLICATE)
         self.next_index = self.match_index + 1
 
@@ -139,19 +140,19 @@ class Progress:
         self.sent_commit = snapshot_index
 
     def sent(self, entries: Sequence[Entry], commit_index: int) -> None:
-        """Note an append that was just sent."""
+        """Record an append that was just sent."""
         if self.mode is Mode.REPLICATE:
             if entries:
                 self.next_index += len(entries)
                 self.inflight.add(self.next_index - 1, sum(entry.size for entry in entries))
-            # Once the window is full, an append is a probe: one at a time until an answer comes.
+            # While the window is full, appends act as probes: one at a time until a response.
             self.waiting = self.inflight.full
         elif entries:
             self.waiting = True
         self.sent_commit = commit_index
 
     def acknowledge(self, index: int) -> bool:
-        """Move match_index up to `index`; False for an old acknowledgement, which is idle."""
+        """Advance match_index to `index`. Return False if the acknowledgment is stale."""
         if index <= self.match_index:
             return False
         self.match_index = index
@@ -160,14 +161,14 @@ class Progress:
         return True
 
     def refuse(self, previous_index: int, hint_index: int) -> bool:
-        """Move next_index back after a refusal; False if the refusal is an old one.
+        """Move next_index back after a rejection. Return False if the rejection is stale.
 
-        It was a guess in PROBE: only the refusal of that very guess counts. In any mode, all up to
-        match_index is known to match, so a refusal of that is an old message.
+        In PROBE, only a rejection of the current guess counts. In any mode, the logs are known to
+        match up to match_index, so a rejection at or below it must be an old message.
 
-        Differs: etcd ignores a refusal of entries that the follower has acknowledged only in the
-        mode REPLICATE, ours in every mode. In PROBE such a refusal means that the follower has lost
-        acknowledged entries, and etcd would repeat the same append for ever.
+        Differs: etcd ignores a rejection of already acknowledged entries only in REPLICATE mode,
+        whereas we ignore it in every mode. In PROBE, such a rejection means that the follower has
+        lost acknowledged entries, and etcd would repeat the same append forever.
         """
         if previous_index <= self.match_index:
             return False
@@ -182,7 +183,7 @@ class Progress:
         return True
 
     def fork(self) -> Progress:
-        """Copy it."""
+        """Return an independent copy."""
         copy = Progress.__new__(Progress)
         copy.match_index = self.match_index
         copy.next_index = self.next_index

@@ -1,40 +1,40 @@
-"""Quorum: how many members must agree before the cluster may believe something.
+"""Quorums: how many members must agree before the cluster can act.
 
-A quorum is any set of voters that outnumbers those left out of it. Two quorums of the same
-voters can never miss each other: at least one member is in both, and that member carries what
-the first quorum decided into the second. All of Raft's safety hangs on this one shared member.
+A quorum is any majority of the voters. Two quorums of the same voters always overlap, so at least
+one member carries the first quorum's decision into the second. All of Raft's safety depends on this
+overlap.
 
     voters 1 2 3 4 5, majority 3:     {1 2 3}  and  {3 4 5}     share 3
 
-Raft asks two questions of a quorum:
+Raft uses quorums to answer two questions.
 
-*How far is the log committed?* Write down how far each voter has acknowledged the leader's log
-and sort. Counting the majority from the top gives an index that as many members hold:
+*How much of the log is committed?* Sort the indexes that the voters have acknowledged, and count a
+majority down from the highest. The index you reach is stored on a majority:
 
     voter           1   2   3   4   5
     acknowledged    7   9   4   9   6
     sorted          4   6  [7]  9   9      three of the five hold index 7, only two hold 8
 
-*Is the election decided?* It is won when a majority said yes, lost when so many said no that
-the silent ones can no longer make a majority, and pending until one of the two has happened.
+*Has the election been decided?* It is won once a majority has granted its vote, and lost once so
+many have rejected the candidate that a majority is impossible. Until then it is pending.
 
-While the cluster moves from one set of voters to another, both sets are asked, and both must
-agree (joint consensus). Written `(4 5 6)&&(1 2 3)`: the new half first, the outgoing half second.
+While the cluster moves from one set of voters to another, both sets must agree. This is joint
+consensus, written `(4 5 6)&&(1 2 3)` with the new half first and the outgoing half second.
 
     acknowledged    4:9  5:9  6:0  |  1:0  2:0  3:0
     new half        9    outgoing half  0           committed: 0, the minimum of both
 
 Source: Raft §5.2, §5.4.2, §6; etcd/raft quorum/majority.go and quorum/joint.go.
 
-What goes wrong without it. A majority that is one too small (2 of 4) lets two halves of a cut
-cluster both commit. Asking the new half alone lets 4 and 5 commit an entry above that none of 1, 2,
-3 has seen, while 1, 2, 3 may still elect a leader among themselves: two histories. Counting every
-answer, instead of those of voters only, lets a learner or a removed member (the leader itself, too)
-stand in for a voter. Hence each function takes the voters as its first argument, and reads only
-their answers.
+Three mistakes break the overlap. If a majority is one too small (2 of 4), both sides of a network
+partition can commit. If only the new half is consulted above, 4 and 5 commit an entry that 1, 2 and
+3 have never seen, while those three can still elect a leader, so the histories diverge. And if
+every response is counted, a learner or a removed member (including the leader itself) can take the
+place of a voter. That is why each function takes the voters as its first argument and looks only at
+their responses.
 
-Left out: *which* index may be committed is not decided here. The leader may only count its way to
-an entry of its own term (Raft §5.4.2).
+Left out: *which* index may be committed. A leader may count replicas only for an entry of its own
+term (Raft §5.4.2).
 
 Next page: `entry`.
 """
@@ -43,42 +43,42 @@ from collections.abc import Callable, Mapping
 from enum import Enum
 
 INFINITE = 2**64 - 1
-"""The committed index of no voters at all: no bound. It is above every index that fits in
-etcd's unsigned 64 bits, so the minimum of two halves is always the half that has voters."""
+"""The committed index of an empty set of voters, which imposes no limit. No unsigned 64-bit index
+exceeds it, so the minimum of two halves always comes from the half that has voters."""
 
 
 class VoteResult(Enum):
-    """Where an election stands."""
+    """The state of an election."""
 
     WON = "won"
     """A majority granted its vote."""
     LOST = "lost"
-    """So many refused that a majority is out of reach."""
+    """Too many voters rejected the candidate for a majority to be possible."""
     PENDING = "pending"
-    """The voters that have not answered yet will decide."""
+    """The outcome depends on voters that have not responded yet."""
 
 
 def majority(size: int) -> int:
-    """The smallest number of members that outnumbers the rest: 2 of 3, 3 of 4, 3 of 5."""
+    """Return the size of a quorum: 2 of 3, 3 of 4, 3 of 5."""
     return size // 2 + 1
 
 
 def tolerance(size: int) -> int:
-    """How many members may fail while the others still are a majority: 1 of 3, 1 of 4, 2 of 5.
+    """Return how many members can fail without losing a quorum: 1 of 3, 1 of 4, 2 of 5.
 
-    A fourth member makes the quorum larger and the cluster no safer: prefer odd sizes.
+    A fourth member enlarges the quorum without adding fault tolerance, so prefer odd sizes.
     """
     return max(0, size - majority(size))
 
 
 def committed_index(voters: tuple[int, ...], acknowledged: Mapping[int, int]) -> int:
-    """The highest index that a majority of the voters acknowledged."""
+    """Return the highest index that a majority of the voters has acknowledged."""
     if not voters:
         return INFINITE
-    # A voter that we never heard from holds nothing that we could count on: index 0.
+    # A voter that has never responded counts as index 0.
     ascending = sorted([acknowledged.get(voter, 0) for voter in voters])
-    # From this place to the end there are exactly majority(size) voters, and each of them
-    # acknowledged at least what stands here (etcd/raft MajorityConfig.CommittedIndex).
+    # Exactly majority(size) voters are at or after this position, and each has acknowledged at
+    # least this index (etcd/raft MajorityConfig.CommittedIndex).
     return ascending[len(ascending) - majority(len(ascending))]
 
 
@@ -88,10 +88,10 @@ def joint_committed_index(
     acknowledged: Mapping[int, int],
     committed_index: Callable[[tuple[int, ...], Mapping[int, int]], int] = committed_index,
 ) -> int:
-    """The highest index that a majority of each half acknowledged."""
-    # Raft §6: agreement needs separate majorities of the old and of the new configuration.
-    # A voter in both halves counts in both.
-    if not outgoing:  # nearly always: the minimum with INFINITE, saved on the busiest path
+    """Return the highest index that a majority of each half has acknowledged."""
+    # Raft §6: agreement requires separate majorities of the old and the new configuration. A voter
+    # that is in both halves counts in both.
+    if not outgoing:  # the common case: skip taking the minimum with INFINITE
         return committed_index(voters, acknowledged)
     return min(committed_index(voters, acknowledged), committed_index(outgoing, acknowledged))
 
@@ -101,13 +101,13 @@ def vote_result(
     votes: Mapping[int, bool],
     majority: Callable[[int], int] = majority,
 ) -> VoteResult:
-    """What the votes so far decide; a voter that is not in `votes` has not answered yet."""
+    """Tally the votes so far. A voter that is missing from `votes` has not responded yet."""
     if not voters:
-        # By convention, as etcd/raft has it: an empty half must not stand in the way of the other.
+        # As in etcd/raft, an empty half wins by convention, so it never blocks the other half.
         return VoteResult.WON
     answers = [votes.get(voter) for voter in voters]
     needed = majority(len(voters))
-    # One voter, one answer: a vote that is delivered twice is still one key in the mapping.
+    # A duplicated vote is still one key in the mapping, so it counts once.
     if answers.count(True) >= needed:
         return VoteResult.WON
     if answers.count(True) + answers.count(None) >= needed:
@@ -121,10 +121,10 @@ def joint_vote_result(
     votes: Mapping[int, bool],
     majority: Callable[[int], int] = majority,
 ) -> VoteResult:
-    """What the votes so far decide when both halves must be won (Raft §6)."""
+    """Tally the votes when the candidate must win both halves (Raft §6)."""
     halves = (vote_result(voters, votes, majority), vote_result(outgoing, votes, majority))
-    # Asking the new half alone, (1 2 3)&&(1 4 5) would elect a leader by the votes of 2 and 3,
-    # while 4 and 5, who may not know of the change yet, elect another one in the same term.
+    # If only the new half counted, 2 and 3 could elect a leader in (1 2 3)&&(1 4 5), while 4 and 5,
+    # which may not know about the change yet, elect another in the same term.
     if VoteResult.LOST in halves:
         return VoteResult.LOST
     if VoteResult.PENDING in halves:

@@ -1,4 +1,4 @@
-"""One member's Raft core: facts go in by method calls, work comes out by `poll()`.
+"""One member's Raft core. Method calls feed it inputs, and `poll()` returns the resulting work.
 
     raft = Raft(1, PROFILES["paper"], Stored(Snapshot(0, 0, Configuration((1, 2, 3)))), seed=7)
     raft.campaign()                      # or step(message), propose(b"..."), fire_timer() ...
@@ -6,14 +6,14 @@
         ...                              # send work.send; save work.save, then raft.saved(batch);
                                          # apply work.apply, then raft.applied(index)
 
-It has no thread, clock, socket, disk or random source, so the same calls always give the same work.
-This page keeps the state that every role has, and sorts messages by term (Raft §5.1). The protocol
-itself is in the pages that it calls: `send_after_sync`, `election`, `replication`, `compaction`,
-`membership`, `transfer`, `reads`.
+The core has no thread, clock, socket, disk or random source, so the same calls always produce the
+same work. This module holds the state common to all roles and checks each message's term
+(Raft §5.1). The rest of the protocol is in the modules that it calls: `send_after_sync`,
+`election`, `replication`, `compaction`, `membership`, `transfer` and `reads`.
 
-Time is counted in ticks. `elapse_to(now)` lets time pass, and fires nothing; `deadline()` says when
-the next timer is due and `fire_timer()` fires what is due. A host that prefers single ticks calls
-`tick()`.
+Time is measured in ticks. `elapse_to(now)` advances the clock without firing timers, `deadline()`
+returns when the next timer is due, and `fire_timer()` fires the due timers. A host can also call
+`tick()` once per tick.
 
 Next page: `election`.
 """
@@ -59,7 +59,7 @@ from learnetcd.core.tracing import TraceEvent, Tracer, discard
 from learnetcd.core.tracing.elections import CandidateIgnored, OldTermIgnored
 
 FromLeader = AppendEntries | Heartbeat | InstallSnapshot
-"""Only a leader sends these: so a member that gets one knows the leader of its term."""
+"""Only a leader sends these messages, so they identify the leader of their term."""
 
 
 class Raft:
@@ -101,9 +101,9 @@ class Raft:
         first_draw: int = 0,
         tracer: Tracer = discard,
     ) -> None:
-        """Start from what the disk holds, as a follower.
+        """Start as a follower, from the state on disk.
 
-        `seed` and `first_draw` fix the election timeouts: a restarted member must be given a
+        `seed` and `first_draw` determine the election timeouts. A restarted member must be given a
         `first_draw` that it has not used before.
         """
         self.id = member_id
@@ -115,39 +115,39 @@ class Raft:
         self.configuration = stored.snapshot.configuration
         on_disk = stored.hard_state
         self.term = on_disk.term
-        # Raft Figure 2: votedFor is persistent. Without it, a voter that crashed votes twice.
+        # Raft Figure 2: votedFor is persistent. Otherwise a voter could crash and vote twice.
         memory = MemoryFacts(on_disk.term, on_disk.vote)
         self.vote = NO_MEMBER if config.rules.remember_vote.allows(memory) else on_disk.vote
         self.handed_out = (on_disk.term, on_disk.vote, on_disk.commit_index)
-        """Term, vote and commit index as they were last given to the disk."""
+        """The term, vote and commit index that were last submitted to the disk."""
         self.last_change_index = on_disk.commit_index
-        """The last committed change of members, of the log up to `looked_to`."""
+        """The last committed membership change at or before `looked_to`."""
         self.looked_to = self.log.commit_index
 
         self.role: Role = Follower()
         self.now = 0
-        """Ticks since the start."""
+        """Ticks since startup."""
         self.election_started_at = 0
-        """The tick at which the election timer was last set back."""
+        """The tick at which the election timer was last reset."""
         self.heartbeat_started_at = 0
 
         self.outbox: list[Message] = []
-        """Messages that may leave now."""
+        """Messages that can be sent immediately."""
         self.promises: list[Message] = []
-        """Messages that must wait for the next batch of writes."""
+        """Messages that must wait until the next batch of writes is durable."""
         self.batches: list[send_after_sync.Batch] = []
-        """Handed out and not saved yet, oldest first."""
+        """Batches that were handed to the host but are not yet durable, oldest first."""
         self.last_batch = 0
         self.saved_batch = 0
         self.ready_reads: list[ReadReady] = []
         self.election_timeout = 0
         election.draw_timeout(self)
 
-    # -- what is known -------------------------------------------------------------------------
+    # -- state ---------------------------------------------------------------------------------
 
     @property
     def leader(self) -> int:
-        """The leader of this term, as far as this member knows; 0 for none."""
+        """The leader of the current term, or 0 if this member knows of none."""
         match self.role:
             case Follower(leader=leader):
                 return leader
@@ -158,23 +158,23 @@ class Raft:
 
     @property
     def election_elapsed(self) -> int:
-        """Ticks since the election timer was last set back."""
+        """Ticks since the election timer was last reset."""
         return self.now - self.election_started_at
 
     @property
     def promotable(self) -> bool:
-        """Whether this member may stand: it is a voter, and its log is whole."""
+        """Whether this member can be a candidate: it is a voter with no pending snapshot."""
         return self.configuration.is_voter(self.id) and self.log.pending_snapshot is None
 
-    # -- what happens --------------------------------------------------------------------------
+    # -- inputs --------------------------------------------------------------------------------
 
     def elapse_to(self, now: int) -> None:
-        """Let time pass up to the tick `now`; nothing fires."""
+        """Advance the clock to the tick `now` without firing any timer."""
         if now > self.now:
             self.now = now
 
     def deadline(self) -> int | None:
-        """The tick at which the next timer is due; None if no timer runs."""
+        """Return the tick at which the next timer is due, or None if no timer is running."""
         match self.role:
             case Leader() as leader:
                 heartbeat = self.heartbeat_started_at + self.config.heartbeat_ticks
@@ -185,7 +185,7 @@ class Raft:
                 return self.election_started_at + self.election_timeout if self.promotable else None
 
     def fire_timer(self) -> None:
-        """Fire every timer that is due by now."""
+        """Fire every timer that is due."""
         if not isinstance(self.role, Leader):
             if self.promotable and self.election_elapsed >= self.election_timeout:
                 self.election_started_at = self.now
@@ -201,51 +201,51 @@ class Raft:
             replication.broadcast_heartbeat(self)
 
     def tick(self) -> None:
-        """Let one tick pass and fire what comes due."""
+        """Advance the clock by one tick and fire any due timers."""
         self.now += 1
         self.fire_timer()
 
     def propose(self, *payloads: bytes | ConfigChange) -> None:
-        """Put commands or changes of members into the log, here or by the leader.
+        """Propose commands or membership changes. A follower forwards them to the leader.
 
-        Raises `ProposalRefused` when they went nowhere. Otherwise they *may* be committed later.
+        Raises `ProposalRefused` if they were dropped. Otherwise they *may* be committed later.
         """
         replication.propose(self, payloads)
 
     def read(self, context: int) -> None:
-        """Ask up to where this member must apply before a read is fresh: see `Ready.reads`."""
+        """Request the read index for a linearizable read. It is returned in `Ready.reads`."""
         reads.ask(self, context)
 
     def campaign(self) -> None:
-        """Stand for election now, as if the election timer had fired."""
+        """Start an election now, as if the election timer had fired."""
         election.start_election(self, "it was told to")
 
     def transfer(self, target: int) -> None:
-        """Hand leadership to `target`; a follower passes the wish to its leader."""
+        """Transfer leadership to `target`. A follower forwards the request to its leader."""
         transfer.transfer(self, target)
 
     def forget_leader(self) -> None:
-        """Make a follower leaderless in its term, so that it may vote."""
+        """Make a follower forget its leader without changing its term, so that it can vote."""
         transfer.forget_leader(self)
 
     def unreachable(self, member: int) -> None:
-        """Learn from the transport that a message to `member` was lost."""
+        """Report that the transport failed to deliver a message to `member`."""
         replication.unreachable(self, member)
 
     def snapshot_reported(self, member: int, delivered: bool) -> None:
-        """Learn from the transport what became of a snapshot to `member`.
+        """Report whether a snapshot reached `member`.
 
-        The transport must always make this call: without it the leader waits for ever.
+        The transport must always call this, or the leader will wait forever.
         """
         compaction.snapshot_reported(self, member, delivered)
 
     def snapshot_taken(self, snapshot: Snapshot) -> None:
-        """Keep a snapshot of the own state machine, to be sent to slow followers."""
+        """Store a snapshot of this member's state machine, to send to lagging followers."""
         if snapshot.index > self.log.snapshot.index:
             self.log.snapshot = snapshot
 
     def compact(self, index: int) -> None:
-        """Forget log entries up to `index`: they are applied, and a snapshot holds their effect."""
+        """Discard the log entries up to `index`, which must be covered by a snapshot."""
         assert index <= self.log.snapshot.index, (
             f"entries up to {index} would be forgotten, but the last snapshot is at "
             f"{self.log.snapshot.index}"
@@ -253,19 +253,19 @@ class Raft:
         (self.config.parts.compact or RaftLog.compact)(self.log, index)
 
     def set_election_timer(self, ticks: int) -> None:
-        """Let the election timer fire after `ticks` ticks from now: for lessons."""
+        """Make the election timer fire `ticks` ticks from now. Used by lessons."""
         self.election_started_at = self.now
         self.election_timeout = ticks
 
     # -- messages ------------------------------------------------------------------------------
 
     def step(self, message: Message) -> None:
-        """Take a message. Terms first (Raft §5.1), then what it says."""
+        """Handle a message: first compare terms (Raft §5.1), then dispatch on its type."""
         if message.term > self.term:
             if self.ignores_candidate(message):
                 self.trace(CandidateIgnored(message.sender, self.leader, self.election_elapsed))
                 return
-            # A pre-vote, and the yes to one, speak of a term that does not exist yet.
+            # A pre-vote request, and a granted reply, refer to a term that has not begun.
             yes = isinstance(message, RequestPreVoteReply) and message.granted
             if not (yes or isinstance(message, RequestPreVote)):
                 leader = message.sender if isinstance(message, FromLeader) else NO_MEMBER
@@ -308,29 +308,30 @@ class Raft:
                 raise AssertionError(f"no member says {type(message).__name__}")
 
     def ignores_candidate(self, message: Message) -> bool:
-        """Whether a vote request is not even looked at, because a leader was heard lately."""
-        # Raft §6, Thesis §4.2.3: a member that hears from a leader ignores candidates, so that a
-        # member that was cut off or removed can't depose the leader by its higher term.
+        """Whether to ignore a vote request because this member recently heard from a leader."""
+        # Raft §6, Thesis §4.2.3: without this, a member that was partitioned or removed could
+        # depose a healthy leader just by having a higher term.
         if not isinstance(message, RequestVote | RequestPreVote) or message.transfer:
             return False
         heard_lately = self.election_elapsed < self.config.election_ticks
         return self.config.check_quorum and self.leader != NO_MEMBER and heard_lately
 
     def answer_old_term(self, message: Message) -> None:
-        """Answer, or ignore, a message of an older term.
+        """Reject or ignore a message from an older term.
 
-        With check-quorum or pre-vote a member can be stuck in a higher term than all others, which
-        ignore its vote requests. The answer to their leader's messages frees it (etcd/raft Step).
+        With check-quorum or pre-vote, a member can get stuck in a higher term while the others
+        ignore its vote requests. Responding to their leader's messages resolves this (etcd/raft
+        Step).
         """
         if message.sender == self.id:
-            return  # a promise to itself that its term has overtaken
+            return  # its own vote or acknowledgment, from a term that has ended
         config = self.config
         lenient = config.check_quorum or config.pre_vote or config.answer_old_terms
         answered = True
         if isinstance(message, AppendEntries | Heartbeat) and lenient:
             self.send_promise(AppendEntriesReply(self.id, message.sender, self.term, 0))
         elif isinstance(message, InstallSnapshot) and config.answer_old_terms:
-            # Raft Figure 13, step 1; etcd lets the next heartbeat tell.
+            # Raft Figure 13, step 1. etcd waits for the next heartbeat instead.
             self.send_promise(AppendEntriesReply(self.id, message.sender, self.term, 0))
         elif isinstance(message, RequestPreVote):
             self.send_promise(
@@ -344,21 +345,21 @@ class Raft:
         self.trace(OldTermIgnored(message.sender, kind, message.term, self.term, answered))
 
     def send(self, message: Message) -> None:
-        """Send without waiting for the disk."""
+        """Send a message without waiting for the disk."""
         self.outbox.append(message)
 
     def send_promise(self, message: Message) -> None:
-        """Send once everything that this member has to save by now is durable."""
+        """Send a message once all of this member's current state is durable."""
         self.promises.append(message)
 
     def trace(self, event: TraceEvent) -> None:
-        """Give a trace event to the tracer."""
+        """Pass a trace event to the tracer."""
         self.tracer(self.id, event)
 
-    # -- the host's work -----------------------------------------------------------------------
+    # -- work for the host ---------------------------------------------------------------------
 
     def poll(self) -> Ready | None:
-        """Hand out the work that has come up since the last call; None when there is none."""
+        """Return the work that has accumulated since the last call, or None."""
         save = send_after_sync.next_save(self)
         send_after_sync.release_promises(self)
         apply = self.log.to_apply(self.config.max_apply_bytes)
@@ -372,27 +373,27 @@ class Raft:
         return work
 
     def saved(self, batch: int) -> None:
-        """Learn that everything up to and including this batch is durable."""
+        """Report that this batch and all earlier ones are durable."""
         send_after_sync.saved(self, batch)
 
     def applied(self, index: int) -> None:
-        """Learn that the state machine has applied everything up to `index`."""
+        """Report that the state machine has applied all entries up to `index`."""
         membership.applied(self, index)
 
     def change_applied(self, change: ConfigChange) -> Configuration:
-        """Switch to the configuration that a committed change leads to.
+        """Switch to the configuration that results from a committed membership change.
 
-        Call it when the change is applied, and before `applied(its index)`. Raises
-        `ConfigChangeRefused` for a change that the present configuration does not allow.
+        Call this when applying the change, before calling `applied` with its index. Raises
+        `ConfigChangeRefused` if the change is illegal in the current configuration.
         """
         return membership.change_applied(self, change)
 
     def set_rules(self, rules: Rules) -> None:
-        """Use other rules from now on: for lessons."""
+        """Replace the safety rules. Used by lessons."""
         self.config = replace(self.config, rules=rules)
 
     def fork(self, tracer: Tracer) -> Raft:
-        """Copy it, for time travel; entries and messages are shared."""
+        """Return a copy for rewinding. Entries and messages are shared."""
         copy = Raft.__new__(Raft)
         for name in Raft.__slots__:
             setattr(copy, name, getattr(self, name))

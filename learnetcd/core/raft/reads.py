@@ -1,23 +1,24 @@
-"""Reads: the read index, for fresh answers without a log entry.
+"""ReadIndex: linearizable reads that do not need a log entry.
 
-    read?   S1: commit index is 7. Do I still lead?   -- Heartbeat round 3 -->  S2, S3
-                                                      <-- reply round 3 --      S2
-            a quorum answered a heartbeat that was sent after the question: no other leader
-            can have committed anything before it. Apply up to 7, then answer.
+    read    S1: the commit index is 7. Am I still the leader?  -- Heartbeat round 3 -->  S2, S3
+                                                               <-- reply round 3 --      S2
+            A quorum acknowledged a heartbeat sent after the read arrived, so no other leader
+            can have committed anything before the read. Apply up to 7, then respond.
 
-Two conditions: the leader has committed an entry of its own term (else its commit index may lag
-behind what the leader before it committed), and a quorum confirms it after the question. Rounds are
-numbered by a counter that is private to the leader's term; an acknowledged round releases every
-read of that round and before.
+There are two conditions. The leader must have committed an entry of its own term, or its commit
+index might lag behind its predecessor's. And a quorum must confirm its leadership after the read
+arrives. Confirmation rounds are numbered by a counter that is local to the leader's term, and a
+confirmed round releases all reads of that round and earlier ones.
 
-A question may find no leader, or get lost on the way, and the core forgets it then. The member asks
-again after a while (`learnetcd.core.member.clients`).
+The core drops a read request if there is no leader or the message is lost. The member retries after
+a delay (`learnetcd.core.member.clients`).
 
-Source: Raft §8; Thesis §6.4, §6.4.1 for leases; etcd-io/raft pull request 397 for the counter (the
-client's own id in its place confirmed a repeated question by an old answer: etcd #20418).
+Source: Raft §8; Thesis §6.4, §6.4.1 for leases; etcd-io/raft pull request 397 for the counter.
+Using the client's request id instead allowed an old response to confirm a retried read (etcd
+#20418).
 
-Differs: a leader of etcd that is the only voter answers a linearizable read at once. Ours first
-commits an entry of its own term, because its commit index may have been lost in a restart.
+Differs: when an etcd leader is the only voter, it serves a linearizable read immediately. Ours
+first commits an entry of its own term, because its commit index may have been lost in a restart.
 
 Next page: `core.store.node`.
 """
@@ -42,7 +43,7 @@ if TYPE_CHECKING:
 
 
 def ask(raft: Raft, context: int) -> None:
-    """Ask for a read index: of oneself as leader, else of the leader."""
+    """Request a read index. A follower forwards the request to its leader."""
     match raft.role:
         case Leader():
             ask_leader(raft, raft.id, context)
@@ -54,7 +55,7 @@ def ask(raft: Raft, context: int) -> None:
 
 
 def ask_leader(raft: Raft, asker: int, context: int) -> None:
-    """Answer a question as leader: now, after a round of heartbeats, or after the first commit."""
+    """Serve a read request now, after a heartbeat round, or after this term's first commit."""
     leader = raft.role
     if not isinstance(leader, Leader):
         raft.trace(ReadDropped())
@@ -64,7 +65,7 @@ def ask_leader(raft: Raft, asker: int, context: int) -> None:
     now = rule.verdict(read_facts(raft, (raft.id,), lease=by_lease))
     if now.allowed:
         give_out(raft, asker, context, raft.log.commit_index, now)
-    elif rule.allows(read_facts(raft, raft.configuration.members)):  # once they have answered
+    elif rule.allows(read_facts(raft, raft.configuration.members)):  # if all members confirm
         leader.read_round += 1
         commit_index = raft.log.commit_index
         leader.pending_reads.append(PendingRead(leader.read_round, asker, context, commit_index))
@@ -77,20 +78,20 @@ def ask_leader(raft: Raft, asker: int, context: int) -> None:
 
 
 def rule_of(raft: Raft) -> Rule[ReadFacts]:
-    """The rule of serving reads; a learner's knows no joint configuration."""
+    """Return the rule for serving reads. A student's rule does not handle joint configurations."""
     ours = raft.config.rules.serve_read
     return ours if raft.configuration.joint else raft.config.parts.serve_read or ours
 
 
 def read_facts(raft: Raft, answered: tuple[int, ...], lease: bool = False) -> ReadFacts:
-    """Gather what the rule of serving reads looks at, when these members have answered."""
+    """Collect the inputs to the read rule, given the members that have responded."""
     commit_term = raft.log.term_at(raft.log.commit_index) or 0
     confirmed = lease or election.result_of(raft, dict.fromkeys(answered, True)) is VoteResult.WON
     return ReadFacts(raft.term, commit_term, confirmed, lease, answered, raft.configuration.voters)
 
 
 def take_confirmation(raft: Raft, member: int, read_round: int) -> None:
-    """A member answered a heartbeat of this round."""
+    """Record that a member acknowledged a heartbeat of this round."""
     leader = raft.role
     if not isinstance(leader, Leader) or not leader.pending_reads or read_round == 0:
         return
@@ -100,7 +101,7 @@ def take_confirmation(raft: Raft, member: int, read_round: int) -> None:
 
 
 def release_reads(raft: Raft, leader: Leader) -> None:
-    """Give out every read index whose round a quorum has confirmed."""
+    """Return the read index of every read whose round a quorum has confirmed."""
     while leader.pending_reads:
         read = leader.pending_reads[0]
         rounds = leader.confirmed_rounds.items()
@@ -113,7 +114,7 @@ def release_reads(raft: Raft, leader: Leader) -> None:
 
 
 def release_early_reads(raft: Raft) -> None:
-    """Ask again the questions that came before an entry of this term was committed."""
+    """Retry the reads that arrived before an entry of this term was committed."""
     leader = raft.role
     if isinstance(leader, Leader) and leader.early_reads:
         early, leader.early_reads = leader.early_reads, []
@@ -124,7 +125,7 @@ def release_early_reads(raft: Raft) -> None:
 def give_out(
     raft: Raft, asker: int, context: int, read_index: int, verdict: Verdict[ReadFacts]
 ) -> None:
-    """Tell the asking member up to which index it must apply."""
+    """Send the requester the index that it must apply before serving its read."""
     if asker == raft.id:
         raft.ready_reads.append(ReadReady(context, read_index))
     else:
@@ -133,5 +134,5 @@ def give_out(
 
 
 def take_read_reply(raft: Raft, reply: ForwardReadReply) -> None:
-    """The leader told this follower up to which index it must apply."""
+    """Handle the leader's response to a forwarded read."""
     raft.ready_reads.append(ReadReady(reply.context, reply.read_index))

@@ -1,14 +1,14 @@
-"""Ready: the work that a core hands to its host. `poll()` returns it, the host carries it out.
+"""Ready: the work that `poll()` returns for the host to perform.
 
     work = raft.poll()
-    send     these messages now
-    save     make durable, in the order handed out; then call raft.saved(save.batch)
+    send     send these messages now
+    save     make this durable, in order; then call raft.saved(save.batch)
     apply    apply these entries in order; then call raft.applied(last index)
-    reads    these questions may be answered once that index is applied
+    reads    serve each of these reads once its index is applied
 
-These are separate because a member may crash between any two of them. Messages that promise
-durability (votes, acknowledgements) are not in `send` until `saved` was called. The core keeps them
-back, so that no host can get that order wrong (Raft Figure 2: "updated on stable storage before
+The steps are separate because a member can crash between any two of them. Votes and acknowledgments
+promise durability, so they appear in `send` only after `saved` has been called. Because the core
+holds them back, no host can get this order wrong (Raft Figure 2: "updated on stable storage before
 responding to RPCs").
 """
 
@@ -21,29 +21,28 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Save:
-    """One batch of what must reach the disk, in one piece and in order."""
+    """A batch of state to write to disk, as a unit and in order."""
 
     batch: int
-    """Its number, counted from 1; `saved(n)` confirms this batch and all before it."""
+    """The batch number, starting at 1. `saved(n)` confirms batch n and all earlier ones."""
 
     hard_state: HardState | None
-    """Term, vote and commit index, if any of them changed."""
+    """The term, vote and commit index, if any of them changed."""
 
     entries: tuple[Entry, ...]
-    """Written after the entry before the first of them; entries that stood there before are
-    void."""
+    """Entries to append. They replace any stored entries at or after the first one's index."""
 
     snapshot: Snapshot | None
-    """A snapshot from the leader: saved before the hard state that refers to it."""
+    """A snapshot from the leader. It must be saved before the hard state that refers to it."""
 
     must_sync: bool
-    """Whether it must survive a power cut before the batch counts as saved. A new commit index
-    alone need not: it can always be learned again."""
+    """Whether the batch needs an fsync before it counts as saved. A change to the commit index
+    alone does not, because it can always be relearned."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class ReadReady:
-    """A question that may be answered once `read_index` is applied here."""
+    """A read that can be served once this member has applied `read_index`."""
 
     context: int
     read_index: int
@@ -51,7 +50,7 @@ class ReadReady:
 
 @fast_dataclass(frozen=True, slots=True)
 class Ready:
-    """Everything that a core wants done now."""
+    """All the work that the core has for its host."""
 
     send: tuple[Message, ...]
     save: Save | None

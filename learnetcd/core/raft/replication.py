@@ -1,15 +1,16 @@
-r"""Replication: how the log spreads. Append, acknowledge, commit, repair.
+r"""Log replication: appending, acknowledging, committing and repairing entries.
 
     leader S1     1@1 2@1 3@2 4@2            next S2:5  match S2:4
                    \  AppendEntries(previous 4@2, [], commit 3)
     follower S2   1@1 2@1 3@2 4@2            "4@2 matches: I have all of it, durably"
 
-A follower takes entries only after one that both logs have (the previous-entry check), so equal
-index and term mean equal history: Log Matching. A leader commits what a quorum holds durably, and
-counts only entries of its own term; older entries commit along with them.
+A follower accepts entries only if it already has the entry that precedes them. This consistency
+check guarantees Log Matching: two logs that share an index and term are identical up to that point.
+A leader commits an entry once a quorum has stored it durably, but it counts replicas only for
+entries of its own term. Older entries are committed along with those.
 
-Source: Raft §5.3, §5.4.2, Figure 2; etcd/raft for heartbeats of their own kind, the window of
-appends in flight and the fast back-up of next_index.
+Source: Raft §5.3, §5.4.2, Figure 2; etcd/raft for separate heartbeat messages, the window of
+in-flight appends, and moving next_index back by whole terms.
 
 Next page: `send_after_sync`.
 """
@@ -61,14 +62,14 @@ Payloads = Sequence[bytes | ConfigChange]
 
 
 class ProposalRefused(Exception):
-    """A proposal went nowhere; the message says why."""
+    """A proposal was dropped. The exception's message gives the reason."""
 
 
 # -- proposals ---------------------------------------------------------------------------------
 
 
 def propose(raft: Raft, payloads: Payloads) -> None:
-    """Put payloads into the log: as leader, or by passing them to the leader."""
+    """Append payloads to the log as leader, or forward them to the leader."""
     reason = refusal(raft)
     if not reason and isinstance(raft.role, Leader):
         checked = tuple(membership.checked_payloads(raft, payloads))
@@ -84,13 +85,13 @@ def propose(raft: Raft, payloads: Payloads) -> None:
 
 
 def propose_forwarded(raft: Raft, message: ForwardProposal) -> None:
-    """Take a proposal that another member passed on. Its client waits there, not here."""
-    with suppress(ProposalRefused):  # traced; the client's time-out tells the rest
+    """Handle a forwarded proposal. The client is waiting at the member that forwarded it."""
+    with suppress(ProposalRefused):  # already traced; the client will time out
         propose(raft, message.payloads)
 
 
 def refusal(raft: Raft) -> str:
-    """Say why a proposal can't be taken here; empty if it can."""
+    """Return why this member cannot accept a proposal, or an empty string if it can."""
     match raft.role:
         case Leader(progress=progress) if raft.id not in progress:
             return "this leader was removed"
@@ -105,7 +106,7 @@ def refusal(raft: Raft) -> str:
 
 
 def append_as_leader(raft: Raft, payloads: Payloads) -> bool:
-    """Append to the leader's own log; False when the quota of uncommitted bytes is used up."""
+    """Append to the leader's log. Return False if the quota of uncommitted bytes is exhausted."""
     assert isinstance(raft.role, Leader), "only a leader appends proposals"
     first = raft.log.last_index + 1
     entries = [Entry(first + i, raft.term, payload) for i, payload in enumerate(payloads)]
@@ -118,8 +119,8 @@ def append_as_leader(raft: Raft, payloads: Payloads) -> bool:
     last = entries[-1].index
     raft.trace(LeaderAppended(first, last, raft.term, empty=payloads[0] == b""))
     own_copy = AppendEntriesReply(raft.id, raft.id, raft.term, last)
-    # Thesis §10.2.1: the leader may write to its disk in parallel with its followers, but then its
-    # own copy counts only when the write is done.
+    # Thesis §10.2.1: the leader may write to its disk in parallel with its followers, as long as it
+    # counts its own copy only after that write completes.
     if raft.config.rules.count_self.allows(CountSelfFacts(last, raft.log.durable_index)):
         take_append_reply(raft, own_copy)
     else:
@@ -131,20 +132,20 @@ def append_as_leader(raft: Raft, payloads: Payloads) -> bool:
 
 
 def others(raft: Raft) -> list[tuple[int, Progress]]:
-    """The other members and what the leader knows of them, sorted: replay needs one order."""
+    """Return the other members with their progress, sorted so that replays are deterministic."""
     assert isinstance(raft.role, Leader), "only a leader tracks other members"
     progress = raft.role.progress
     return [(member, progress[member]) for member in sorted(progress) if member != raft.id]
 
 
 def broadcast_append(raft: Raft) -> None:
-    """Send each member the entries that it lacks, or at least the new commit index."""
+    """Send each member the entries that it is missing, or at least the new commit index."""
     for member, _ in others(raft):
         send_append(raft, member)
 
 
 def send_append(raft: Raft, member: int, even_if_empty: bool = True) -> bool:
-    """Send a member the entries from its next_index on; True if something was sent."""
+    """Send a member the entries starting at its next_index. Return whether anything was sent."""
     assert isinstance(raft.role, Leader), "only a leader sends entries"
     progress = raft.role.progress[member]
     if progress.paused:
@@ -175,23 +176,23 @@ def send_append(raft: Raft, member: int, even_if_empty: bool = True) -> bool:
 
 
 def next_entries(raft: Raft, progress: Progress) -> tuple[Entry, ...]:
-    """The entries that fit into the next message to a member."""
+    """Return the entries that fit into the next message to a member."""
     last_index, max_bytes = raft.log.last_index, raft.config.max_append_bytes
     if progress.next_index > last_index:
         return ()
-    # Entries of one message are few; looking at no more than 1,024 keeps a long log cheap.
+    # Consider at most 1,024 entries, so that the cost does not grow with the log.
     return raft.log.entries(
         progress.next_index, min(last_index, progress.next_index + 1023), max_bytes
     )
 
 
 def broadcast_heartbeat(raft: Raft) -> None:
-    """Tell all members that the leader is there (Raft §5.2)."""
+    """Send a heartbeat to every other member (Raft §5.2)."""
     assert isinstance(raft.role, Leader), "only a leader sends heartbeats"
     read_round = raft.role.read_round if raft.role.pending_reads else 0
     for member, progress in others(raft):
-        # Never above match_index: a heartbeat has no previous-entry check, so the receiver could
-        # otherwise commit an entry of its own that the leader never had.
+        # Cap it at match_index. A heartbeat has no consistency check, so the receiver could
+        # otherwise commit a divergent entry that the leader never had.
         commit_index = min(progress.match_index, raft.log.commit_index)
         raft.send(Heartbeat(raft.id, member, raft.term, commit_index, read_round))
         progress.sent_commit = commit_index
@@ -202,10 +203,10 @@ def broadcast_heartbeat(raft: Raft) -> None:
 
 
 def accept_entries(raft: Raft, append: AppendEntries) -> None:
-    """Store entries from the leader, if the one before them matches (Figure 2, AppendEntries)."""
+    """Handle entries from the leader (Raft Figure 2, AppendEntries)."""
     log, leader = raft.log, append.sender
     if append.previous_index < log.commit_index:
-        # What is committed here is the leader's too: nothing of that can differ.
+        # Committed entries always match the leader's, so there is nothing to check.
         raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, log.commit_index))
         raft.trace(AppendNotNeeded(leader, log.commit_index))
         return
@@ -213,7 +214,7 @@ def accept_entries(raft: Raft, append: AppendEntries) -> None:
 
 
 def append_entries(raft: Raft, append: AppendEntries) -> None:
-    """Take what is not committed yet, or refuse it."""
+    """Append the entries if the consistency check passes, and reject them otherwise."""
     log, leader = raft.log, append.sender
     verdict = raft.config.rules.accept_append.verdict(append_facts(raft, append))
     if not verdict.allowed:
@@ -234,14 +235,14 @@ def append_entries(raft: Raft, append: AppendEntries) -> None:
             already_there=not fresh,
         )
     )
-    # Only up to what this message verified: entries of ours behind that may differ from the
-    # leader's (Figure 2, step 5: "index of last new entry").
+    # Commit only as far as this message verified, because later entries in this log may differ from
+    # the leader's (Figure 2, step 5: "index of last new entry").
     learn_commit(raft, min(append.commit_index, last_new))
     raft.send_promise(AppendEntriesReply(raft.id, leader, raft.term, last_new))
 
 
 def append_facts(raft: Raft, append: AppendEntries) -> AppendFacts:
-    """Gather what the previous-entry check looks at."""
+    """Collect the inputs to the consistency check."""
     return AppendFacts(
         append.previous_index,
         append.previous_term,
@@ -251,10 +252,10 @@ def append_facts(raft: Raft, append: AppendEntries) -> AppendFacts:
 
 
 def first_to_write(raft: Raft, entries: Sequence[Entry]) -> int:
-    """Find the first entry that is not in the log yet, as a position in `entries`.
+    """Return the position in `entries` of the first entry that the log does not already have.
 
-    Entries that are there already stay: this may be an old message, and what follows them may be
-    acknowledged since (Figure 2, step 3: only an entry that conflicts is removed).
+    Matching entries are kept. The message may be a delayed one, and the entries after them may have
+    been acknowledged since (Figure 2, step 3: only a conflicting entry is removed).
     """
     log = raft.log
     for position, entry in enumerate(entries):
@@ -272,7 +273,7 @@ def first_to_write(raft: Raft, entries: Sequence[Entry]) -> int:
 
 
 def refuse_append(raft: Raft, append: AppendEntries, verdict: Verdict[AppendFacts]) -> None:
-    """Refuse, with a hint where the logs could agree."""
+    """Reject an append, with a hint about where the logs might match."""
     start = min(append.previous_index, raft.log.last_index)
     hint_index, hint_term = raft.log.last_index_not_after(start, append.previous_term)
     raft.trace(AppendRefused(append.sender, verdict, hint_index))
@@ -284,25 +285,25 @@ def refuse_append(raft: Raft, append: AppendEntries, verdict: Verdict[AppendFact
 
 
 def accept_heartbeat(raft: Raft, heartbeat: Heartbeat) -> None:
-    """Hear that the leader is there, and how far the log is committed."""
+    """Acknowledge a heartbeat and adopt its commit index."""
     raft.trace(HeartbeatHeard(heartbeat.sender, heartbeat.commit_index))
     learn_commit(raft, heartbeat.commit_index)
     raft.send(HeartbeatReply(raft.id, heartbeat.sender, raft.term, heartbeat.read_round))
 
 
 def learn_commit(raft: Raft, commit_index: int) -> None:
-    """Move a follower's commit index forward."""
+    """Advance a follower's commit index."""
     known = raft.log.commit_index
     if commit_index > known:
         raft.log.commit_to(commit_index)
         raft.trace(CommitLearned(known + 1, commit_index))
 
 
-# -- answers -----------------------------------------------------------------------------------
+# -- responses ---------------------------------------------------------------------------------
 
 
 def take_append_reply(raft: Raft, reply: AppendEntriesReply) -> None:
-    """Learn from a member where its log agrees."""
+    """Update a member's progress from its response to AppendEntries."""
     if not isinstance(raft.role, Leader) or reply.sender not in raft.role.progress:
         return
     progress = raft.role.progress[reply.sender]
@@ -318,11 +319,11 @@ def take_append_reply(raft: Raft, reply: AppendEntriesReply) -> None:
 
 
 def look_further_back(raft: Raft, reply: AppendEntriesReply, progress: Progress) -> None:
-    """Move next_index back after a refusal and try again.
+    """Move next_index back after a rejection, and retry.
 
-    The follower's hint names its last entry that is not newer than the leader's previous one; the
-    leader looks for its own last entry that is not newer than the hint. A whole divergent term is
-    skipped at once.
+    The follower's hint is its last entry whose term is no higher than that of the leader's previous
+    entry. The leader then finds its own last entry whose term is no higher than the hint's. This
+    skips a whole divergent term at once.
     """
     hint_index = reply.hint_index
     if not raft.config.skip_terms:
@@ -338,14 +339,14 @@ def look_further_back(raft: Raft, reply: AppendEntriesReply, progress: Progress)
 
 
 def agreed(raft: Raft, reply: AppendEntriesReply, progress: Progress) -> None:
-    """Go on from an acknowledgement: send faster, commit, tell, hand over."""
+    """Act on an acknowledgment: speed up replication, commit, and continue any transfer."""
     member = reply.sender
     if progress.mode is Mode.PROBE:
         change_mode(raft, member, progress, Mode.REPLICATE, f"the logs agree at {reply.index}")
     elif progress.mode is Mode.REPLICATE:
         progress.inflight.free_to(reply.index)
     elif progress.match_index + 1 >= raft.log.first_index:
-        # Any acknowledgement that reaches the log will do, not only that of the snapshot sent.
+        # Any acknowledgment that reaches the leader's log will do, not just the snapshot's.
         change_mode(raft, member, progress, Mode.REPLICATE, "its log reaches the leader's again")
     if not commit_and_tell(raft) and member != raft.id and can_bump_commit(raft, progress):
         send_append(raft, member)
@@ -356,12 +357,12 @@ def agreed(raft: Raft, reply: AppendEntriesReply, progress: Progress) -> None:
 
 
 def can_bump_commit(raft: Raft, progress: Progress) -> bool:
-    """Whether a member misses the news of the commit index, and no append will bring it."""
+    """Whether a member has not been sent the latest commit index that it could use."""
     return raft.log.commit_index > progress.sent_commit < progress.next_index - 1
 
 
 def change_mode(raft: Raft, member: int, progress: Progress, mode: Mode, reason: str) -> None:
-    """Send to a member in another way."""
+    """Switch a member between probing and pipelined replication."""
     if mode is Mode.PROBE:
         progress.become_probe()
     else:
@@ -371,7 +372,7 @@ def change_mode(raft: Raft, member: int, progress: Progress, mode: Mode, reason:
 
 
 def take_heartbeat_reply(raft: Raft, reply: HeartbeatReply) -> None:
-    """A member is there: if the leader waited for its answer, it may send again."""
+    """Mark a member as active, and resume replication if it was paused."""
     if not isinstance(raft.role, Leader) or reply.sender not in raft.role.progress:
         return
     progress = raft.role.progress[reply.sender]
@@ -383,7 +384,7 @@ def take_heartbeat_reply(raft: Raft, reply: HeartbeatReply) -> None:
 
 
 def unreachable(raft: Raft, member: int) -> None:
-    """A message to a member was lost: go back to one append at a time."""
+    """Fall back to one append at a time after a message to a member was lost."""
     if isinstance(raft.role, Leader) and member in raft.role.progress:
         progress = raft.role.progress[member]
         if progress.mode is Mode.REPLICATE:
@@ -394,7 +395,7 @@ def unreachable(raft: Raft, member: int) -> None:
 
 
 def quorum_index(raft: Raft) -> int:
-    """The highest index that a quorum holds durably, as far as the leader knows."""
+    """Return the highest index that the leader knows to be durable on a quorum."""
     assert isinstance(raft.role, Leader), "only a leader knows what others hold"
     configuration = raft.configuration
     acknowledged = {member: known.match_index for member, known in raft.role.progress.items()}
@@ -403,7 +404,7 @@ def quorum_index(raft: Raft) -> int:
 
 
 def commit_facts(raft: Raft, index: int) -> CommitFacts:
-    """Gather what the rule of committing looks at, for the entry at `index`."""
+    """Collect the inputs to the commit rule for the entry at `index`."""
     assert isinstance(raft.role, Leader), "only a leader commits by counting"
     configuration, progress = raft.configuration, raft.role.progress
     copies = tuple(
@@ -422,7 +423,7 @@ def commit_facts(raft: Raft, index: int) -> CommitFacts:
 
 
 def commit_and_tell(raft: Raft) -> bool:
-    """Commit what can be committed and tell all members; False if there is nothing new."""
+    """Advance and broadcast the commit index. Return False if it did not change."""
     if not (raft.config.parts.advance_commit or advance_commit)(raft):
         return False
     reads.release_early_reads(raft)
@@ -431,7 +432,7 @@ def commit_and_tell(raft: Raft) -> bool:
 
 
 def advance_commit(raft: Raft) -> bool:
-    """Commit what a quorum holds, if it is of the leader's own term (Raft §5.4.2, Figure 8)."""
+    """Commit the highest entry on a quorum, if it is from this term (Raft §5.4.2, Figure 8)."""
     reached = quorum_index(raft)
     committed = raft.log.commit_index
     if reached <= committed:

@@ -1,4 +1,4 @@
-"""Roles: follower, candidate and leader, each with the state that only it has.
+"""The three roles: follower, candidate and leader. Each holds the state that only it needs.
 
         starts up                     times out                 votes of a quorum
     ------------------> Follower ------------------> Candidate ------------------> Leader
@@ -7,13 +7,13 @@
                            +------------------------------------+
                                       a higher term
 
-A field that has no meaning in a role can't be read in it: only a `Candidate` has votes, only a
-`Leader` has progress. With pre-vote a candidate first asks whether it could win (`pre_vote`),
-without raising its term.
+Code cannot read a field that is meaningless in the current role: only a `Candidate` has votes, and
+only a `Leader` has progress. With pre-vote enabled, a candidate first checks whether it could win
+(`pre_vote`) without incrementing its term.
 
-`TRANSITIONS` says which role may follow which, and why. A member changes its role only by
-`enter_role` (in `election`), which checks every change against that table. The diagram of the roles
-(`learnetcd/session/figures/role_diagram.py`) is drawn from the same table.
+`TRANSITIONS` lists the legal role changes and their causes. A member changes roles only through
+`election.enter_role`, which checks that table. The state diagram
+(`learnetcd/session/figures/role_diagram.py`) is generated from the same table.
 
 Source: Raft §5.1, Figures 2 and 4.
 
@@ -32,39 +32,39 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(slots=True)
 class Follower:
-    """Answers leaders and candidates; every member starts as one."""
+    """Responds to leaders and candidates. Every member starts as a follower."""
 
     name: ClassVar[str] = "follower"
     leader: int = NO_MEMBER
-    """The leader of this term, as far as it knows."""
+    """The leader of the current term, if known."""
 
     def fork(self) -> Follower:
-        """Copy it."""
+        """Return an independent copy."""
         return Follower(self.leader)
 
 
 @fast_dataclass(slots=True)
 class Candidate:
-    """Gathers votes."""
+    """Collects votes."""
 
     pre_vote: bool = False
-    """It only asks whether it could win; its term is not raised yet."""
+    """Whether this is the pre-vote phase, in which the term is not yet incremented."""
     votes: dict[int, bool] = field(default_factory=dict)
-    """The answer of each voter: yes or no. Only its first answer counts."""
+    """Whether each voter granted its vote. Only a voter's first response counts."""
 
     @property
     def name(self) -> str:
-        """Before the election, or in it."""
+        """The name of the role, which depends on the phase."""
         return "pre-candidate" if self.pre_vote else "candidate"
 
     def fork(self) -> Candidate:
-        """Copy it."""
+        """Return an independent copy."""
         return Candidate(self.pre_vote, self.votes.copy())
 
 
 @fast_dataclass(frozen=True, slots=True)
 class PendingRead:
-    """A question that waits for a quorum to confirm that the leader still leads."""
+    """A read that is waiting for a quorum to confirm the leader's leadership."""
 
     read_round: int
     asker: int
@@ -74,30 +74,30 @@ class PendingRead:
 
 @fast_dataclass(slots=True)
 class Leader:
-    """Replicates its log; there is at most one in a term."""
+    """Replicates its log to the others. Each term has at most one leader."""
 
     name: ClassVar[str] = "leader"
     progress: dict[int, Progress]
-    """What it knows of every member, itself included."""
+    """The replication state of every member, including the leader itself."""
     pending_change_index: int
-    """Up to here the log may hold a change of members that is not applied yet."""
+    """The log may contain an unapplied membership change at or before this index."""
     elected_by: tuple[int, ...] = ()
-    """The voters that made it leader."""
+    """The members that voted for it."""
     uncommitted_bytes: int = 0
-    """Payloads of its own term that are not applied yet; a quota bounds them."""
+    """The size of this term's unapplied payloads, which is limited by a quota."""
     transfer_target: int = NO_MEMBER
-    """The member that it hands leadership to; meanwhile it takes no proposals."""
+    """The target of a leadership transfer. Proposals are rejected during a transfer."""
     read_round: int = 0
-    """Counts the rounds of confirmation in this term; private to this leadership."""
+    """The number of leadership confirmation rounds started in this term."""
     confirmed_rounds: dict[int, int] = field(default_factory=dict)
-    """The highest round that each member answered."""
+    """The highest round that each member has acknowledged."""
     pending_reads: list[PendingRead] = field(default_factory=list)
-    """In the order of their rounds."""
+    """Reads awaiting confirmation, ordered by round."""
     early_reads: list[tuple[int, int]] = field(default_factory=list)
-    """(asker, context) of questions that came before an entry of this term was committed."""
+    """(requester, context) of reads that arrived before an entry of this term was committed."""
 
     def fork(self) -> Leader:
-        """Copy it."""
+        """Return an independent copy."""
         return Leader(
             {member: progress.fork() for member, progress in self.progress.items()},
             self.pending_change_index,
@@ -131,4 +131,4 @@ TRANSITIONS = {
     ("candidate", "follower"): "a quorum refuses, or it hears of a leader or a higher term",
     ("leader", "follower"): "it hears of a higher term, or of no quorum, or is no voter any more",
 }
-"""Which role may follow which, by their names, and when (Raft Figure 4; Thesis §9.6)."""
+"""The legal role changes, with their causes (Raft Figure 4; Thesis §9.6)."""

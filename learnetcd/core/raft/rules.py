@@ -1,24 +1,25 @@
-"""The safety rules of Raft, each a tuple of named clauses, each with a broken rule.
+"""Raft's safety rules. Each is a tuple of named clauses that a lesson can disable.
 
-    rule               asked when                                       if a clause is missing
-    GRANT_VOTE         a candidate asks for a vote                      two leaders, lost entries
-    REMEMBER_VOTE      a member comes back from its disk                two leaders in one term
-    ACCEPT_APPEND      entries arrive from the leader                   logs differ below an index
-    TRUNCATE           an arriving entry meets one already there        acknowledged entries vanish
-    PROMISE            a vote or an acknowledgement is to be sent       promises that a crash breaks
-    COUNT_SELF         a leader counts its own copy                     answered writes vanish
-    COMMIT             a leader looks how far a quorum has got          Figure 8 of the paper
-    START_CHANGE       a change of members is proposed                  disjoint majorities
-    SERVE_READ         a leader is asked for a read index               old answers
-    LET_EXPIRE         a key's time to live may be over                 stores differ
-    READ_RECORD        a record is read from the disk at a start        torn ones pass for whole
+    rule            checked when                                 failure without it
+    GRANT_VOTE      a candidate requests a vote                  two leaders, lost entries
+    REMEMBER_VOTE   a member restarts from its disk              two leaders in one term
+    ACCEPT_APPEND   entries arrive from the leader               logs diverge below a shared entry
+    TRUNCATE        a received entry overlaps the local log      acknowledged entries are lost
+    PROMISE         a vote or acknowledgment is to be sent       a crash breaks the promise
+    COUNT_SELF      a leader counts its own copy                 acknowledged writes are lost
+    COMMIT          a leader advances its commit index           Figure 8 of the paper
+    START_CHANGE    a membership change is proposed              disjoint majorities
+    SERVE_READ      a leader is asked for a read index           stale reads
+    LET_EXPIRE      a key's TTL may have run out                 stores diverge
+    READ_RECORD     a WAL record is read at startup              torn writes go undetected
 
-The core decides by `rule.allows(facts)`; the trace, *why* and *why not* explain by the very same
-clauses. A lesson switches a clause off by the name of its broken rule (`broken_rules`), and the
-reader watches a run violate an invariant. A member that serves real clients refuses broken rules.
+The core makes each decision by calling `rule.allows(facts)`. The trace, *why* and *why not* explain
+the decision by evaluating the same clauses. A lesson disables a clause by the name of its broken
+rule (`broken_rules`), and the reader watches a run violate an invariant. A member that serves real
+clients rejects broken rules.
 
-The last two are not Raft's: `learnetcd.core.member` and `learnetcd.etcd.disk` use them. They stand
-here because they are switched like the others.
+The last two rules are not part of Raft; `learnetcd.core.member` and `learnetcd.etcd.disk` use them.
+They are defined here because they are disabled in the same way as the others.
 
 Next page: `messages`.
 """
@@ -35,11 +36,11 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class VoteFacts:
-    """What a voter looks at."""
+    """The inputs to a voting decision."""
 
     candidate: int
     term: int
-    """The term that the candidate asks for."""
+    """The term in which the candidate is requesting a vote."""
     pre_vote: bool
     current_term: int
     vote: int
@@ -102,7 +103,7 @@ GRANT_VOTE: Rule[VoteFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class MemoryFacts:
-    """What a member looks at when it comes back: may it vote afresh in its term?"""
+    """The inputs for deciding whether a restarted member is free to vote in its current term."""
 
     term: int
     vote_on_disk: int
@@ -127,14 +128,14 @@ REMEMBER_VOTE: Rule[MemoryFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class AppendFacts:
-    """What a follower looks at when entries arrive."""
+    """The inputs to a follower's AppendEntries consistency check."""
 
     previous_index: int
     previous_term: int
     last_index: int
-    """The follower's own last index."""
+    """The follower's last index."""
     term_there: int | None
-    """The follower's term at previous_index; None when it has nothing there."""
+    """The follower's term at previous_index, or None if it has no entry there."""
 
 
 ACCEPT_APPEND: Rule[AppendFacts] = Rule(
@@ -165,7 +166,7 @@ ACCEPT_APPEND: Rule[AppendFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class TruncateFacts:
-    """What a follower looks at before it removes entries of its own."""
+    """The inputs for deciding whether a follower truncates its log."""
 
     index: int
     own_term: int
@@ -192,12 +193,12 @@ TRUNCATE: Rule[TruncateFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class PromiseFacts:
-    """What a member looks at before it lets a vote or an acknowledgement go."""
+    """The inputs for deciding whether a vote or an acknowledgment may be sent."""
 
     batch: int
-    """The batch of writes that the promise rests on."""
+    """The batch of writes that the promise depends on."""
     saved_batch: int
-    """The last batch that is durable."""
+    """The last durable batch."""
 
 
 PROMISE: Rule[PromiseFacts] = Rule(
@@ -217,7 +218,7 @@ PROMISE: Rule[PromiseFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class CountSelfFacts:
-    """What a leader looks at before it counts its own copy of an entry."""
+    """The inputs for deciding whether a leader may count its own copy of an entry."""
 
     index: int
     durable_index: int
@@ -240,17 +241,17 @@ COUNT_SELF: Rule[CountSelfFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class CommitFacts:
-    """What a leader looks at before it calls an entry committed."""
+    """The inputs for deciding whether a leader may commit an entry."""
 
     index: int
     entry_term: int
     current_term: int
     copies: tuple[int, ...]
-    """The members that hold it durably, as far as the leader knows."""
+    """The members that have stored it durably, as far as the leader knows."""
     needed: int
-    """Copies that make a quorum (of the smaller majority while the configuration is joint)."""
+    """The size of a quorum (of the larger half, in a joint configuration)."""
     quorum_index: int
-    """The highest index that a quorum holds durably."""
+    """The highest index that a quorum has stored durably."""
 
 
 def _holders(facts: CommitFacts) -> str:
@@ -284,10 +285,10 @@ COMMIT: Rule[CommitFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class ChangeFacts:
-    """What a leader looks at before it appends a change of members."""
+    """The inputs for deciding whether a leader may append a membership change."""
 
     pending_index: int
-    """The last entry that may be a change; up to there the leader must have applied."""
+    """The last entry that may be a membership change. The leader must have applied it."""
     applied_index: int
     joint: bool
     leaves_joint: bool
@@ -324,17 +325,18 @@ START_CHANGE: Rule[ChangeFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class ReadFacts:
-    """What a leader looks at before it gives out a read index."""
+    """The inputs for deciding whether a leader may return a read index."""
 
     current_term: int
     commit_term: int
-    """The term of the last entry that it knows to be committed."""
+    """The term of the last entry that the leader knows to be committed."""
     confirmed: bool
-    """Whether a quorum answered a heartbeat that was sent after the question."""
+    """Whether a quorum acknowledged a heartbeat that was sent after the read request arrived."""
     lease: bool = False
-    """Whether the clock was trusted instead: a quorum answered within an election timeout."""
+    """Whether the leader relied on its lease instead: a quorum responded within an election
+    timeout."""
     answered: tuple[int, ...] = ()
-    """The members that have answered such a heartbeat."""
+    """The members that have acknowledged that heartbeat."""
     voters: tuple[int, ...] = ()
 
 
@@ -368,10 +370,10 @@ SERVE_READ: Rule[ReadFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class ExpiryFacts:
-    """What a member looks at before it removes keys whose time is up."""
+    """The inputs for deciding whether a member may remove expired keys."""
 
     by_entry: bool
-    """Whether an entry of the log says what time it is; else only the member's own clock does."""
+    """Whether the current time comes from a log entry rather than from the member's own clock."""
 
 
 LET_EXPIRE: Rule[ExpiryFacts] = Rule(
@@ -391,10 +393,10 @@ LET_EXPIRE: Rule[ExpiryFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class RecordFacts:
-    """What a member looks at before it takes a record from its disk."""
+    """The inputs for deciding whether a member accepts a record from its WAL."""
 
     sum_is_right: bool
-    """Whether the data give the checksum that the record says."""
+    """Whether the data matches the record's checksum."""
 
 
 READ_RECORD: Rule[RecordFacts] = Rule(
@@ -414,7 +416,7 @@ READ_RECORD: Rule[RecordFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class Rules:
-    """The rules of a member. Change them only by `without`, with the name of a broken rule."""
+    """The rules that a member follows. Use `without` to disable one."""
 
     grant_vote: Rule[VoteFacts] = GRANT_VOTE
     remember_vote: Rule[MemoryFacts] = REMEMBER_VOTE
@@ -429,23 +431,23 @@ class Rules:
     read_record: Rule[RecordFacts] = READ_RECORD
 
     def without(self, twin: str) -> Rules:
-        """Switch one clause off, by the name of its broken rule (once called its twin)."""
+        """Disable one clause. `twin` is the name of its broken rule."""
         broken = BROKEN_RULES[twin]
         rule = getattr(self, broken.rule)
         return replace(self, **{broken.rule: rule.without(broken.clause)})
 
     def restored(self, twin: str) -> Rules:
-        """Switch the clause on again (with all others of its rule)."""
+        """Enable the clause again, along with all other clauses of its rule."""
         rule = BROKEN_RULES[twin].rule
         return replace(self, **{rule: getattr(SOUND, rule)})
 
     @property
     def broken(self) -> tuple[str, ...]:
-        """The broken rules that are in force, sorted by name."""
+        """The names of the broken rules that are in effect, sorted."""
         return tuple(sorted(t.name for t in BROKEN_RULES.values() if t.is_in_force(self)))
 
 
 SOUND = Rules()
-"""All rules on."""
+"""All rules enabled."""
 
 assert all(t.rule in {field.name for field in fields(Rules)} for t in BROKEN_RULES.values())

@@ -2,12 +2,12 @@
 
     draw(7, member=2, counter=5, below=10)    always the same digit, on every machine
 
-With one shared random generator, every draw would depend on all draws before it: without one
-message, the whole rest of a run would be different. Here each member counts its own draws, so a run
-stays nearly the same when a step is taken out of it.
+With one shared generator, every draw would depend on all earlier ones, so dropping a single message
+would change the rest of the run. Here each member counts its own draws, and a run stays almost the
+same when a step is removed.
 
-The mixing is SplitMix64's finaliser (Steele, Lea and Flood, 2014), three rounds of
-multiply-and-shift on 64 bits.
+The mixing function is SplitMix64's finalizer (Steele, Lea and Flood, 2014): three rounds of
+multiplying and shifting on 64 bits.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ def draw(seed: int, member: int, counter: int, below: int) -> int:
 
 @lru_cache(maxsize=1024)
 def _stream(seed: int, member: int) -> int:
-    """The part that all draws of a member share."""
+    """Return the value that all of one member's draws are derived from."""
     return _mix(_mix(seed) ^ member)
 
 

@@ -1,15 +1,15 @@
-"""Send after sync: votes and acknowledgements leave only when their data is on disk.
+"""Send after sync: votes and acknowledgments are sent only once their data is on disk.
 
-    vote for S2        ->  batch 7: term 3, vote S2  ->  the disk ...  saved(7)  ->  "yes" leaves
-    entries 4 and 5    ->  batch 8: entries 4, 5     ->  the disk ...  saved(8)  ->  "have 5" leaves
+    vote for S2      ->  batch 7: term 3, vote S2  ->  fsync  ->  saved(7)  ->  send "granted"
+    entries 4 and 5  ->  batch 8: entries 4, 5     ->  fsync  ->  saved(8)  ->  send "stored 5"
 
-A vote and an acknowledgement are promises: they must still hold after a crash. So each waits for
-the batch of writes that holds its data. That is also true for promises of a member to itself: its
-vote for itself, its own copy of an entry. Requests are no promises: a leader sends entries to
-others while its own disk is still busy (Thesis §10.2.1).
+A vote or an acknowledgment is a *promise* that must still hold after a crash, so it waits for the
+batch of writes that contains its data. The same applies to a member's promises to itself: its own
+vote, and its own copy of an entry. Requests promise nothing, so a leader can replicate entries
+while its own disk is still writing them (Thesis §10.2.1).
 
 Batches are handed out and confirmed in order. A confirmation counts only in the term in which its
-batch was handed out: in a later term another leader may have overwritten the same entries.
+batch was handed out, because a later leader may have overwritten the same entries.
 
 Source: Raft Figure 2 ("updated on stable storage before responding to RPCs"); etcd/raft's
 asynchronous storage writes.
@@ -36,27 +36,27 @@ if TYPE_CHECKING:
 
 @fast_dataclass(frozen=True, slots=True)
 class Batch:
-    """A batch of writes on its way to the disk, and the promises that rest on it."""
+    """A batch of writes that is being saved, and the promises that depend on it."""
 
     number: int
     term: int
     """The member's term when the batch was handed out."""
     last_index: int
     last_term: int
-    """With this batch the disk holds the whole log up to here."""
+    """Once this batch is saved, the disk has the whole log up to this entry."""
     snapshot: Snapshot | None
     promises: tuple[Message, ...]
 
 
 def next_save(raft: Raft) -> Save | None:
-    """Put together the next batch of writes, and the promises that rest on it."""
+    """Assemble the next batch of writes, and attach the waiting promises to it."""
     log = raft.log
     hard_state = (raft.term, raft.vote, commit_index_to_remember(raft))
     changed = hard_state != raft.handed_out
     entries = log.unsaved()
     snapshot = log.pending_snapshot
     if snapshot and any(batch.snapshot is snapshot for batch in raft.batches):
-        snapshot = None  # on its way already
+        snapshot = None  # it is already being saved
     if not (changed or entries or snapshot or raft.promises):
         return None
     wal = raft.config.parts.wal
@@ -81,22 +81,23 @@ def next_save(raft: Raft) -> Save | None:
 
 
 def must_sync(before: State, after: State, entries: tuple[Entry, ...]) -> bool:
-    """Whether a batch must survive a power cut before what rests on it may leave.
+    """Whether a batch must be synced to disk before its promises can be sent.
 
-    Raft Figure 2, persistent state: the term, the vote, the log. The commit index is not: it can
-    always be learned again. (etcd/raft: MustSync)
+    The term, the vote and the log are persistent state (Raft Figure 2). The commit index is not,
+    because it can always be relearned (etcd/raft MustSync).
     """
     return bool(entries) or before[:2] != after[:2]
 
 
 def commit_index_to_remember(raft: Raft) -> int:
-    """The commit index as the hard state records it.
+    """Return the commit index to store in the hard state.
 
-    In the paper it is volatile, and a change of members acts when it is stored. Here a change acts
-    when it is applied. So a member that forgot that a change is committed could come back and win
-    an election by a majority of members that are long gone. Therefore every profile remembers the
-    commit index up to the last committed change, and up to the last snapshot: a member that
-    restarts needs it to tell which snapshots count (`learnetcd.etcd.disk.recovery`).
+    In the paper, the commit index is volatile and a membership change takes effect when it is
+    appended. Here it takes effect when it is applied, so a member that forgot that a change was
+    committed could restart and be elected by a majority of long-removed members. Every profile
+    therefore persists the commit index at least up to the last committed change. It also covers the
+    last snapshot, because recovery uses it to decide which snapshots are valid
+    (`learnetcd.etcd.disk.recovery`).
     """
     log = raft.log
     if raft.config.remember_commit_index:
@@ -110,7 +111,7 @@ def commit_index_to_remember(raft: Raft) -> int:
 
 
 def saved(raft: Raft, batch: int) -> None:
-    """Learn that everything up to and including this batch is durable."""
+    """Record that this batch and all earlier ones are durable."""
     log = raft.log
     durable_index = log.durable_index
     raft.saved_batch = max(raft.saved_batch, batch)
@@ -118,8 +119,8 @@ def saved(raft: Raft, batch: int) -> None:
     for finished in done:
         if finished.snapshot is not None:
             log.snapshot_saved(finished.snapshot)
-        # A later leader may have overwritten these entries, and a third one brought them back,
-        # while the disk was busy: only a batch of the present term speaks of the present log.
+        # While the disk was busy, a later leader may have overwritten these entries, and a third
+        # may have restored them. Only a batch from the current term describes the current log.
         if finished.term == raft.term:
             log.saved_to(finished.last_index, finished.last_term)
     if log.durable_index > durable_index:
@@ -128,7 +129,7 @@ def saved(raft: Raft, batch: int) -> None:
 
 
 def release_promises(raft: Raft) -> None:
-    """Let go of what was promised on batches that are saved, oldest first."""
+    """Send the promises whose batches are durable, oldest first."""
     rule = raft.config.rules.promise
     while raft.batches and raft.batches[0].number <= raft.saved_batch:
         for message in raft.batches.pop(0).promises:
@@ -136,7 +137,7 @@ def release_promises(raft: Raft) -> None:
                 raft.step(message)  # its own vote, or its own copy
             else:
                 raft.send(message)
-    # Only the broken rule lets any other promise go: one question is enough.
+    # Only a broken rule releases promises early, so checking the first batch is enough.
     if not raft.batches or not rule.allows(PromiseFacts(raft.batches[0].number, raft.saved_batch)):
         return
     for position, batch in enumerate(raft.batches):

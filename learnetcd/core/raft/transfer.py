@@ -1,11 +1,11 @@
-"""Transfer: a leader hands its leadership over, on purpose.
+"""Leadership transfer: a leader deliberately hands over to another member.
 
-    S1 leads, S2 shall:   S1 stops taking proposals, brings S2 up to date,
-    S1 -- TimeoutNow -->  S2 stands at once; its vote requests say "transfer", so that members
-                          that hear S1 do not ignore them
+    S1 transfers to S2:   S1 stops accepting proposals and brings S2's log up to date.
+    S1 -- TimeoutNow -->  S2 starts an election at once. Its vote requests are marked as a
+                          transfer, so members that still hear from S1 do not ignore them.
 
-So the cluster need not wait for an election timeout: before maintenance, or to bring the leader
-near its clients. If the target does not win within an election timeout, S1 goes on as before.
+This avoids waiting for an election timeout, for example before maintenance or to move the leader
+closer to its clients. If the target does not win within an election timeout, S1 resumes as leader.
 
 Source: Thesis §3.10; etcd/raft for forgetting a leader.
 """
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 
 def transfer(raft: Raft, target: int) -> None:
-    """Hand leadership to `target`, or pass the wish to the leader."""
+    """Transfer leadership to `target`, or forward the request to the leader."""
     match raft.role:
         case Leader() as leader:
             transfer_to(raft, leader, target)
@@ -43,7 +43,7 @@ def transfer(raft: Raft, target: int) -> None:
 
 
 def transfer_to(raft: Raft, leader: Leader, target: int) -> None:
-    """Begin to hand over."""
+    """Start a transfer."""
     if target not in leader.progress or not raft.configuration.is_voter(target):
         return
     if leader.transfer_target == target:
@@ -51,7 +51,7 @@ def transfer_to(raft: Raft, leader: Leader, target: int) -> None:
     abort_transfer(raft)
     if target == raft.id:
         return
-    raft.election_started_at = raft.now  # it has one election timeout to succeed
+    raft.election_started_at = raft.now  # the transfer has one election timeout to succeed
     leader.transfer_target = target
     raft.trace(TransferStarted(target))
     progress = leader.progress[target]
@@ -62,7 +62,7 @@ def transfer_to(raft: Raft, leader: Leader, target: int) -> None:
 
 
 def continue_transfer(raft: Raft, member: int, progress: Progress) -> None:
-    """Tell the target to stand, once it holds the whole log."""
+    """Tell the target to start an election once its log is up to date."""
     if not isinstance(raft.role, Leader) or raft.role.transfer_target != member:
         return
     if progress.match_index == raft.log.last_index:
@@ -70,29 +70,29 @@ def continue_transfer(raft: Raft, member: int, progress: Progress) -> None:
 
 
 def send_timeout_now(raft: Raft, target: int) -> None:
-    """Let the target stand for election now."""
+    """Tell the target to start an election now."""
     raft.send(TimeoutNow(raft.id, target, raft.term))
     raft.trace(TimeoutNowSent(target))
 
 
 def abort_transfer(raft: Raft) -> None:
-    """Go on as leader, and take proposals again."""
+    """Cancel any transfer and accept proposals again."""
     if isinstance(raft.role, Leader) and raft.role.transfer_target != NO_MEMBER:
         raft.trace(TransferEnded(raft.role.transfer_target))
         raft.role.transfer_target = NO_MEMBER
 
 
 def stand_now(raft: Raft) -> None:
-    """The leader wants this member to lead: stand at once, without a pre-vote."""
+    """Handle TimeoutNow: start an election immediately, skipping the pre-vote."""
     if isinstance(raft.role, Follower):
         election.start_election(raft, "its leader hands over to it", transfer=True)
 
 
 def forget_leader(raft: Raft) -> None:
-    """Forget the leader, so that this follower may vote in the present term."""
+    """Forget the leader, so that this follower can vote in the current term."""
     if not isinstance(raft.role, Follower) or raft.role.leader == NO_MEMBER:
         return
     if raft.config.read_option is ReadOption.LEASE:
-        return  # the leader's lease rests on its followers remembering it
+        return  # the leader's lease depends on its followers remembering it
     raft.trace(LeaderForgot(raft.role.leader))
     raft.role.leader = NO_MEMBER
