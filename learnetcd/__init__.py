@@ -2,7 +2,7 @@
 
 | folder | holds |
 |---|---|
-| `tiny/` | the tiny edition: a whole etcd in 1,000 lines, independent of the rest; start here |
+| `tiny/` | the tiny edition: a whole etcd in 800 lines of code; start here |
 | `core/` | the textbook: what one member is, as pure functions (Raft, the store, the member) |
 | `etcd/` | etcd's own files, peer protocol and HTTP interface, as values |
 | `server/` | sockets, clock, TLS, proxy, discovery: a member for real |

@@ -24,6 +24,7 @@ from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
     Exercise,
+    Extension,
     MakeIt,
     OwnMember,
     Predict,
@@ -166,6 +167,8 @@ def work_here(id_: str, exercise: Exercise) -> str:
             return f'<details class="frames work" data-tries="{id_}">{summary}</details>'
         case OwnMember():
             return ""  # it takes the files of all chapters, and real processes
+        case Extension():
+            return ""  # trio doesn't run in a browser
         case Code():
             summary = f"<summary>Write exercise {id_} here</summary>"
             return f'<details class="work" data-writes="{id_}">{summary}</details>'

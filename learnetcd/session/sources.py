@@ -30,7 +30,7 @@ def source_of(symbol: str) -> tuple[str, int, tuple[str, ...]]:
             f"{symbol!r} is not of learnetcd: it would be 'learnetcd.core.raft.log:RaftLog'."
         )
     try:
-        lines = page_of(import_module(module_name)).read_text(encoding="utf-8").splitlines()
+        lines = file_of(module_name).read_text(encoding="utf-8").splitlines()
     except (ImportError, OSError):
         raise UserError(f"There is no {symbol!r} in learnetcd.") from None
     first, last = 1, len(lines)
@@ -46,9 +46,20 @@ def source_of(symbol: str) -> tuple[str, int, tuple[str, ...]]:
     return module_name.replace(".", "/") + ".py", first, tuple(lines[first - 1 : last])
 
 
+def file_of(module_name: str) -> Path:
+    """A module's source file. Only an old name needs an import: a browser can't import trio."""
+    file = _file_named(module_name)
+    is_name = all(part.isidentifier() for part in module_name.split("."))
+    return file if is_name and file.is_file() else page_of(import_module(module_name))
+
+
 def page_of(module: ModuleType) -> Path:
     """The file that people read, also where the module is a compiled one."""
-    place = Path(str(learnetcd.__file__)).parents[1].joinpath(*module.__name__.split("."))
+    return _file_named(module.__name__)
+
+
+def _file_named(module_name: str) -> Path:
+    place = Path(str(learnetcd.__file__)).parents[1].joinpath(*module_name.split("."))
     return place / "__init__.py" if place.is_dir() else place.with_suffix(".py")
 
 

@@ -36,7 +36,8 @@ What is left out, and where the full edition has it:
     etcd's file formats         learnetcd/etcd/disk/
     etcd's peer protocol        learnetcd/etcd/peer/
     users and roles             learnetcd/core/mvcc/accounts.py
-    TLS, connection limits      learnetcd/server/
+    TLS                         learnetcd/server/secure/
+    connection limits           learnetcd/server/http/
 
 A member trusts whatever reaches its peer port, so run it on loopback or on a network you trust.
 """

@@ -6,7 +6,7 @@ takes them out and finishes with each before it takes the next, so nothing needs
 
 import json
 from collections.abc import Callable
-from dataclasses import asdict
+from dataclasses import astuple
 from random import Random
 
 import trio
@@ -117,10 +117,10 @@ class Member:
 
     def execute(self, command: str) -> None:
         """Apply a request. Every member does, but only the one with the client responds."""
-        request_id, fields = json.loads(command)
+        request_id, *fields = json.loads(command)
         result: Event | EtcdError
         try:
-            result = self.store.apply(Request(**fields))
+            result = self.store.apply(Request(*fields))
         except EtcdError as error:
             result = error
         if client := self.waiting.pop(request_id, None):
@@ -142,7 +142,7 @@ class Member:
             with trio.fail_after(REQUEST_TIMEOUT_SECONDS):
                 while not self.raft.leader:
                     await self.stepped.wait()
-                await self.inbox.send(json.dumps([request_id, asdict(request)]))
+                await self.inbox.send(json.dumps([request_id, *astuple(request)]))
                 result = await results.receive()
         except trio.TooSlowError:
             raise EtcdError(300, "Raft Internal Error", "etcdserver: request timed out") from None

@@ -256,7 +256,8 @@ def _leaks(chapter: Chapter, exercise: Exercise, solution: str) -> Iterator[str]
             if line in _squeezed(text):
                 yield f"{exercise.name}: {place} gives away {line!r}"
     if isinstance(exercise, Code):
-        ideas = _ideas(solution)
+        given = _ideas(stub)
+        ideas = {shape: idea for shape, idea in _ideas(solution).items() if shape not in given}
         for place, text in places.items():
             if common := ideas.keys() & _ideas(text).keys():
                 yield f"{exercise.name}: {place} gives away {ideas[min(common)]!r}"

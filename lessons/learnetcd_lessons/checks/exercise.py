@@ -3,6 +3,7 @@
     Code            write a function; its answers are compared with ours    grant_vote.py
     ClientProgram   write a client, which meets faults                      claim.py
     OwnMember       let the parts together run whole clusters               raft.py
+    Extension       extend the tiny edition, which the harness then runs    pre_vote.py
     Commands        start real servers, which are then asked                three_members.txt
     Predict         predict a run, which is played after the answer         next_leader.txt
     MakeIt          make something happen, by any route                     split_vote.txt
@@ -123,6 +124,14 @@ class OwnMember(Code):
     """What the check says if nothing goes wrong, and what that does not prove."""
     serves: Callable[[Path], ExerciseResult] | None = None
     """Or starts real servers with the file."""
+
+
+@dataclass(frozen=True, slots=True)
+class Extension(Code):
+    """Extend the tiny edition. Its `check` runs the learner's class in the harness, on trio."""
+
+    subclass: str = ""
+    """The name of the class that the learner writes."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,6 +18,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Commands,
     Exercise,
+    Extension,
     MakeIt,
     Predict,
 )
@@ -31,6 +32,7 @@ MINUTES: dict[type[Exercise], int] = {
     Code: 10,
     Commands: 10,
     ClientProgram: 15,
+    Extension: 25,
 }
 """For an exercise of each kind; others take ten minutes, and a quiz takes one."""
 
@@ -64,7 +66,7 @@ PATHS = {
             "operator", (1, 4, 10, 11, 12, 13, 14, 16), "for people who run etcd or Kubernetes"
         ),
         CoursePath(
-            "builder", (2, 3, 5, 6, 7, 8, 9, 12, 14, 17), "for people who build such systems"
+            "builder", (2, 3, 5, 6, 7, 8, 9, 12, 14, 17, 18), "for people who build such systems"
         ),
         CoursePath("interview", (3, 4, 5, 8, 9), "for the week before an interview"),
     )

@@ -28,7 +28,7 @@ from learnetcd.session import student_code
 from learnetcd.session.student_code.divergence import Divergence, first_divergence
 from learnetcd.session.student_code.subprocess_run import leave, limit, run_apart
 from learnetcd_lessons.checks import clients
-from learnetcd_lessons.checks.exercise import ClientProgram, Code, OwnMember
+from learnetcd_lessons.checks.exercise import ClientProgram, Code, Extension, OwnMember
 from learnetcd_lessons.checks.own_member import Fall
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import MEMBER, Chapter, exercise_by_id
@@ -48,9 +48,11 @@ SHOWN = 2_000
 def judge_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
     """Judge a learner's file in a process of its own."""
     if sys.platform == "emscripten":  # no processes: the web page stops code that takes too long
+        if isinstance(exercise, Extension):
+            return verdict_on("This exercise needs trio, so check it on your own machine.")
         return found_in(exercise, path)
     path = path.resolve()
-    patience = PATIENCE if isinstance(exercise, OwnMember) else 1
+    patience = PATIENCE if isinstance(exercise, OwnMember | Extension) else 1
     seconds, timeout_s = patience * SECONDS, patience * TIMEOUT_S
     with tempfile.TemporaryDirectory(prefix="learnetcd-lesson-") as folder:
         out = Path(folder) / "verdict.json"

@@ -266,7 +266,9 @@ def picture_of(session: Session) -> Figure:
 
 
 def cell_of(function: Callable[..., object]) -> str:
-    """The text of the cell in which a function was written."""
+    """The text of the cell in which a function or a class was written."""
+    if isinstance(function, type):
+        function = next(filter(callable, vars(function).values()), function)
     code = getattr(function, "__code__", None)
     lines = linecache.getlines(code.co_filename) if code else []
     if not lines:

@@ -24,6 +24,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Commands,
     Exercise,
+    Extension,
     MakeIt,
     OwnMember,
     Predict,
@@ -138,6 +139,9 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
             id_ = chapter.id_of(exercise)
             file = chapter.file_of(exercise)
             yield markdown(f"Write it in `{file}`, then type `learnetcd lesson check {id_}`.")
+        case Extension(subclass=subclass):
+            yield code(folder.without_heading(folder.stub(chapter, exercise)))
+            yield code(f'lesson.check("{name}", {subclass})')
         case Code():
             yield code(folder.without_heading(folder.stub(chapter, exercise)))
             function = PARTS[exercise.part].functions[0].name if exercise.part else name

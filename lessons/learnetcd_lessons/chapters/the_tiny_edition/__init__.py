@@ -1,0 +1,1 @@
+"""Chapter 18: the tiny edition, read from the store to the socket, and extended."""

@@ -1,0 +1,129 @@
+"""The checks of chapter 18: a learner's class replaces ours, and the harness runs the result."""
+
+from collections.abc import Awaitable, Callable
+from types import ModuleType
+from unittest.mock import patch
+
+import trio
+
+from learnetcd.tiny.raft import Raft
+from learnetcd.verification.tiny import editions, harness
+from learnetcd.verification.tiny.cluster import NAMES, Cluster, Step, simulate
+from learnetcd.verification.tiny.invariants import Invariants, Violation
+
+EDITION = editions.installed()
+SEEDS = range(1, 11)
+
+
+def ttl(mine: ModuleType) -> str:
+    """Check a store with TTLs."""
+    with patch.multiple(EDITION.member, Store=mine.TtlStore, Request=mine.TtlRequest):
+        return play(expire_keys) or search(SEEDS[:2])
+
+
+def pre_vote(mine: ModuleType) -> str:
+    """Check a Raft with pre-vote."""
+    with patch.multiple(EDITION.member, Raft=mine.PreVoteRaft):
+        return play(rejoin) or search(SEEDS[:5])
+
+
+def planted_bug(mine: ModuleType) -> str:
+    """Check that the unsafe optimization is gone, and only that one."""
+    with patch.multiple(EDITION.member, Raft=mine.FastRaft):
+        if failure := search(SEEDS):
+            return failure
+    for name in ("save", "advance_commit"):
+        if getattr(mine.FastRaft, name) is getattr(Raft, name):
+            return f"The harness finds nothing now, but `{name}` was safe. Put it back."
+    return ""
+
+
+def search(seeds: range) -> str:
+    """Describe the first seed that fails, if any."""
+    failure = harness.first_failure(EDITION, seeds)
+    return failure.summary(last=5) if failure else ""
+
+
+def play(scenario: Callable[[Cluster], Awaitable[None]]) -> str:
+    """Run a scenario on a cluster that has a leader, and describe its violation, if any."""
+
+    async def main(cluster: Cluster) -> None:
+        cluster.observers.append(Invariants(cluster))
+        await settle(cluster)
+        await scenario(cluster)
+
+    try:
+        with patch.multiple(EDITION.member, SNAPSHOT_COUNT=10):
+            simulate(EDITION, 1, main)
+    except Violation as violation:
+        return str(violation)
+    return ""
+
+
+async def settle(cluster: Cluster) -> None:
+    """Start the members that are down, and wait until all of them know a leader."""
+    await cluster.start()
+    if not await cluster.wait_until(lambda: all(m.raft.leader for m in cluster.members.values())):
+        raise Violation("No leader was elected within 20 seconds, on a healthy network.")
+
+
+async def expire_keys(cluster: Cluster) -> None:
+    """The timestamps are unrelated to trio's clock, so a store that reads a clock fails."""
+
+    async def send(now: int, method: str, key: str, **options: object) -> object:
+        return await cluster.request(cluster.leader(), method, key, "1", now=now, **options)
+
+    async def expect(now: int, key: str, exists: bool, story: str) -> None:
+        if (await send(now, "GET", key) != harness.KEY_NOT_FOUND) != exists:
+            outcome = "is gone" if exists else "still exists"
+            raise Violation(f"{key} was set at time 100 {story}. At time {now}, it {outcome}.")
+
+    for key, seconds in {"/a": 5, "/b": 5, "/c": 5, "/d": 50}.items():
+        await send(100, "PUT", key, ttl=seconds)
+    await send(101, "PUT", "/b")
+    await send(101, "DELETE", "/c")
+    await send(102, "PUT", "/a", previous_exists=False)
+    await expect(104, "/a", True, "with a TTL of 5")
+    await expect(
+        106, "/a", False, "with a TTL of 5, which a read or a failed write must not change"
+    )
+    await expect(106, "/b", True, "with a TTL of 5, then overwritten without a TTL")
+    history = cluster.members[cluster.leader()].store.history
+    if not any((event.node.key, event.node.value) == ("/a", None) for event in history):
+        raise Violation("/a has expired, but the history has no event that tells its watchers.")
+
+    for _ in range(12):
+        await send(107, "PUT", "/filler")
+    for name in NAMES:
+        cluster.crash(name)
+    await settle(cluster)
+    story = "with a TTL of 50, and read after all members restarted from a snapshot"
+    await expect(149, "/d", True, story)
+    await expect(151, "/d", False, story)
+
+
+async def rejoin(cluster: Cluster) -> None:
+    """A follower is partitioned and comes back, several times. Then the leader fails."""
+    leader = cluster.leader()
+    follower = next(name for name in NAMES if name != leader)
+    term = cluster.members[leader].raft.term
+
+    def reconnect_as_it_polls(step: Step) -> None:
+        if (step.name, step.verb) == (follower, "sends"):
+            cluster.heal()
+
+    for _ in range(4):
+        cluster.isolate(follower)
+        await trio.sleep(4)
+        if cluster.members[follower].raft.term != term:
+            raise Violation(f"{follower} raised its term while it was partitioned.")
+        cluster.observers.append(reconnect_as_it_polls)
+        await trio.sleep(3)
+        cluster.observers.remove(reconnect_as_it_polls)
+        if cluster.members[leader].raft.term != term:
+            raise Violation(
+                f"{follower} came back from a partition and disrupted a healthy leader."
+            )
+    cluster.crash(leader)
+    if not await cluster.wait_until(cluster.leader):
+        raise Violation("The leader crashed, and no other member was elected within 20 seconds.")

@@ -1,0 +1,18 @@
+"""A rejection shows how long a log is, but not that its entries are the leader's."""
+
+from learnetcd.tiny.raft import Entry, HardState, Raft
+
+
+class FastRaft(Raft):
+    """Raft with a few optimizations."""
+
+    def save(self, record: HardState | Entry) -> None:
+        """Skip the fsync when a candidate's repeated request gets the same vote again."""
+        if record != HardState(self.term, self.voted_for):
+            super().save(record)
+
+    def advance_commit(self) -> None:
+        """Commit an entry of an earlier term without waiting, once all members have it."""
+        everywhere = min(self.match_index.values(), default=0)
+        self.commit_index = max(self.commit_index, everywhere)
+        super().advance_commit()

@@ -1,0 +1,2 @@
+# gets: `advance_commit` was safe
+del FastRaft.advance_commit
