@@ -1,4 +1,4 @@
-"""The floors of `docs/architecture.md`: which package may import which, by reading the source.
+"""The layers of `docs/architecture.md`: which package may import which, by reading the source.
 
 Each check takes the root of a source tree, so that the tests at the end can show it a bad one.
 """
@@ -20,7 +20,7 @@ from tests.places import ROOT
 def drawn_levels(root: Path) -> tuple[set[str], ...]:
     """The drawing of `docs/architecture.md`, from its lowest line to its highest."""
     text = (root / "docs/architecture.md").read_text(encoding="utf-8")
-    drawing = text.partition("## The floors")[2].split("```")[1].strip()
+    drawing = text.partition("## Layers")[2].split("```")[1].strip()
     return tuple(set(line.partition("|")[0].split()) for line in reversed(drawing.splitlines()))
 
 
@@ -258,17 +258,33 @@ def libraries_out_of_place(root: Path) -> list[str]:
 
 def first_reading(root: Path) -> list[str]:
     """The pages of the numbered list in `docs/architecture.md`."""
-    text = (root / "docs/architecture.md").read_text(encoding="utf-8")
-    _, _, listed = text.partition("## The first reading")
+    listed = section(root, "The reading order")
     return re.findall(r"^\d+\. `(learnetcd/[\w/]+\.py)`", listed, re.M)
 
 
-def steps_that_lead_nowhere(root: Path) -> list[str]:
-    """Steps of one write, in the same document, whose page has no such function."""
+def names_that_lead_nowhere(root: Path) -> list[str]:
+    """Names that the reading order says to read or skip, but that the module doesn't contain."""
+    entries = re.findall(
+        r"^\d+\. `(\S+)`: (.*(?:\n +.*)*)", section(root, "The reading order"), re.M
+    )
+    return [
+        f"{path}: {name}"
+        for path, text in entries
+        for name in re.findall(r"`(\w+)`", text)
+        if not re.search(rf"\b{name}\b", (root / path).read_text(encoding="utf-8"))
+    ]
+
+
+def section(root: Path, heading: str) -> str:
+    """One section of `docs/architecture.md`."""
     text = (root / "docs/architecture.md").read_text(encoding="utf-8")
-    _, _, listed = text.partition("## One write")
-    steps = re.findall(r"^\d+\. `([\w/]+\.py)`, `(\w+)`:", listed, re.M)
-    assert len(steps) == 10, f"one write has ten steps, each with page and function: {steps}"
+    return text.partition(f"## {heading}\n")[2].partition("\n## ")[0]
+
+
+def steps_that_lead_nowhere(root: Path, heading: str) -> list[str]:
+    """Steps of a request's path, in the same document, whose module has no such function."""
+    steps = re.findall(r"^\d+\. `([\w/]+\.py)`, `(\w+)`:", section(root, heading), re.M)
+    assert len(steps) == 10, f"a path has ten steps, each with module and function: {steps}"
     return [
         f"{page}: {function}"
         for page, function in steps
@@ -350,8 +366,18 @@ def test_the_first_reading_has_twenty_pages_and_each_names_the_next():
     assert wrong_next_pages(ROOT) == []
 
 
-def test_each_step_of_a_write_names_a_function_that_is_there():
-    assert steps_that_lead_nowhere(ROOT) == []
+def test_the_reading_order_agrees_with_each_package_and_names_what_exists():
+    assert names_that_lead_nowhere(ROOT) == []
+    for first, second in pairwise(map(Path, first_reading(ROOT))):
+        if first.parent == second.parent:
+            text = (ROOT / first.parent / "__init__.py").read_text(encoding="utf-8")
+            listed = text.partition("in reading order")[2]
+            assert listed.index(f"`{first.stem}`") < listed.index(f"`{second.stem}`")
+
+
+@pytest.mark.parametrize("heading", ["The path of a v2 write", "The path of a v3 Put"])
+def test_each_step_of_a_write_names_a_function_that_is_there(heading: str):
+    assert steps_that_lead_nowhere(ROOT, heading) == []
 
 
 def test_no_folder_has_too_many_modules_to_take_in():
@@ -373,7 +399,7 @@ def test_a_next_page_and_a_list_that_miss_a_page_are_noticed(tmp_path: Path):
     write(tmp_path, "learnetcd/core/raft/log.py", '"""Log. Next page: `learnetcd.core.store`."""')
     write(tmp_path, "learnetcd/core/raft/roles.py", '"""Roles."""')
     pages = "1. `learnetcd/core/raft/log.py`: x\n2. `learnetcd/core/raft/roles.py`: x\n"
-    write(tmp_path, "docs/architecture.md", f"## The first reading\n{pages}")
+    write(tmp_path, "docs/architecture.md", f"## The reading order\n{pages}")
     assert wrong_next_pages(tmp_path) == ["learnetcd/core/raft/log.py names store, not roles"]
     assert wrong_lists_of_pages(tmp_path) == ["learnetcd/core/raft/__init__.py: roles"]
 

@@ -11,5 +11,5 @@ member. That is why a run can be recorded, replayed, rewound and searched for mi
     wire/       etcd's own messages, byte for byte
     tracing/    trace events, by which a run explains itself, and rules that explain their decisions
 
-Begin with `raft/quorum.py`: `docs/architecture.md` lists the twenty pages to read first.
+Read `learnetcd/tiny/` first. `docs/architecture.md` then gives a reading order for this package.
 """

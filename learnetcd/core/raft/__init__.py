@@ -43,7 +43,7 @@ Left out: sending snapshots in chunks (the transport does that), priorities and 
 
 Modules, in reading order: `quorum`, `configuration`, `chunks`, `seeded_random`, `entry`,
 `broken_rules`, `rules`, `messages`, `ready`, `overrides`, `config`, `log`, `progress`, `roles`,
-`raft`, `send_after_sync`, `election`, `replication`, `compaction`, `membership`, `transfer`,
+`raft`, `election`, `replication`, `send_after_sync`, `compaction`, `membership`, `transfer`,
 `reads`.
 """
 
