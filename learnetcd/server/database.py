@@ -14,6 +14,7 @@ Source: etcd 3.4 mvcc/backend/backend.go.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING
@@ -23,6 +24,7 @@ import trio
 from learnetcd.core.member import snapshots
 from learnetcd.core.member.inputs import DatabaseMeasured
 from learnetcd.core.raft.entry import Snapshot
+from learnetcd.etcd.api.meters import Histogram
 from learnetcd.etcd.disk.bolt.reading import Reading
 
 if TYPE_CHECKING:
@@ -76,20 +78,22 @@ class V3Database:
         """Write the database anew, without what deleted keys have left."""
         await self.save()  # or the copy would keep the records of a compaction that just ended
         async with self._lock:
-            await self._write(self._storage.defragment)
+            await self._write(self._storage.defragment, self._driver.meters.defragmentation)
 
     async def read(self) -> Reading:
         """The whole database, with all that is applied now. Close it in the end."""
         await self.save()
         return self._storage.read_database()
 
-    async def _write(self, work: Callable[[], None]) -> None:
-        """Write to the disk, in a thread."""
+    async def _write(self, work: Callable[[], None], meter: Histogram | None = None) -> None:
+        """Write to the disk, in a thread; its duration counts as a commit's, or goes to `meter`."""
+        began = time.perf_counter()
         try:
             await trio.to_thread.run_sync(work)
         except Exception as error:
             self._driver.fail(error)
             await trio.sleep_forever()  # until all tasks are cancelled
+        (meter or self._driver.meters.backend_commit).observe(time.perf_counter() - began)
         self._measure()
 
     def _measure(self) -> None:

@@ -251,6 +251,7 @@ def assemble(
         set_log_level=journal.set_level,
         extensive_metrics=settings.metrics == "extensive",
     )
+    member.v3.on_applied = facts.meters.store.note_applied
     driver = MemberDriver(
         member,
         data.storage,

@@ -15,6 +15,7 @@ Source: etcd 3.4 etcdserver/server.go, applyEntryNormal.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 
 from learnetcd.core.mvcc.lease_clock import LeaseClock
@@ -35,11 +36,12 @@ class V3:
         "ending",
         "last_branch",
         "lease_clock",
+        "on_applied",
         "shares_store",
         "store",
         "watchers",
     )
-    NOT_STATE = ("database_bytes_in_use", "last_branch", "shares_store")
+    NOT_STATE = ("database_bytes_in_use", "last_branch", "on_applied", "shares_store")
 
     def __init__(self, store: Mvcc, cluster_id: int) -> None:
         """Begin with what was saved."""
@@ -60,6 +62,8 @@ class V3:
         """That size without free pages. Only status reports read it, so it is not an input."""
         self.last_branch: BranchTaken | None = None
         """That of the last transaction here. Nothing but views looks at it."""
+        self.on_applied: Callable[[object], None] | None = None
+        """Called with the result of each applied command, for a server's metrics."""
 
     def own_store(self) -> Mvcc:
         """The store, to be changed: a copy, if a fork of this member has it, too."""
@@ -88,6 +92,7 @@ class V3:
         copy.database_bytes = self.database_bytes
         copy.database_bytes_in_use = self.database_bytes_in_use
         copy.last_branch = self.last_branch
+        copy.on_applied = None
         return copy
 
 

@@ -57,6 +57,8 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
         member.trace(execution.event)
     if isinstance(result, CompactionResponse):
         v3_backlog.sweep(member)
+    if member.v3.on_applied is not None:
+        member.v3.on_applied(result)
     leases.note(member, request, result)
     if not isinstance(result, Refused):
         tell_of_tokens(request, result, effects)

@@ -24,6 +24,13 @@ from math import sqrt
 from learnetcd.core.member.member import Member
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.wire.rpcpb.errors import Code, Status
+from learnetcd.core.wire.rpcpb.kv import (
+    DeleteRangeResponse,
+    PutResponse,
+    RangeResponse,
+    TxnResponse,
+)
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantResponse, LeaseRevokeResponse
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -64,6 +71,11 @@ def fsync_histogram() -> Histogram:
 def request_histogram() -> Histogram:
     """From half a millisecond to 2 s, as etcd has it."""
     return Histogram(0.0005, 13)
+
+
+def defragmentation_histogram() -> Histogram:
+    """From 0.1 s to 7 minutes, as etcd has it."""
+    return Histogram(0.1, 13)
 
 
 class CallCounts:
@@ -133,6 +145,70 @@ class Deliveries:
         return sqrt(max(variance, 0.0))  # what is rounded may be a little less than 0
 
 
+class PeerCounts:
+    """The traffic with one other member."""
+
+    def __init__(self) -> None:
+        """Begin at zero."""
+        self.sent_bytes = 0
+        self.received_bytes = 0
+        self.disconnections = 0
+        self.round_trip = Histogram(0.0001, 16)
+
+
+class StoreCounts:
+    """The operations on the v3 store, counted from their responses."""
+
+    def __init__(self) -> None:
+        """Begin at zero."""
+        self.ranges = 0
+        self.puts = 0
+        self.deletes = 0
+        self.transactions = 0
+        self.leases_granted = 0
+        self.leases_revoked = 0
+
+    def note_applied(self, result: object) -> None:
+        """Count the result of a log entry if it wrote. Every member counts the same ones."""
+        if isinstance(result, LeaseGrantResponse):
+            self.leases_granted += 1
+        elif isinstance(result, LeaseRevokeResponse):
+            self.leases_revoked += 1
+        else:
+            ranges, puts, deletes = operations_in(result)
+            if puts or deletes:
+                self._add(ranges, puts, deletes)
+
+    def note_served(self, response: object) -> None:
+        """Count the response to a client if it only read; `note_applied` has the others."""
+        ranges, puts, deletes = operations_in(response)
+        if not (puts or deletes):
+            self._add(ranges, 0, 0)
+
+    def _add(self, ranges: int, puts: int, deletes: int) -> None:
+        self.ranges += ranges
+        self.puts += puts
+        self.deletes += deletes
+        if ranges + puts + deletes > 1:  # etcd 3.4 mvcc/metrics_txn.go
+            self.transactions += 1
+
+
+def operations_in(response: object) -> tuple[int, int, int]:
+    """The numbers of ranges, puts and deletes that led to a response."""
+    if not isinstance(response, TxnResponse):
+        return (
+            int(isinstance(response, RangeResponse)),
+            int(isinstance(response, PutResponse)),
+            int(isinstance(response, DeleteRangeResponse)),
+        )
+    ranges = puts = deletes = 0
+    for one in response.responses:
+        inner = one.response_range or one.response_put or one.response_delete_range
+        more_ranges, more_puts, more_deletes = operations_in(inner or one.response_txn)
+        ranges, puts, deletes = ranges + more_ranges, puts + more_puts, deletes + more_deletes
+    return ranges, puts, deletes
+
+
 @fast_dataclass(slots=True)
 class Meters:
     """All that is counted."""
@@ -162,6 +238,16 @@ class Meters:
     """Requests for `/health`, by their result."""
     calls: dict[tuple[str, str], CallCounts] = field(default_factory=dict)
     """By the path of a gRPC method and its type, such as `unary`."""
+    peers: dict[int, PeerCounts] = field(default_factory=dict)
+    store: StoreCounts = field(default_factory=StoreCounts)
+    backend_commit: Histogram = field(default_factory=fsync_histogram)
+    snapshot_save: Histogram = field(default_factory=fsync_histogram)
+    defragmentation: Histogram = field(default_factory=defragmentation_histogram)
+    failed_proposals: int = 0
+    """Writes of the v3 API that timed out or lost their client."""
+    failed_reads: int = 0
+    late_heartbeats: int = 0
+    slow_applies: int = 0
 
     def answered(self, method: str, status: int, seconds: float) -> None:
         """A request about a key was answered, after so long."""

@@ -19,6 +19,7 @@ Source: etcd 3.4 etcdserver/api/rafthttp/peer.go, stream.go, pipeline.go, snapsh
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Protocol
 
 import trio
@@ -27,6 +28,7 @@ from learnetcd.core.member.cluster import name_of
 from learnetcd.core.raft.messages import AppendEntries, InstallSnapshot, Message
 from learnetcd.core.wire.protobuf import Malformed
 from learnetcd.etcd.api.http import HttpResponse
+from learnetcd.etcd.api.meters import PeerCounts
 from learnetcd.etcd.disk.bolt.reading import Reading
 from learnetcd.etcd.peer import delivery, messages
 from learnetcd.etcd.peer.handshake import CLUSTER, Local
@@ -55,6 +57,8 @@ SILENCE_S = 5
 """A stream that is silent for so long is dead."""
 HEARTBEAT_S = SILENCE_S / 3
 REDIAL_S = 0.1
+FIRST_PROBE_S = 1
+PROBE_S = 5
 STILL_S = 60
 """A snapshot may take any time, but must not stand still for so long. After its last piece some
 megabytes may still be on the way, so its answer takes longer than that to a message."""
@@ -114,6 +118,7 @@ class Link:
         self.member_id = member_id
         self.urls = urls
         """Its peer URLs; the first is tried first."""
+        self.counts = PeerCounts()
         self._local = local
         self._host = host
         self._client = client
@@ -134,6 +139,7 @@ class Link:
                     nursery.start_soon(self._keep_posting)
                 nursery.start_soon(self._keep_installing)
                 nursery.start_soon(self._keep_alive)
+                nursery.start_soon(self._keep_probing)
                 for kind in StreamKind:
                     nursery.start_soon(self._keep_reading, kind)
 
@@ -158,6 +164,7 @@ class Link:
             sink.close()
             self._host.unreachable(self.member_id)
         else:
+            self.counts.sent_bytes += len(data)
             sink.write(data)
 
     # -- streams that it has opened ---------------------------------------------------------------
@@ -198,6 +205,16 @@ class Link:
 
     # -- requests of ours -------------------------------------------------------------------------
 
+    async def _keep_probing(self) -> None:
+        """Measure the round-trip time for `/metrics`, while the link works."""
+        while True:
+            await trio.sleep(PROBE_S if self.counts.round_trip.count else FIRST_PROBE_S)
+            if self.connected_since is not None:
+                began = trio.current_time()
+                with suppress(NoAnswer):
+                    await self._client.request(self.urls[0], "GET", "/raft/probing")
+                    self.counts.round_trip.observe(trio.current_time() - began)
+
     def _post_later(self, message: Message) -> None:
         try:
             self._to_post.send_nowait(message)
@@ -206,7 +223,10 @@ class Link:
 
     async def _keep_posting(self) -> None:
         async for message in self._posts:
-            if not await self._post("/raft", "application/protobuf", messages.encode(message)):
+            body = messages.encode(message)
+            if await self._post("/raft", "application/protobuf", body):
+                self.counts.sent_bytes += len(body)
+            else:
                 self._host.unreachable(self.member_id)
 
     def _install_later(self, install: InstallSnapshot) -> None:
@@ -271,6 +291,8 @@ class Link:
             self.connected_since = trio.current_time()
 
     def _fails(self) -> None:
+        if self.connected_since is not None:
+            self.counts.disconnections += 1
         self.connected_since = None
         self.urls = (*self.urls[1:], self.urls[0])  # try the next one first
 
@@ -305,6 +327,7 @@ class Link:
                 piece = await connection.piece()
             if silence.cancelled_caught or not piece:
                 return
+            self.counts.received_bytes += len(piece)
             for message in decoder.feed(piece):
                 if message is not None:
                     self._host.received(message)

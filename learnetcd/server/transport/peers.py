@@ -30,7 +30,8 @@ import trio
 from learnetcd.core.member import cluster
 from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.member.member import Member
-from learnetcd.core.raft.messages import AppendEntries, InstallSnapshot, Message
+from learnetcd.core.raft.entry import NO_MEMBER
+from learnetcd.core.raft.messages import AppendEntries, Heartbeat, InstallSnapshot, Message
 from learnetcd.core.store.tree import Item, find
 from learnetcd.errors import UserError
 from learnetcd.etcd.api import responses
@@ -40,7 +41,7 @@ from learnetcd.etcd.api.version import version_in
 from learnetcd.etcd.disk.bolt.reading import Reading
 from learnetcd.etcd.disk.errors import DataRefused
 from learnetcd.etcd.peer.endpoints import Attachment, Delivery, Endpoints, Parcel
-from learnetcd.etcd.peer.handshake import CLUSTER, FROM, PEER_URLS, Caller, Local, introduced
+from learnetcd.etcd.peer.handshake import CLUSTER, FROM, PEER_URLS, Caller, Local, id_of, introduced
 from learnetcd.server import journal
 from learnetcd.server.http.client import HttpClient, NoAnswer
 from learnetcd.server.http.connection import Stream
@@ -76,6 +77,8 @@ class Peers:
         self._endpoints = Endpoints(driver.member, local)
         self._links: dict[int, Link] = {}
         self._nursery: trio.Nursery
+        self._last_heartbeats: dict[int, tuple[int, int]] = {}
+        """The term and the time of the last heartbeat to each member."""
         self._seen: Item | None = None
         """The directory of members at the last look."""
 
@@ -96,10 +99,23 @@ class Peers:
         if isinstance(message, AppendEntries):
             self._meters.appends_sent += 1
             self._meters.followers[message.receiver].observe(time.perf_counter_ns() - began)
+        elif isinstance(message, Heartbeat):
+            self._note_heartbeat(message)
+
+    def _note_heartbeat(self, heartbeat: Heartbeat) -> None:
+        """Count it if it is late: the leader is overloaded (etcd 3.4 etcdserver/raft.go)."""
+        now = self._driver.at
+        term, last = self._last_heartbeats.get(heartbeat.receiver, (0, now))
+        if term == heartbeat.term and now - last > 2 * self._driver.member.config.tick_ms:
+            self._meters.late_heartbeats += 1
+        self._last_heartbeats[heartbeat.receiver] = heartbeat.term, now
 
     def handle(self, request: HttpRequest) -> Result | Stream:
         """Answer a request of another member."""
-        self._meet(Caller(request.headers, self._local))
+        caller = Caller(request.headers, self._local)
+        self._meet(caller)
+        if link := self._links.get(id_of(caller.said(FROM)) or NO_MEMBER):
+            link.counts.received_bytes += len(request.body)
         answered = self._endpoints.handle(request)
         match answered:
             case HttpResponse():
@@ -177,12 +193,13 @@ class Peers:
         }
         for gone in self._links.keys() - others.keys():
             self._links.pop(gone).close()
-            del self._meters.followers[gone]
+            del self._meters.followers[gone], self._meters.peers[gone]
         for member_id, other in others.items():
             if member_id not in self._links:
                 link = Link(member_id, other.peer_urls, self._local, self, self._client)
                 self._links[member_id] = link
                 self._meters.followers[member_id] = Deliveries()
+                self._meters.peers[member_id] = link.counts
                 self._nursery.start_soon(link.run)
             elif set(self._links[member_id].urls) != set(other.peer_urls):
                 self._links[member_id].urls = other.peer_urls

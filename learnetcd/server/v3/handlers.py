@@ -53,7 +53,7 @@ from learnetcd.server.v3.members import change_members, list_members, promote
 from learnetcd.server.v3.watch import watch
 
 OF_THE_MEMBER = (
-    *("KV/Range", "KV/Put", "KV/DeleteRange", "KV/Txn"),
+    *("KV/Put", "KV/DeleteRange"),
     *("Lease/LeaseGrant", "Lease/LeaseRevoke", "Lease/LeaseLeases"),
     "Maintenance/Alarm",
     *("Auth/AuthEnable", "Auth/AuthDisable"),
@@ -91,6 +91,7 @@ class V3Api:
         """Streams that shall end without a leader."""
         handlers: dict[str, Handler] = {
             **dict.fromkeys(OF_THE_MEMBER, self._ask),
+            **dict.fromkeys(("KV/Range", "KV/Txn"), self._ask_and_count_reads),
             "KV/Compact": partial(compact, driver, self._callers),
             "Watch/Watch": partial(watch, driver, self._callers),
             "Lease/LeaseKeepAlive": partial(keep_alive, driver, peers),
@@ -171,6 +172,11 @@ class V3Api:
                 await driver.until(lambda member: member.raft.leader != NO_MEMBER)
 
     # -- calls --------------------------------------------------------------------------------
+
+    async def _ask_and_count_reads(self, call: Call) -> Message:
+        response = await self._ask(call)
+        self._driver.meters.store.note_served(response)
+        return response
 
     async def _ask(self, call: Call) -> Message:
         request = await call.request()

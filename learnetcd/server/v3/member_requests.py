@@ -10,17 +10,34 @@ from __future__ import annotations
 
 from typing import cast
 
-from learnetcd.core.member.request import Answer, V3Answer
+from learnetcd.core.member.request import Answer, Outcome, V3Answer
 from learnetcd.core.member.v3_request import Logged, Unlogged, V3Request
 from learnetcd.core.mvcc.account_rules import NOBODY, Caller
+from learnetcd.core.mvcc.transaction import only_reads
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
+from learnetcd.core.wire.rpcpb.kv import TxnRequest
+from learnetcd.etcd.api.meters import Meters
 from learnetcd.server.member_driver import MemberDriver
 
 
 async def ask(driver: MemberDriver, message: Message, caller: Caller = NOBODY) -> Message:
     """Send the member a request, and wait for the answer; `Refused` if it can't be done."""
-    return response_in(await driver.ask(V3Request(cast("Logged | Unlogged", message), caller)))
+    answer = None
+    try:
+        answer = await driver.ask(V3Request(cast("Logged | Unlogged", message), caller))
+    finally:  # also if the client has left
+        if answer is None or answer.outcome is Outcome.UNKNOWN:
+            count_failure(driver.meters, message)
+    return response_in(answer)
+
+
+def count_failure(meters: Meters, message: Message) -> None:
+    """Count a request that the cluster did not answer in time."""
+    if isinstance(message, Unlogged) or (isinstance(message, TxnRequest) and only_reads(message)):
+        meters.failed_reads += 1
+    else:
+        meters.failed_proposals += 1
 
 
 def response_in(answer: Answer) -> Message:

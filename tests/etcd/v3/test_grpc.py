@@ -55,6 +55,7 @@ def test_the_gateway_has_the_calls_under_paths_of_its_own():
     assert {method.path for method in METHODS.values()} - {m.path for m in GATEWAY.values()} == {
         "/etcdserverpb.Maintenance/HashKV",
         "/grpc.health.v1.Health/Check",
+        "/grpc.health.v1.Health/Watch",
     }
 
 

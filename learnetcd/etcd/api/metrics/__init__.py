@@ -1,0 +1,34 @@
+"""`/metrics`: the server's measurements, for Prometheus.
+
+The names, labels and buckets are etcd's, so its dashboards and alert rules work unchanged. A metric
+is a function that reads the member's state or the server's `Meters` when a client asks.
+
+Modules, in reading order: `exposition` (the text format); `server`, `v2`, `v3`, `network` (the
+metrics, by subject).
+
+Source: etcd 3.4 Documentation/metrics.md; the dashboard and alerts in etcd's contrib/mixin.
+
+Differs: `/metrics` has the families that etcd's standard dashboard and alert rules read, and some
+more; it lacks those of Go's runtime, the gRPC proxy and many debugging histograms.
+
+Differs: `/metrics` counts the operations of the v2 store since the data directory was created, as
+`/v2/stats/store` does. etcd counts them since the start of the process.
+"""
+
+from __future__ import annotations
+
+from learnetcd.etcd.api.call import Call
+from learnetcd.etcd.api.http import HttpResponse
+from learnetcd.etcd.api.metrics import network, server, v2, v3
+from learnetcd.etcd.api.metrics.exposition import CONTENT_TYPE, Metric, lines
+
+METRICS: list[Metric] = sorted(
+    [*server.METRICS, *v2.METRICS, *v3.METRICS, *network.METRICS], key=lambda metric: metric.name
+)
+
+
+def metrics(call: Call) -> HttpResponse:
+    """GET /metrics."""
+    call.facts.meters.refresh_leader(call.member)
+    text = "".join(f"{line}\n" for metric in METRICS for line in lines(metric, call))
+    return HttpResponse(200, (CONTENT_TYPE,), text.encode())

@@ -1,0 +1,65 @@
+"""Prometheus's text format.
+
+    # HELP etcd_server_has_leader Whether a leader is known: 1 if so, 0 if not.
+    # TYPE etcd_server_has_leader gauge
+    etcd_server_has_leader 1
+
+A counter only rises, a gauge goes up and down, a histogram is several counters: how often something
+took no longer than each bound (`le`), how often in all, and how long in all.
+
+Source: the text format of Prometheus, version 0.0.4.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Literal, TypeAlias
+
+from learnetcd.etcd.api.call import Call
+from learnetcd.etcd.api.meters import Histogram
+from learnetcd.fast_dataclass import fast_dataclass
+
+Reading: TypeAlias = "float | Histogram"
+Labelled: TypeAlias = "dict[str, Reading]"
+"""Readings by their labels: `method="GET"`."""
+
+CONTENT_TYPE = ("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Metric:
+    """One thing that is measured."""
+
+    name: str
+    kind: Literal["counter", "gauge", "histogram"]
+    help: str
+    read: Callable[[Call], Reading | Labelled]
+
+
+def lines(metric: Metric, call: Call) -> Iterator[str]:
+    """A metric as text; nothing if it has no readings."""
+    reading = metric.read(call)
+    labelled = reading if isinstance(reading, dict) else {"": reading}
+    if labelled:
+        yield f"# HELP {metric.name} {metric.help}"
+        yield f"# TYPE {metric.name} {metric.kind}"
+    for labels, one in labelled.items():
+        if isinstance(one, Histogram):
+            yield from histogram_lines(metric.name, labels, one)
+        else:
+            yield sample(metric.name, labels, one)
+
+
+def histogram_lines(name: str, labels: str, histogram: Histogram) -> Iterator[str]:
+    """The many lines of a histogram."""
+    before = f"{labels}," if labels else ""
+    for bound, count in histogram.within():
+        yield sample(f"{name}_bucket", f'{before}le="{bound:g}"', count)
+    yield sample(f"{name}_bucket", f'{before}le="+Inf"', histogram.count)
+    yield sample(f"{name}_sum", labels, histogram.total)
+    yield sample(f"{name}_count", labels, histogram.count)
+
+
+def sample(name: str, labels: str, value: float) -> str:
+    """One line."""
+    return f"{name}{{{labels}}} {value}" if labels else f"{name} {value}"

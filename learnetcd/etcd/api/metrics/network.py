@@ -1,0 +1,110 @@
+"""Metrics of the network: gRPC calls of clients, and the traffic between members.
+
+Differs: the client traffic in `/metrics` counts a gateway call by its JSON. etcd counts the
+protobuf messages that its gateway translates it into.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+
+from learnetcd.core.member.cluster import name_of
+from learnetcd.core.wire.rpcpb.errors import Code
+from learnetcd.etcd.api.call import Call
+from learnetcd.etcd.api.meters import CallCounts, PeerCounts
+from learnetcd.etcd.api.metrics.exposition import Labelled, Metric, Reading
+
+CODE_NAMES = {code: code.name.title().replace("_", "") for code in Code} | {Code.OK: "OK"}
+"""As Go spells them: `DeadlineExceeded`."""
+
+
+def methods(call: Call) -> Iterator[tuple[str, CallCounts]]:
+    """The labels and the counts of each gRPC method."""
+    for (path, kind), counts in call.facts.meters.calls.items():
+        _, service, method = path.split("/")
+        yield f'grpc_method="{method}",grpc_service="{service}",grpc_type="{kind}"', counts
+
+
+def per_method(read: Callable[[CallCounts], Reading]) -> Callable[[Call], Labelled]:
+    """One reading for each gRPC method."""
+    return lambda call: {labels: read(counts) for labels, counts in methods(call)}
+
+
+def handled(call: Call) -> Labelled:
+    """Finished calls by status. Zeros are listed, or `rate()` would miss the first failure."""
+    return {
+        f'grpc_code="{name}",{labels}': counts.handled[code]
+        for labels, counts in methods(call)
+        for code, name in CODE_NAMES.items()
+    }
+
+
+def latencies(call: Call) -> Labelled:
+    """A histogram for each method, with `--metrics=extensive` only."""
+    return per_method(lambda one: one.duration)(call) if call.facts.extensive_metrics else {}
+
+
+def per_peer(label: str, read: Callable[[PeerCounts], Reading]) -> Callable[[Call], Labelled]:
+    """One reading for each other member; `label` is `To` or `From`."""
+    return lambda call: {
+        f'{label}="{name_of(peer)}"': read(counts)
+        for peer, counts in call.facts.meters.peers.items()
+    }
+
+
+def per_link(read: Callable[[Call, int], Reading]) -> Callable[[Call], Labelled]:
+    """One reading for each other member, labelled with both ends."""
+    return lambda call: {
+        f'Local="{name_of(call.member.id)}",Remote="{name_of(peer)}"': read(call, peer)
+        for peer in call.facts.meters.peers
+    }
+
+
+def send_failures(call: Call) -> Labelled:
+    """Undelivered messages, which `/v2/stats/leader` reports too."""
+    return {f'To="{name_of(to)}"': one.failed for to, one in call.facts.meters.followers.items()}
+
+
+# fmt: off
+METRICS = (
+    Metric("grpc_server_started_total", "counter",
+        "gRPC calls that began.",
+        per_method(lambda counts: counts.started)),
+    Metric("grpc_server_handled_total", "counter",
+        "gRPC calls that ended, by status.",
+        handled),
+    Metric("grpc_server_handling_seconds", "histogram",
+        "The latency of gRPC calls.",
+        latencies),
+    Metric("grpc_server_msg_received_total", "counter",
+        "Messages received in gRPC calls.",
+        per_method(lambda counts: counts.received)),
+    Metric("grpc_server_msg_sent_total", "counter",
+        "Messages sent in gRPC calls.",
+        per_method(lambda counts: counts.sent)),
+    Metric("etcd_network_client_grpc_received_bytes_total", "counter",
+        "Bytes of the messages from v3 clients.",
+        lambda call: sum(one.received_bytes for one in call.facts.meters.calls.values())),
+    Metric("etcd_network_client_grpc_sent_bytes_total", "counter",
+        "Bytes of the messages to v3 clients.",
+        lambda call: sum(one.sent_bytes for one in call.facts.meters.calls.values())),
+    Metric("etcd_network_peer_received_bytes_total", "counter",
+        "Bytes received from each peer.",
+        per_peer("From", lambda counts: counts.received_bytes)),
+    Metric("etcd_network_peer_sent_bytes_total", "counter",
+        "Bytes sent to each peer.",
+        per_peer("To", lambda counts: counts.sent_bytes)),
+    Metric("etcd_network_peer_sent_failures_total", "counter",
+        "Messages that could not be sent to each peer.",
+        send_failures),
+    Metric("etcd_network_peer_round_trip_time_seconds", "histogram",
+        "The round-trip time of probes to each peer.",
+        per_peer("To", lambda counts: counts.round_trip)),
+    Metric("etcd_network_active_peers", "gauge",
+        "Whether the link to a peer works: 1 if so, 0 if not.",
+        per_link(lambda call, peer: int(call.facts.connected_for_s(peer) > 0))),
+    Metric("etcd_network_disconnected_peers_total", "counter",
+        "How often the link to a peer broke.",
+        per_link(lambda call, peer: call.facts.meters.peers[peer].disconnections)),
+)
+# fmt: on

@@ -1,0 +1,77 @@
+"""Metrics of the v2 store and its HTTP API."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from learnetcd.core.store.statistics import EXPIRED, PREFIXES
+from learnetcd.etcd.api.call import Call
+from learnetcd.etcd.api.metrics.exposition import Labelled, Metric
+
+
+def store_counts(end: str) -> Callable[[Call], Labelled]:
+    """How often each write of the store succeeded, or failed."""
+
+    def read(call: Call) -> Labelled:
+        counters = call.member.store.statistics.counters
+        counts = {action: counters[f"{prefix}{end}"] for action, prefix in PREFIXES.items()}
+        return {f'action="{a}"': count for a, count in counts.items() if count and a != "get"}
+
+    return read
+
+
+def read_counts(end: str) -> Callable[[Call], Labelled]:
+    """How often a read of the store succeeded, or failed."""
+    return lambda call: {'action="get"': call.member.store.statistics.counters[f"gets{end}"]}
+
+
+def received(call: Call) -> Labelled:
+    """Requests about keys, by method."""
+    return {f'method="{method}"': count for method, count in call.facts.meters.received.items()}
+
+
+def failed(call: Call) -> Labelled:
+    """Those that were refused, by status and method."""
+    failures = call.facts.meters.failed
+    return {f'code="{status}",method="{method}"': n for (method, status), n in failures.items()}
+
+
+def succeeded(call: Call) -> Labelled:
+    """How long the others took, by method."""
+    return {f'method="{method}"': took for method, took in call.facts.meters.succeeded.items()}
+
+
+# fmt: off
+METRICS = (
+    Metric("etcd_debugging_store_expires_total", "counter",
+        "Keys whose time to live was over.",
+        lambda call: call.member.store.statistics.counters[EXPIRED]),
+    Metric("etcd_debugging_store_reads_failed_total", "counter",
+        "Reads that found nothing.",
+        read_counts("Fail")),
+    Metric("etcd_debugging_store_reads_total", "counter",
+        "Reads that found something.",
+        read_counts("Success")),
+    Metric("etcd_debugging_store_watch_requests_total", "counter",
+        "Watches that were asked for.",
+        lambda call: call.facts.meters.watches),
+    Metric("etcd_debugging_store_watchers", "gauge",
+        "Clients who watch.",
+        lambda call: len(call.member.watchers)),
+    Metric("etcd_debugging_store_writes_failed_total", "counter",
+        "Writes that were refused.",
+        store_counts("Fail")),
+    Metric("etcd_debugging_store_writes_total", "counter",
+        "Writes that were done.",
+        store_counts("Success")),
+    Metric("etcd_http_failed_total", "counter",
+        "Requests about keys that failed.",
+        failed),
+    Metric("etcd_http_received_total", "counter",
+        "Requests about keys.",
+        received),
+    Metric("etcd_http_successful_duration_seconds", "histogram",
+        "How long requests about keys took.",
+        succeeded),
+)
+# fmt: on
