@@ -17,6 +17,7 @@ from importlib import import_module
 from learnetcd.ctl import help as helps
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
+from learnetcd.ctl.explain import explained
 from learnetcd.ctl.failures import BAD_USAGE, NO_SUCH_VERB, CommandEnded
 from learnetcd.ctl.flags import Flag, Misused, Value, in_order, parse
 from learnetcd.ctl.settings import GLOBAL_FLAGS, settings
@@ -67,8 +68,6 @@ def carry_out_verb(
     chosen = settings(said, os.environ)
     call = Call(chosen, flags, arguments, EndpointClient(chosen), said)
     if chosen.explain:
-        from learnetcd.ctl.explain import explained  # here: few commands need it
-
         explained(call.client, partial(work, verb, call))
     else:
         work(verb, call)

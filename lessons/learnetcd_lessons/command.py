@@ -15,6 +15,8 @@ from pathlib import Path
 from learnetcd.cli import HintingParser, how_help_looks
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.simulator.language import acts, conditions
+from learnetcd_lessons.authoring.lint import lint, unshown
+from learnetcd_lessons.authoring.skeleton import begin_chapter
 from learnetcd_lessons.belief_test.command import run_beliefs, run_test
 from learnetcd_lessons.belief_test.paper import FORMS
 from learnetcd_lessons.certificate_command import run_certificate, run_verify
@@ -31,6 +33,7 @@ from learnetcd_lessons.grading import folder, member_file, results
 from learnetcd_lessons.grading.judging import RECORDING, judge
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import file_watch, messages, placement
+from learnetcd_lessons.terminal.pages import guide, played
 from learnetcd_lessons.terminal.wrap import fitted
 
 STORY = """\
@@ -157,10 +160,6 @@ def read(number: int, words: Sequence[str]) -> int:
     if args.text or not all(s.isatty() for s in (sys.stdin, sys.stdout, sys.stderr)):
         print(messages.chapter_text(chapter, None if here is None else Progress.read(here)))
         return 0
-    from learnetcd_lessons.terminal.pages import (
-        guide,
-        played,
-    )  # the screen takes a fifth of a second to import
     from learnetcd_tui.main import run_on_screen
 
     beginning = played(chapter.scene(chapter.scenes_played()[0]))
@@ -351,8 +350,6 @@ def run_acts(args: argparse.Namespace) -> int:
 
 def run_lint(args: argparse.Namespace) -> int:
     """Print the faults of one chapter, or of all."""
-    from learnetcd_lessons.authoring.lint import lint, unshown  # learners never need it
-
     checked = chapters() if args.number is None else (chapter_by_number(args.number),)
     faults = [fault for chapter in checked for fault in lint(chapter)]
     for fault in faults:
@@ -365,8 +362,6 @@ def run_lint(args: argparse.Namespace) -> int:
 
 def run_new(args: argparse.Namespace) -> int:
     """Write a chapter to fill in."""
-    from learnetcd_lessons.authoring.skeleton import begin_chapter
-
     for path in begin_chapter(args.number, args.name):
         print(f"  {path}")
     print(f"Look for TODO in these files. Then: learnetcd lesson lint {args.number}")

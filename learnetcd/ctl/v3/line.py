@@ -16,6 +16,7 @@ from learnetcd.ctl import help as helps
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.credentials import asked_for
+from learnetcd.ctl.explain import explained
 from learnetcd.ctl.failures import CommandEnded, Trouble
 from learnetcd.ctl.flags import Flag, Misused, Value
 from learnetcd.ctl.help import PROGRAM, SPOKEN_VERSION
@@ -67,8 +68,6 @@ def carry_out_verb(verb: Verb, said: dict[str, Value], arguments: Sequence[str])
     chosen = settings(said)
     call = Call(chosen, said, arguments, EndpointClient(chosen), said)
     if chosen.explain:
-        from learnetcd.ctl.explain import explained  # here: few commands need it
-
         explained(call.client, partial(work, verb, call))
     else:
         work(verb, call)

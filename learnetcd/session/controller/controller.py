@@ -27,6 +27,7 @@ from learnetcd.session.controller.score import Score
 from learnetcd.session.controller.target import Target
 from learnetcd.session.controller.view_state import Card, Source, Standing, ViewState, WhyAnswer
 from learnetcd.session.controller.words import delivers, own_names
+from learnetcd.session.figures.exports import Wish, export
 from learnetcd.session.predictions import Prediction
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
@@ -275,8 +276,6 @@ class Controller:
         step = self.session.view().step
         if step == 0 or not isinstance(self.session, Session):
             return ()
-        from learnetcd.session.figures.exports import Wish, export  # here: the start must be quick
-
         first = max(1, step - SPACE_TIME_STEPS)
         _, *rows = export(self.session, Wish("text", "space-time", first, step)).splitlines()
         return tuple(row for row in rows if row.strip())

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError, unknown_name
+from learnetcd.session.figures import exports
 
 if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
@@ -91,17 +92,12 @@ def content_of(controller: Controller, name: str, step: int) -> str:
     if name == FILM:
         assert controller.film is not None, "offered only where there is a screen"
         return controller.film(session.full(), step)
-    from learnetcd.session.figures.exports import (  # here: the screen must not wait for it
-        Wish,
-        export,
-    )
-
     form, picture = WISHES[name]
     first, of = max(1, step - LATEST + 1) if picture else 1, ""
     chosen = controller.chosen
     if picture == "causes" and chosen is not None and chosen.kind == "event":
         first, step, of = chosen.index, chosen.index, str(chosen.index)
-    return export(session, Wish(form, picture, first, step, of))
+    return exports.export(session, exports.Wish(form, picture, first, step, of))
 
 
 def free_path(controller: Controller, path: str) -> str:
