@@ -17,6 +17,7 @@ is a timer, a message comes from a socket, and a write ends in a file that must 
 | `local` | a cluster of processes on this machine |
 | `stepped` | real members that the user steps |
 
-Modules, in reading order: `clock`, `journal`, `failures`, `data_directory`, `waiting_client`,
-`group_commit`, `database`, `tokens`, `purging`, `gates`, `member_driver`, `notify`, `server`.
+Modules, in reading order: `clock`, `pacing`, `journal`, `failures`, `data_directory`,
+`waiting_client`, `group_commit`, `applier`, `database`, `tokens`, `purging`, `gates`,
+`member_driver`, `garbage`, `notify`, `server`.
 """

@@ -23,6 +23,7 @@ import trio
 
 from learnetcd.core.member import snapshots
 from learnetcd.core.member.inputs import DatabaseMeasured
+from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.entry import Snapshot
 from learnetcd.etcd.api.meters import Histogram
 from learnetcd.etcd.disk.bolt.reading import Reading
@@ -44,6 +45,8 @@ class V3Database:
         self._storage = driver.storage
         self._lock = trio.Lock()
         """Held by the task that writes."""
+        self._has_unswept = False
+        """Whether the last commit was made in the middle of a compaction."""
 
     async def keep_saving(self) -> None:
         """Save the v3 store whenever it has changed."""
@@ -51,12 +54,13 @@ class V3Database:
         while True:
             await trio.sleep(SAVE_S)
             if self.is_behind:
-                await self.save()
+                await self._commit()
 
     @property
     def is_behind(self) -> bool:
         """Whether the v3 store has changes that only the log has on disk."""
-        return self._driver.member.v3.store.consistent_index > self._storage.v3_index
+        applied_index = self._driver.member.v3.store.consistent_index
+        return self._has_unswept or applied_index > self._storage.v3_index
 
     def picture(self) -> Snapshot:
         """Both stores as they are now."""
@@ -65,13 +69,19 @@ class V3Database:
         return snapshots.picture(member, member.applied_index, term or 0)
 
     async def save(self) -> None:
-        """Bring the database up to what is applied now."""
+        """Bring the database up to what is applied now, and wait for a compaction in progress."""
+        await self._driver.until(lambda member: not member.v3.store.keys.is_compacting)
+        await self._commit()
+
+    async def _commit(self) -> None:
         async with self._lock:
+            self._has_unswept = self._driver.member.v3.store.keys.is_compacting
             await self._write(partial(self._storage.save_v3, self.picture()))
 
     async def save_snapshot(self, snapshot: Snapshot) -> None:
         """Save a snapshot, and the database with it."""
         async with self._lock:
+            self._has_unswept |= isinstance(snapshot.v3, Mvcc) and snapshot.v3.keys.is_compacting
             await self._write(partial(self._storage.save_snapshot, snapshot))
 
     async def defragment(self) -> None:
@@ -82,7 +92,7 @@ class V3Database:
 
     async def read(self) -> Reading:
         """The whole database, with all that is applied now. Close it in the end."""
-        await self.save()
+        await self._commit()
         return self._storage.read_database()
 
     async def _write(self, work: Callable[[], None], meter: Histogram | None = None) -> None:

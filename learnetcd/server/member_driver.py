@@ -11,6 +11,9 @@ as an input: see `group_commit` for the log, and `database` for snapshots and th
 **In order.** Effects stand in one queue and are carried out one after the other. An effect may
 cause the next input at once (`Apply` does); the effects of that input go to the end of the queue.
 
+**Never for long.** While the member computes, it sends no heartbeats. So large entries go through
+the `applier`, and the timer fires every millisecond while the member has a backlog.
+
 **A disk error ends the member.** A failed write leaves an unknown state, so the driver never
 retries.
 
@@ -23,10 +26,11 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import assert_never
+from typing import assert_never, cast
 
 import trio
 
+from learnetcd.core.member import v3_backlog
 from learnetcd.core.member.effects import (
     Apply,
     Effect,
@@ -41,7 +45,6 @@ from learnetcd.core.member.effects import (
     WriteWal,
 )
 from learnetcd.core.member.inputs import (
-    ApplyDue,
     CampaignAsked,
     Input,
     MessageReceived,
@@ -59,6 +62,7 @@ from learnetcd.core.raft.messages import Message
 from learnetcd.core.store.errors import RAFT_INTERNAL, EtcdError
 from learnetcd.etcd.api.meters import Meters
 from learnetcd.etcd.disk.storage import Storage
+from learnetcd.server.applier import Applier
 from learnetcd.server.clock import Clock
 from learnetcd.server.database import V3Database
 from learnetcd.server.gates import Gate, Gates
@@ -120,7 +124,10 @@ class MemberDriver:
         """What clients of the v3 API show in place of their passwords."""
         self._disk_use = disk_use or DiskUse()
         self._group_commit = GroupCommit(self, self.meters)
+        self._applier = Applier(self)
         self._clock = clock or Clock()
+        self._nap: trio.CancelScope | None = None
+        """The timer's sleep, while the member has no backlog. Cancelled when it gets one."""
         self._request_ids = request_ids
         self._clients: dict[int, WaitingClient] = {}
         self._held_requests: set[int] = set()
@@ -153,6 +160,8 @@ class MemberDriver:
                 self._queue.append(gate)
             self._queue.extend(effects)
             self._go_on()
+            if self._nap is not None and v3_backlog.is_pending(self.member):
+                self._nap.cancel()
             if self._awaited and not isinstance(input, RequestSubmitted):
                 self._wake_waiting_tasks()  # a request alone changes no condition
         except Exception as error:
@@ -186,7 +195,7 @@ class MemberDriver:
             case SyncWal():
                 self._group_commit.ask(effect.batch)
             case Apply():
-                self.gates.committed.then(partial(self._apply, effect.through), effect)
+                self.gates.committed.then(partial(self._applier.apply, effect.through), effect)
             case NotifyWatcher():
                 self._notify(effect)
                 return self.gates.answered
@@ -213,9 +222,6 @@ class MemberDriver:
                 assert_never(effect)
         return None
 
-    def _apply(self, through: int) -> None:
-        self.feed(ApplyDue(self.at, through), self.gates.applied)
-
     async def _save_snapshot(self, effect: SaveSnapshot) -> None:
         await self.database.save_snapshot(effect.snapshot)
         if effect.own:
@@ -236,8 +242,7 @@ class MemberDriver:
     def _notify_v3(self, notice: NotifyV3Watcher) -> None:
         client = self._client(notice.request_id, is_done=notice.done)
         if client is not None:
-            assert isinstance(client, V3Watcher), f"{client} does not watch keys of the v3 store"
-            client.responded(notice.response)
+            cast("V3Watcher", client).responded(notice.response)
 
     def _client(self, request_id: int, *, is_done: bool) -> WaitingClient | None:
         """The client of a request, unless it has gone; forgotten if this ends its request."""
@@ -285,6 +290,10 @@ class MemberDriver:
     def waits(self, request_id: int) -> bool:
         """Whether the client of this request is still there."""
         return request_id in self._clients
+
+    def is_catching_up(self, request_id: int) -> bool:
+        """Whether the member may still owe events to a v3 watcher."""
+        return self.member.v3.watchers.is_behind(request_id)
 
     async def ask(self, request: Request) -> Answer:
         """Send the member a request, and wait for the answer."""
@@ -350,7 +359,9 @@ class MemberDriver:
             self._read_wall_clock()
             self.meters.refresh_leader(self.member)
             wait_ms = tick_ms if deadline is None else min(deadline - now, tick_ms)
-            await self._clock.sleep(max(wait_ms, 1))
+            with trio.CancelScope() as nap:
+                self._nap = None if v3_backlog.is_pending(self.member) else nap
+                await self._clock.sleep(max(wait_ms, 1))
 
     def fire_timer(self) -> None:
         """A timer of the member has run out."""
@@ -367,9 +378,11 @@ class MemberDriver:
         """Drive the member until cancelled, or until it fails; `failure` has the error."""
         async with trio.open_nursery() as self._nursery:
             self._begin()
+            self._applier.is_paced = True
             begun.set()
             for work in (
                 self._keep_time,
+                self._applier.keep_applying,
                 self._group_commit.keep_syncing,
                 self._group_commit.keep_commit_index_synced,
                 self.database.keep_saving,

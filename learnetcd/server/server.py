@@ -12,7 +12,6 @@ Source: etcd 3.4 embed/etcd.go; pkg/osutil/interrupt_unix.go for the end by the 
 
 from __future__ import annotations
 
-import gc
 import os
 import resource
 import signal
@@ -52,6 +51,7 @@ from learnetcd.server.bootstrap.preflight import Cluster
 from learnetcd.server.clock import Clock
 from learnetcd.server.data_directory import Data, is_first_start, make_data, open_data
 from learnetcd.server.failures import log_failed_request
+from learnetcd.server.garbage import keep_collections_short
 from learnetcd.server.gates import Gates
 from learnetcd.server.http.client import HttpClient
 from learnetcd.server.http.explain_header import Explaining
@@ -82,16 +82,14 @@ PEER_ANSWER_S = 5
 TIMEOUT_MS = 5000
 """How long a write may take, in addition to two election timeouts (etcdserver/config.go,
 ReqTimeout)."""
+STEP_WORK = 2000
+"""How many records one step of the member may handle: about 10 ms of computing."""
 SWITCH_S = 0.0001
 """How long a thread waits for the running one. The thread that syncs must report the end of the
 sync. By default Python would let it wait 5 ms when there is much to do, longer than the disk
 takes."""
 RESERVED = 150
 """File descriptors that no client gets: for the log, snapshots, other members and late imports."""
-GARBAGE = 10_000
-"""Python looks for reference cycles after each 10,000 new objects instead of 700. We make hardly
-any cycles, and keep many objects, the log and the store: looking through them more often would only
-cost time."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -154,7 +152,7 @@ async def serve(
     """
     raise_file_limit()
     sys.setswitchinterval(SWITCH_S)
-    gc.set_threshold(GARBAGE, 10, 10)
+    keep_collections_short()
     files = files or RealFiles()
     settings = secured(settings)
     # Before our own ports are open: else members that start together would wait for each other.
@@ -331,6 +329,7 @@ def config_of(settings: Settings) -> Config:
         confirm_renewals=True,
         request_timeout_ms=TIMEOUT_MS + 2 * settings.election_timeout_ms,
         quota_bytes=quota_of(settings, profile),
+        step_work=STEP_WORK,
         max_txn_ops=settings.max_txn_ops,
         max_request_bytes=settings.max_request_bytes,
     )

@@ -67,13 +67,28 @@ def test_a_token_is_refused_when_the_password_has_changed(url):
     assert (status, said["error"]) == (401, "etcdserver: invalid auth token")
 
 
-@pytest.mark.parametrize("token", ["", "nonsense", "abc.1", "."])
-def test_a_watcher_without_a_right_is_told_so_in_its_stream(url, token):
+def cancel_reason(url, token):
     headers = {"Authorization": token} if token else {}
     status, said = asked(url, "watch", {"create_request": {"key": "YQ=="}}, **headers)
     assert status == 200
-    denied = "rpc error: code = PermissionDenied desc = etcdserver: permission denied"
-    assert said["result"]["cancel_reason"] == denied
+    return said["result"]["cancel_reason"]
+
+
+@pytest.mark.parametrize("token", ["nonsense", "abc.1", "."])
+def test_a_watcher_with_an_unknown_or_expired_token_learns_that_it_needs_a_new_one(url, token):
+    expected = "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token"
+    assert cancel_reason(url, token) == expected
+
+
+def test_a_watcher_without_a_token_learns_that_it_must_authenticate(url):
+    expected = "rpc error: code = InvalidArgument desc = etcdserver: user name is empty"
+    assert cancel_reason(url, "") == expected
+
+
+def test_a_watcher_of_a_known_user_without_the_permission_is_denied(url):
+    _, said = asked(url, "auth/authenticate", {"name": "alice", "password": "wonderland"})
+    expected = "rpc error: code = PermissionDenied desc = etcdserver: permission denied"
+    assert cancel_reason(url, said["token"]) == expected
 
 
 @pytest.mark.parametrize(

@@ -162,11 +162,12 @@ def add_bench_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "what",
         nargs="?",
-        choices=("core", "check", "http", "cluster", "class", "site"),
-        metavar="{core,check,http,cluster} | {class,site}",  # the cluster; the course
+        choices=("core", "check", "http", "cluster", "stalls", "class", "site"),
+        metavar="{core,check,http,cluster,stalls} | {class,site}",  # the cluster; the course
         default="core",
         help="core and simulator (default); the checks; a server or a cluster, compared with etcd; "
-        "a lecture with 500 students; the web pages in a browser",
+        "the longest stall under large requests; a lecture with 500 students; the web pages in a "
+        "browser",
     )
     parser.add_argument(
         "--site",
@@ -398,6 +399,7 @@ the students' pages of `learnetcd class` and the web pages of `learnetcd site`.
   learnetcd bench http --writes 1000000      also check that memory stays flat
   learnetcd bench http --against ../older    a server, compared with another version
   learnetcd bench cluster                    three members, compared with etcd: some minutes
+  learnetcd bench stalls                     how long one large request blocks a member
   learnetcd bench class                      500 students follow a lecture: some seconds
   learnetcd bench site --site etcd-course    web pages in headless Chromium: half a minute
   learnetcd bench --seeds 1000               repeat more runs: some minutes

@@ -119,7 +119,7 @@ class KeySpace:
 
     def in_range(self, keys: KeyRange, revision: int | None = None) -> list[KeyValue]:
         """All keys of a range as they were at a revision, or as they are now, in their order."""
-        newest = (record for _, record in self.newest.items(*keys))
+        newest = self.newest.values(keys.low, keys.high)
         if revision is None or revision == self.current_revision:
             return [record.kv for record in newest if record.kv.version]
         then = (self.back_to(revision, record) for record in newest)

@@ -95,6 +95,16 @@ class SortedMap(Generic[Key, Value]):
                 return
             at = 0
 
+    def values(self, low: Key, high: Key | None = None) -> list[Value]:
+        """The values that `items(low, high)` gives, copied a row at a time."""
+        first = bisect_right(self._starts, low)
+        last = len(self._rows) - 1 if high is None else bisect_right(self._starts, high)
+        found: list[Value] = []
+        for row in self._rows[first : last + 1]:
+            end = len(row.keys) if high is None else bisect_left(row.keys, high)
+            found += row.values[bisect_left(row.keys, low) : end]
+        return found
+
     def count(self, low: Key, high: Key | None = None) -> int:
         """How many keys `items(low, high)` gives, found without visiting them."""
         first = bisect_right(self._starts, low)

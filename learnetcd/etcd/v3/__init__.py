@@ -9,7 +9,8 @@
 The messages themselves are in `learnetcd/core/wire/rpcpb/`, and so are the errors.
 
 Pages, in reading order: `services` (the table of all calls), `frames`, `headers` (a call of gRPC);
-`message_json`, `gateway` (the same in JSON), `refusals` (its errors, as a client reads them);
+`message_json`, `gateway` (the same in JSON), `pieces` (of a large response, in both encodings),
+`refusals` (its errors, as a client reads them);
 `state` (what a member says of itself and of its cluster); `membership` (changes of that);
 `fragments` (of a large response to a watcher); `request_lines` (a request for curl and etcdctl);
 `lock_queue` (the keys of locks and elections).

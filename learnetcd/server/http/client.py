@@ -19,8 +19,9 @@ Left out: redirects, cookies, compression. Members need none of them.
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import asynccontextmanager, contextmanager
+from dataclasses import dataclass
 from functools import partial
 from typing import Self
 from urllib.parse import urlsplit
@@ -67,6 +68,18 @@ class OutOfFiles(NotAsked):
     """This process may open no more connections."""
 
 
+@dataclass(frozen=True, slots=True)
+class StreamedBody:
+    """A request body that is produced while it is sent, and is never in memory as a whole."""
+
+    size: int
+    next_piece: Callable[[], Awaitable[bytes]]
+    """Returns b"" after the last piece."""
+
+    def __len__(self) -> int:
+        return self.size
+
+
 class ClientConnection:
     """One connection to one server, and the answer that is being read."""
 
@@ -89,7 +102,7 @@ class ClientConnection:
         method: str,
         path: str,
         headers: Mapping[str, str],
-        body: bytes = b"",
+        body: bytes | StreamedBody = b"",
         moved: Callable[[], None] = lambda: None,
     ) -> HttpResponse:
         """Send a request, and wait for the head of the answer; `piece` gives the rest.
@@ -102,16 +115,21 @@ class ClientConnection:
         if body or method not in {"GET", "HEAD"}:
             lines.append(f"Content-Length: {len(body)}")
         head = "\r\n".join(lines) + "\r\n\r\n"
-        rest = memoryview(body)[SENT_BYTES:]  # a large body is not copied
+        first = b"" if isinstance(body, StreamedBody) else body
         with errors_as_no_answer():
-            await self._stream.send_all(head.encode("latin-1") + body[:SENT_BYTES])
+            await self._stream.send_all(head.encode("latin-1") + first[:SENT_BYTES])
             moved()
-            for begin in range(0, len(rest), SENT_BYTES):
-                await self._stream.send_all(rest[begin : begin + SENT_BYTES])
-                moved()
+            await self._send(memoryview(first)[SENT_BYTES:], moved)
+            while isinstance(body, StreamedBody) and (piece := await body.next_piece()):
+                await self._send(memoryview(piece), moved)
         while not self._answer.has_head:
             await self._read_more()
         return HttpResponse(self._answer.status, self._answer.headers)
+
+    async def _send(self, data: memoryview, moved: Callable[[], None]) -> None:
+        for begin in range(0, len(data), SENT_BYTES):
+            await self._stream.send_all(data[begin : begin + SENT_BYTES])
+            moved()
 
     async def piece(self) -> bytes:
         """The next piece of the body, as soon as it is there; b"" after the last one."""
@@ -192,7 +210,7 @@ class HttpClient:
         method: str,
         path: str,
         headers: Mapping[str, str] | None = None,
-        body: bytes = b"",
+        body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> HttpResponse:
         """Send a request, and read the whole answer; `NoAnswer` if there is none.
@@ -236,7 +254,7 @@ class HttpClient:
         method: str,
         path: str,
         headers: Mapping[str, str],
-        body: bytes,
+        body: bytes | StreamedBody,
         moved: Callable[[], None],
     ) -> HttpResponse:
         try:

@@ -33,6 +33,7 @@ from learnetcd.server.http import writer
 from learnetcd.server.http.buffered_socket import BufferedSocket
 from learnetcd.server.http.pending_request import PendingRequest
 from learnetcd.server.http.reader import HttpReader, NotHttp, Received, SpeaksHttp2
+from learnetcd.server.pacing import pace
 
 if TYPE_CHECKING:
     from learnetcd.server.http.server import HttpServer
@@ -279,6 +280,19 @@ class Connection:
             return
         assert self._received is not None, "a piece without a request"
         self._send(writer.chunk(piece) if self._received.may_have_chunks else piece)
+
+    async def write_large(self, parts: list[bytes]) -> None:
+        """Send one large piece of a streamed response, part by part."""
+        if self._received is not None and self._received.may_have_chunks:
+            parts = [b"%x\r\n" % sum(map(len, parts)), *parts, b"\r\n"]
+        try:
+            for part in parts:
+                self._send(part)
+                await self.taken()
+                await pace()
+        except trio.Cancelled:
+            self.close()  # nothing can follow half a chunk
+            raise
 
     def finish(self) -> None:
         """End a streamed response."""

@@ -20,6 +20,8 @@ Source: etcd 3.4 etcdserver/api/rafthttp/peer.go, stream.go, pipeline.go, snapsh
 from __future__ import annotations
 
 from contextlib import suppress
+from functools import partial
+from itertools import chain
 from typing import Protocol
 
 import trio
@@ -47,6 +49,7 @@ from learnetcd.server.http.client import (
     NoAnswer,
     NotBelieved,
     OutOfFiles,
+    StreamedBody,
 )
 
 POSTS_AT_A_TIME = 4
@@ -241,14 +244,17 @@ class Link:
             self._host.snapshot_reported(self.member_id, delivered)
 
     async def _install(self, install: InstallSnapshot) -> bool:
-        """Send a snapshot, and the database with the v3 store."""
+        """Send a snapshot, and stream the database with the v3 store after it."""
         with await self._host.database() as reading:
-            # In a thread, because both may be large.
-            body = await trio.to_thread.run_sync(delivery.packed, install, reading.copy())
-        return await self._post("/raft/snapshot", "application/octet-stream", body, STILL_S)
+            # In threads: the v2 store may be large, and the database is read from the disk.
+            message = await trio.to_thread.run_sync(delivery.packed, install, ())
+            pieces = chain([message], reading.copy())
+            next_piece = partial(trio.to_thread.run_sync, lambda: next(pieces, b""))
+            body = StreamedBody(len(message) + reading.size, next_piece)
+            return await self._post("/raft/snapshot", "application/octet-stream", body, STILL_S)
 
     async def _post(
-        self, path: str, content_type: str, body: bytes, still_s: float = SILENCE_S
+        self, path: str, content_type: str, body: bytes | StreamedBody, still_s: float = SILENCE_S
     ) -> bool:
         headers = {"Content-Type": content_type, **self._local.headers()}
         try:

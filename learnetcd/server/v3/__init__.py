@@ -12,6 +12,6 @@
 | a call | `call` `service` `grpc_call` `keepalive` `header_cache` `http2` `grpc_connection` |
 | | `gateway` `capture` |
 | its answer | `member_requests` `callers` `accounts` `leases` `watch` `member_watch` |
-| | `lock_waiters` `lock_service` `members` `maintenance` `health` `handlers` |
+| | `lock_waiters` `lock_service` `members` `large_reads` `maintenance` `health` `handlers` |
 | without a client | `compacting` forgets old revisions |
 """

@@ -30,10 +30,12 @@ from learnetcd.etcd.api.story import Story
 from learnetcd.etcd.v3 import gateway
 from learnetcd.etcd.v3.frames import too_large
 from learnetcd.etcd.v3.message_json import BadJson, all_from_json, to_json
+from learnetcd.etcd.v3.pieces import is_large, json_pieces
 from learnetcd.etcd.v3.services import Method, path_of, unknown
 from learnetcd.server.http.connection import Connection, Stream
 from learnetcd.server.http.explain_header import REQUEST_HEADER, Explaining
 from learnetcd.server.http.server import HttpServer
+from learnetcd.server.pacing import pace
 from learnetcd.server.v3.call import Call, read_aside, status_of
 from learnetcd.server.v3.service import Service
 from learnetcd.server.waiting_client import ON_QUESTION
@@ -155,8 +157,7 @@ class JsonCall(Call):
         if self._scope.cancel_called:  # perhaps a moment after the handler was done
             status = self._ended_by
         self._counts.note_end(status, trio.current_time() - began)
-        if self.explaining is not None:
-            self._headers = (*self._headers, *self.explaining.header(self._stories))
+        self._end_stories()
         if status is None:
             return
         if self._response is not None:
@@ -174,9 +175,23 @@ class JsonCall(Call):
         await read_aside(self._read, self._body, self._server.slow_workers)
         self._counts.note_received(len(self._body), len(self._requests))
         answer = await self._service.handlers[self._method.path](self)
-        if answer is not None:
+        if answer is not None and is_large(answer):
+            await self._stream(answer)
+        elif answer is not None:
             self._response = to_json(answer).encode()
             self._counts.note_sent(len(self._response))
+
+    async def _stream(self, answer: Message) -> None:
+        """Send the only response of a call while it is being encoded."""
+        self._end_stories()
+        self._begin_once()
+        size = 0
+        for piece in json_pieces(answer):
+            self._connection.write(piece)
+            size += len(piece)
+            await self._connection.taken()
+            await pace()
+        self._counts.note_sent(size)
 
     def _read(self, body: bytes) -> None:
         """Keep the requests of a body up to an unreadable one; `Refused` if that is the first."""
@@ -196,6 +211,12 @@ class JsonCall(Call):
     def _begin_story(self, request_id: int, request: Request) -> None:
         assert self.explaining is not None, "the client wants none"
         self._stories.append(self.explaining.begin(request))
+
+    def _end_stories(self) -> None:
+        """Add the explanation to the headers, once."""
+        explaining, self.explaining = self.explaining, None
+        if explaining is not None:
+            self._headers = (*self._headers, *explaining.header(self._stories))
 
     def _head(self, body: bytes = b"") -> HttpResponse:
         return HttpResponse(200, (*self._headers, responses.JSON, FROM_GRPC), body)
@@ -220,11 +241,26 @@ class JsonCall(Call):
 
     async def send(self, answer: Message) -> None:
         """Send a line, when the client has taken those before it."""
+        if is_large(answer):
+            await self._send_large(answer)
+            return
         line = f'{{"result":{to_json(answer)}}}\n'.encode()
         self._begin_once()
         self._connection.write(line)
         self._counts.note_sent(len(line))
         await self._connection.taken()
+        await pace()
+
+    async def _send_large(self, answer: Message) -> None:
+        """Send a long line as one chunk, too: some clients parse each chunk by itself."""
+        parts = [b'{"result":']
+        for piece in json_pieces(answer):
+            parts.append(piece)
+            await pace()
+        parts.append(b"}\n")
+        self._begin_once()
+        await self._connection.write_large(parts)
+        self._counts.note_sent(sum(map(len, parts)))
 
     def end(self, status: Status | None = None) -> None:
         """End the call before its handler does; without a status, the client has left it."""

@@ -22,8 +22,10 @@ from learnetcd.core.wire.protobuf import Malformed
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 from learnetcd.etcd.api.meters import CallCounts
-from learnetcd.etcd.v3.frames import FrameReader, framed
+from learnetcd.etcd.v3.frames import HEAD, FrameReader, framed
+from learnetcd.etcd.v3.pieces import encode_into, is_large
 from learnetcd.etcd.v3.services import Method
+from learnetcd.server.pacing import pace
 from learnetcd.server.v3.call import Call, read_aside
 
 if TYPE_CHECKING:
@@ -139,9 +141,23 @@ class GrpcCall(Call):
 
     async def write(self, answer: Message) -> None:
         """Like `send`, but the last bytes leave only with the connection's next `flush`."""
+        if is_large(answer):
+            await self._write_large(answer)
+            return
         data = answer.encode()
         await self._connection.write(self, framed(data))
         self.counts.note_sent(len(data))
+
+    async def _write_large(self, answer: Message) -> None:
+        """Encode and write a response in pieces, so that the member keeps working."""
+        pieces: list[bytes] = []
+        for _ in encode_into(pieces, answer):
+            await pace()
+        size = sum(map(len, pieces))
+        for piece in (HEAD.pack(0, size), *pieces):
+            await self._connection.write(self, piece)
+            await pace()
+        self.counts.note_sent(size)
 
     def end(self, status: Status | None = None) -> None:
         """End the call before its handler does; without a status, the client has left it."""

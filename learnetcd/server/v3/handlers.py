@@ -38,6 +38,7 @@ from learnetcd.server.v3.accounts import AccountService
 from learnetcd.server.v3.call import Call, Handler
 from learnetcd.server.v3.callers import Callers
 from learnetcd.server.v3.health import check_health, watch_health
+from learnetcd.server.v3.large_reads import LargeReads
 from learnetcd.server.v3.leases import keep_alive, time_to_live
 from learnetcd.server.v3.maintenance import (
     compact,
@@ -48,7 +49,6 @@ from learnetcd.server.v3.maintenance import (
     snapshot,
     status,
 )
-from learnetcd.server.v3.member_requests import ask
 from learnetcd.server.v3.members import change_members, list_members, promote
 from learnetcd.server.v3.watch import watch
 
@@ -87,6 +87,7 @@ class V3Api:
         self._driver = driver
         self._callers = Callers(driver, certificates_count=facts.client_certificates_count)
         accounts = AccountService(driver, self._callers, facts.passwords, workers)
+        self._large_reads = LargeReads(driver)
         self._led: set[Call] = set()
         """Streams that shall end without a leader."""
         handlers: dict[str, Handler] = {
@@ -183,7 +184,7 @@ class V3Api:
         is_fresh = isinstance(request, RangeRequest) and not request.serializable
         if is_fresh and state.is_learner(self._driver.member):
             raise Refused(NOT_FOR_LEARNERS)
-        return await ask(self._driver, request, await self._callers.of(call))
+        return await self._large_reads.ask(request, await self._callers.of(call))
 
 
 def has_leader_or_is_late(until_ms: int, member: Member) -> bool:

@@ -17,8 +17,10 @@ Source: etcd 3.4 etcdserver/api/v3rpc/watch.go; mvcc/watchable_store.go (a slow 
 
 from __future__ import annotations
 
+import math
 from collections import deque
 from dataclasses import replace
+from functools import partial
 from typing import assert_never
 
 import trio
@@ -28,7 +30,7 @@ from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.account_rules import Caller
 from learnetcd.core.mvcc.errors import EMPTY_WATCH
 from learnetcd.core.store.event import Event
-from learnetcd.core.wire.rpcpb.errors import PERMISSION_DENIED, Refused
+from learnetcd.core.wire.rpcpb.errors import Refused, Status
 from learnetcd.core.wire.rpcpb.watch import (
     WatchCancelRequest,
     WatchCreateRequest,
@@ -37,7 +39,10 @@ from learnetcd.core.wire.rpcpb.watch import (
     WatchResponse,
 )
 from learnetcd.etcd.v3.fragments import fragments
+from learnetcd.etcd.v3.frames import AROUND_REQUEST
+from learnetcd.etcd.v3.pieces import is_large
 from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.pacing import pace
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Callers
 from learnetcd.server.v3.member_requests import response_in, why_not
@@ -48,13 +53,24 @@ PROGRESS_S = 10 * 60
 """How often a watcher hears how far the store is, if it wants to and nothing else happens."""
 NO_WATCHER = -1
 DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream"
-DENIED = f"rpc error: code = PermissionDenied desc = {PERMISSION_DENIED.message}"
-"""Also for a client that has not said who it is, or has a token that is not accepted."""
+RECHECK_S = 0.01
+"""How often a stream that owes a progress response checks whether its watchers have caught up."""
 
 
 async def watch(driver: MemberDriver, callers: Callers, call: Call) -> None:
     """Serve a stream, until the client leaves."""
     await WatchStream(driver, callers, call).run()
+
+
+def cancel_reason(status: Status) -> str:
+    """Why a watcher is rejected, in the words of a Go error.
+
+    Clients read it: a new token helps after `Unauthenticated`, but not after `PermissionDenied`.
+    """
+    if status == EMPTY_WATCH:
+        return status.message
+    code = status.code.name.title().replace("_", "")
+    return f"rpc error: code = {code} desc = {status.message}"
 
 
 class WatchStream:
@@ -66,6 +82,8 @@ class WatchStream:
         self._callers = callers
         self._call = call
         self._watchers: dict[int, Watcher] = {}
+        self.paused: deque[Watcher] = deque()
+        """Watchers that have left the member because the client is slow."""
         self._next_id = 0
         self._unsent: deque[WatchResponse] = deque()
         self._has_work = trio.Event()
@@ -81,8 +99,10 @@ class WatchStream:
                 nursery.start_soon(self._keep_telling_progress)
                 await self._keep_sending()
         finally:
-            for watcher in self._watchers.values():
-                watcher.leave()
+            with trio.CancelScope(shield=True):
+                for watcher in list(self._watchers.values()):
+                    watcher.leave()
+                    await pace()
         if self._refused is not None:
             raise self._refused
 
@@ -93,6 +113,7 @@ class WatchStream:
             async for request in self._call:
                 assert isinstance(request, WatchRequest), f"{request} is no request to watch"
                 await self._take(request)
+                await pace()
         except Refused as refused:
             self._refused = refused
             stream.cancel()
@@ -119,8 +140,8 @@ class WatchStream:
             return
         try:
             caller = await self._callers.of(self._call)
-        except Refused:
-            self.refuse(DENIED)
+        except Refused as refused:
+            self.refuse(cancel_reason(refused.status))
             return
         watcher = self._watchers[watch_id] = Watcher(self, watch_id, request, caller)
         watcher.join()
@@ -171,19 +192,35 @@ class WatchStream:
     async def _keep_sending(self) -> None:
         while True:
             while self._unsent:
-                response = self._unsent.popleft()
-                watcher = self._watchers.get(response.watch_id)
-                is_cut = watcher is not None and watcher.request.fragment
-                for part in fragments(response) if is_cut else (response,):
-                    await self._call.send(part)
-            for watcher in [one for one in self._watchers.values() if one.is_behind]:
-                watcher.join()
-            if self._owes_progress and not self._unsent:
+                await self._send(self._unsent.popleft())
+                if self._unsent:
+                    await pace()
+            while self.paused and not self.is_full:
+                watcher = self.paused.popleft()
+                if self._watchers.get(watcher.id) is watcher:  # if not, it was cancelled
+                    watcher.join()
+                    await pace()
+            if self._owes_progress and not self._unsent and self._has_caught_up():
                 self._owes_progress = False
                 self._say(WatchResponse(watch_id=NO_WATCHER))
             if not self._unsent:
                 self._has_work = trio.Event()
-                await self._has_work.wait()
+                with trio.move_on_after(RECHECK_S if self._owes_progress else math.inf):
+                    await self._has_work.wait()
+
+    async def _send(self, response: WatchResponse) -> None:
+        watcher = self._watchers.get(response.watch_id)
+        parts = [response]
+        if watcher is not None and watcher.request.fragment:
+            largest = self.driver.member.config.max_request_bytes + AROUND_REQUEST
+            cut = partial(list, fragments(response, largest))
+            parts = await trio.to_thread.run_sync(cut) if is_large(response) else cut()
+        for part in parts:
+            await self._call.send(part)
+
+    def _has_caught_up(self) -> bool:
+        """Whether all watchers have their events up to the current revision."""
+        return all(watcher.is_synced for watcher in self._watchers.values())
 
     # -- progress -----------------------------------------------------------------------------
 
@@ -191,9 +228,11 @@ class WatchStream:
         while True:
             await trio.sleep(PROGRESS_S)
             for watcher in list(self._watchers.values()):
-                if watcher.request.progress_notify and not (watcher.is_busy or watcher.is_behind):
+                is_quiet = watcher.is_synced and not watcher.is_busy
+                if is_quiet and watcher.request.progress_notify:
                     self._say(WatchResponse(watch_id=watcher.id))
                 watcher.is_busy = False
+                await pace()
 
 
 class Watcher:
@@ -205,8 +244,6 @@ class Watcher:
         """It begins to watch by `join`."""
         self.id = watch_id
         self.request = request
-        self.is_behind = False
-        """Whether it has left the member because its client is slow."""
         self.is_busy = False
         """Whether it had events lately."""
         self._stream = stream
@@ -217,10 +254,15 @@ class Watcher:
         self._next_revision = request.start_revision
         """The first revision whose events it has not had."""
 
+    @property
+    def is_synced(self) -> bool:
+        """Whether the member has passed on all its events up to the current revision."""
+        driver = self._stream.driver
+        return driver.waits(self._request_id) and not driver.is_catching_up(self._request_id)
+
     def join(self) -> None:
         """Let the member tell the events from now on, and those that were missed."""
         driver = self._stream.driver
-        self.is_behind = False
         self._request_id = driver.next_request_id()
         request = replace(self.request, start_revision=self._next_revision)
         driver.submit(self._request_id, V3Request(request, self._caller), self)
@@ -233,8 +275,7 @@ class Watcher:
         """Take the member's answer: it watches, or there can't be such a watcher."""
         if answer.outcome is not Outcome.WAITING:
             self._stream.forget(self.id)
-            status = why_not(answer)
-            reason = status.message if status == EMPTY_WATCH else DENIED
+            reason = cancel_reason(why_not(answer))
             self._stream.refuse(reason, self.id if self._is_known else NO_WATCHER)
         elif not self._is_known:
             self._is_known = True
@@ -259,7 +300,7 @@ class Watcher:
         assert last is not None, "an event has a key"
         self._next_revision = last.mod_revision + 1
         if self._stream.is_full:
-            self.is_behind = True
+            self._stream.paused.append(self)
             self.leave()
 
 

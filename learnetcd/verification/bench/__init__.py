@@ -4,12 +4,13 @@
     learnetcd bench check   the model checker and the swarm: transitions and events a second
     learnetcd bench class   a lecture: how soon 500 students see a step
     learnetcd bench http    a real server beside a real etcd: requests a second, watchers, start
+    learnetcd bench stalls  how long one large request blocks a member, and how long etcd
     learnetcd bench site    the web pages: how soon a student sees a cluster, and breaks it
 
 Ratios come first, because they are about the same on every machine. A figure that misses its goal
 says so.
 
 Pages, in reading order: `figure`, `core`, `checks`, `load`, `grpc_load`, `servers`, `http`,
-`watchers`, `proxy`, `lock`, `v3_keys`, `versions`, `failover`, `cluster`, `students`, `site`,
-`benches`.
+`watchers`, `proxy`, `lock`, `v3_keys`, `versions`, `failover`, `cluster`, `stalls`, `students`,
+`site`, `benches`.
 """

@@ -22,6 +22,10 @@ def run(args: Namespace) -> int:
         from learnetcd.verification.bench import cluster
 
         return cluster.run(args)
+    if args.what == "stalls":
+        from learnetcd.verification.bench import stalls
+
+        return stalls.run(args)
     if args.what == "site":
         from learnetcd.verification.bench import site
 

@@ -39,6 +39,7 @@ ON_A_CONNECTION = 100
 DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
 END_STREAM = ACK = 1
 END_HEADERS = 4
+INITIAL_WINDOW_SIZE = 4
 GREETING = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 WINDOW = pack(">I", (1 << 31) - 1 - 65_535)
 """The server may send so much more in all: enough for any turn."""
@@ -52,11 +53,12 @@ def frame(kind: int, flags: int, stream: int, content: bytes = b"") -> bytes:
 class Client:
     """One connection."""
 
-    def __init__(self, port: int, method: str, key: str) -> None:
-        """Connect, and prepare the bytes of the calls."""
+    def __init__(self, port: int, method: str, key: str, request: Message | None = None) -> None:
+        """Connect, and prepare the bytes of the calls: `request`, or the usual one for the key."""
         self.socket: socket.socket = connect(port)
-        self.socket.sendall(GREETING + frame(SETTINGS, 0, 0) + frame(WINDOW_UPDATE, 0, 0, WINDOW))
-        message = CALLS[method](key.encode()).encode()
+        settings = frame(SETTINGS, 0, 0, pack(">H", INITIAL_WINDOW_SIZE) + WINDOW)
+        self.socket.sendall(GREETING + settings + frame(WINDOW_UPDATE, 0, 0, WINDOW))
+        message = (request or CALLS[method](key.encode())).encode()
         self._message = b"\0" + pack(">I", len(message)) + message
         self._names = [
             (":method", "POST"),
@@ -149,6 +151,19 @@ def put(port: int, key: str) -> None:
     client.call()
     heard([client], 1)
     client.socket.close()
+
+
+def call(port: int, request: RangeRequest) -> None:
+    """Read keys once, however many there are."""
+    client = Client(port, "KV/Range", "", request)
+    client.call()
+    pieces, is_done = 0, False
+    while not is_done:
+        for kind, flags in client.frames():
+            pieces += kind == DATA
+            is_done |= kind == HEADERS and bool(flags & END_STREAM)
+    client.socket.close()
+    assert pieces, "the request was refused"
 
 
 if __name__ == "__main__":

@@ -28,6 +28,9 @@ def test_it_holds_what_a_dict_would_hold_and_forks_stay_as_they_were(steps, low,
     assert len(tried) == len(model)
     within = [(key, value) for key, value in sorted(model.items()) if low <= key < high]
     assert list(tried.items(low, high)) == within
+    assert tried.values(low, high) == [value for _, value in within]
+    assert tried.count(low, high) == len(within)
+    assert tried.count(low) == len(tried.values(low)) == sum(key >= low for key in model)
     for fork, then in forks:
         assert list(fork.items(-1)) == sorted(then.items())
         for key, value in tried.changes_since(fork):

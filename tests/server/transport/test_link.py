@@ -13,12 +13,14 @@ from learnetcd.core.store.store import Store
 from learnetcd.etcd.disk.backend import Bytes
 from learnetcd.etcd.disk.bolt.meta import newest_meta
 from learnetcd.etcd.disk.bolt.reading import Reading
+from learnetcd.etcd.peer import delivery
 from learnetcd.etcd.peer.handshake import Local
 from learnetcd.etcd.peer.streams import StreamKind
 from learnetcd.server import journal
 from learnetcd.server.http.client import HttpClient
 from learnetcd.server.transport import link as links
 from learnetcd.server.transport.link import MOST_UNSENT_PIECES, MOST_WAITING_POSTS, Link
+from tests.server.in_process import eventually
 
 
 class Host:
@@ -100,6 +102,44 @@ def test_a_member_without_file_descriptors_says_so(monkeypatch):
     monkeypatch.setattr(journal, "warn_rarely", warn)
     trio.run(play)
     assert warned[0].startswith("can't connect to another member: Out of file descriptors")
+
+
+def test_a_snapshot_is_sent_while_its_database_is_still_being_read():
+    received = bytearray()
+    install = InstallSnapshot(1, 2, 3, replace(bootstrap.NOTHING, state=Store()))
+
+    class Database(Reading):
+        size = 10
+
+        def copy(self):
+            yield b"first"
+            trio.from_thread.run(eventually, lambda: received.endswith(b"first"))
+            yield b"later"
+
+    async def database():
+        return Database(Bytes(b""), "", newest_meta(Bytes(b"")))
+
+    async def receive(stream):
+        if (start := await stream.receive_some()).startswith(b"POST /raft/snapshot "):
+            received.extend(start)
+            while not received.endswith(b"later"):
+                received.extend(await stream.receive_some())
+            await stream.send_all(b"HTTP/1.1 204 No Content\r\n\r\n")
+
+    async def play():
+        async with HttpClient(30) as client, trio.open_nursery() as nursery:
+            (listener,) = await nursery.start(partial(trio.serve_tcp, receive, 0, host="127.0.0.1"))
+            host, link = a_link(f"http://127.0.0.1:{listener.socket.getsockname()[1]}", client)
+            host.database = database
+            nursery.start_soon(link.run)
+            link.send(install)
+            await eventually(lambda: host.delivered)
+            nursery.cancel_scope.cancel()
+
+    trio.run(play)
+    head, _, body = received.partition(b"\r\n\r\n")
+    assert body == delivery.packed(install, [b"firstlater"])
+    assert head.endswith(b"Content-Length: %d" % len(body))
 
 
 @pytest.mark.parametrize(("still_s", "delivered"), [(30, True), (0.1, False)])

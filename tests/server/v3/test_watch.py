@@ -53,6 +53,12 @@ class Driver:
     def cancel(self, request_id: int) -> None:
         self.watchers.pop(request_id, None)
 
+    def waits(self, request_id: int) -> bool:
+        return request_id in self.watchers
+
+    def is_catching_up(self, request_id: int) -> bool:
+        return False
+
     def put(self, revision: int) -> None:
         """Tell all watchers of a new value."""
         event = Event(kv=KeyValue(b"b", mod_revision=revision))

@@ -1,0 +1,120 @@
+"""The applier: lets committed entries through to the store, without blocking the event loop.
+
+    committed   5 put    6 put    7 delete 100,000 keys          8 put
+    applied     ApplyDue(6)       in a thread, on a fork ...     ApplyDue(8)
+                                  ApplyDue(7, prepared)
+
+Usually all committed entries are applied at once. If they need more than `config.step_work`, they
+are applied in batches, and the member sends heartbeats in between. A single entry that needs more
+is executed in a thread (`core.member.v3_execution`). Later entries wait for it, as in etcd.
+
+Source: etcd 3.4 etcdserver/server.go, run: entries are applied outside the Raft goroutine.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import trio
+
+from learnetcd.core.member.command import decode_command
+from learnetcd.core.member.inputs import ApplyDue
+from learnetcd.core.member.v3_execution import Execution, execute
+from learnetcd.core.member.v3_request import V3Command
+from learnetcd.core.mvcc import work
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.raft.entry import Entry
+from learnetcd.core.wire.rpcpb.kv import CompactionRequest
+
+if TYPE_CHECKING:
+    from learnetcd.server.member_driver import MemberDriver
+
+LARGE_PAYLOAD = 1 << 16
+"""From this many bytes on, even decoding an entry may take long."""
+
+
+class Applier:
+    """Applies the committed entries of one member."""
+
+    def __init__(self, driver: MemberDriver) -> None:
+        """It belongs to the member of this driver."""
+        self._driver = driver
+        self._through = 0
+        """The last entry that may be applied."""
+        self._has_more = trio.Event()
+        """Set while the task `keep_applying` is in charge."""
+        self.is_paced = False
+        """False during startup: the member has no duties until it has replayed its log."""
+
+    def apply(self, through: int) -> None:
+        """Apply the entries up to an index: one batch now, and the rest later."""
+        self._through = through
+        if self._has_more.is_set():
+            return
+        last = self._end_of_batch() if self.is_paced else through
+        if last < through:
+            self._has_more.set()
+        if last >= min(through, self._driver.member.apply_queue.start):
+            self._feed(last)
+
+    async def keep_applying(self) -> None:
+        """Apply what `apply` has left, until cancelled."""
+        driver = self._driver
+        while True:
+            await self._has_more.wait()
+            while driver.failure is None and driver.member.apply_queue.start <= self._through:
+                try:
+                    await self._apply_next()
+                except Exception as error:
+                    driver.fail(error)
+                await trio.lowlevel.checkpoint()
+            self._has_more = trio.Event()
+
+    async def _apply_next(self) -> None:
+        """Apply one batch, or one large entry."""
+        member, last = self._driver.member, self._end_of_batch()
+        if last >= member.apply_queue.start:
+            self._feed(last)
+            return
+        entry, fork = member.apply_queue[last + 1], member.v3.store.fork()
+        prepared = await trio.to_thread.run_sync(prepare, fork, entry, abandon_on_cancel=True)
+        self._feed(entry.index, prepared)  # the member ignores it if a snapshot came meanwhile
+
+    def _end_of_batch(self) -> int:
+        """The index of the last entry that fits into one step."""
+        member = self._driver.member
+        queue, limit = member.apply_queue, member.config.step_work
+        total = 0
+        for index in range(queue.start, self._through + 1):
+            total += work_of(member.v3.store, queue[index], limit)
+            if total > limit:
+                return index - 1
+        return self._through
+
+    def _feed(self, through: int, prepared: Execution | None = None) -> None:
+        driver = self._driver
+        driver.feed(ApplyDue(driver.at, through, prepared), driver.gates.applied)
+
+
+def work_of(store: Mvcc, entry: Entry, limit: int) -> int:
+    """The units of work for an entry; any number above `limit` if it needs more."""
+    payload = entry.payload
+    if not isinstance(payload, bytes) or not payload:
+        return work.OPERATION
+    if len(payload) >= LARGE_PAYLOAD:
+        return limit + 1
+    command = decode_command(payload)
+    if not isinstance(command, V3Command):
+        return work.OPERATION
+    if isinstance(command.request.message, CompactionRequest):
+        return limit  # it sweeps one batch
+    return work.estimate(store, command.request.message, limit)
+
+
+def prepare(fork: Mvcc, entry: Entry) -> Execution | None:
+    """Execute an entry on a fork of the v3 store; None if it does not change that store."""
+    payload = entry.payload
+    if not isinstance(payload, bytes) or not payload or entry.index <= fork.consistent_index:
+        return None
+    command = decode_command(payload)
+    return execute(fork, entry.index, command) if isinstance(command, V3Command) else None

@@ -1,0 +1,42 @@
+"""Garbage collection: keeps Python's search for reference cycles short.
+
+A full collection visits every object, and nothing else runs meanwhile. With 100,000 keys that takes
+several heartbeat intervals, and finds nothing: the log and the store have no cycles. So when many
+objects survive a full collection they are *frozen*, and later collections skip them. Reference
+counting still frees them.
+
+A cycle that becomes garbage after it was frozen, such as a closed connection, would stay forever.
+So once in many times everything is unfrozen, and one collection visits all objects.
+
+Source: Python's documentation of `gc.freeze`.
+"""
+
+from __future__ import annotations
+
+import gc
+from itertools import count
+
+THRESHOLDS = 10_000, 10, 1
+"""Collect after 10,000 new objects instead of 700, and fully after about 200,000."""
+MANY_SURVIVORS = 100_000
+FREEZES_BEFORE_THAW = 100
+OLDEST_GENERATION = 2
+
+_freezes = count(1)
+
+
+def keep_collections_short() -> None:
+    """Set up the garbage collector of this process."""
+    gc.set_threshold(*THRESHOLDS)
+    if freeze_survivors not in gc.callbacks:
+        gc.callbacks.append(freeze_survivors)
+
+
+def freeze_survivors(phase: str, info: dict[str, int]) -> None:
+    """Called by Python before and after each collection."""
+    is_after_full = phase == "stop" and info["generation"] == OLDEST_GENERATION
+    if is_after_full and len(gc.get_objects(OLDEST_GENERATION)) > MANY_SURVIVORS:
+        if next(_freezes) % FREEZES_BEFORE_THAW:
+            gc.freeze()
+        else:
+            gc.unfreeze()

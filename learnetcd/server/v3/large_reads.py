@@ -1,0 +1,78 @@
+"""Large reads: requests that look at many keys run in a thread, on a fork of the store.
+
+    get /jobs/*      1. ask the member for one key, `/jobs/`    its store is now recent enough
+                     2. fork the store                          takes microseconds
+                     3. read the fork in a thread               the member keeps working
+
+The read is linearizable if the first step is: the fork contains every write that had completed when
+the request arrived. The member's trace and its recording show only the first step.
+
+Source: etcd 3.4 etcdserver/v3_server.go, Range: `linearizableReadNotify`, then a read transaction.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TypeVar
+
+import trio
+
+from learnetcd.core.member import v3_clients
+from learnetcd.core.member.v3_clients import is_large
+from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.mvcc import work
+from learnetcd.core.mvcc.account_rules import Caller
+from learnetcd.core.mvcc.checks import check
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.mvcc.transaction import only_reads
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.errors import Refused
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.v3.member_requests import ask
+
+READERS = 2
+"""Threads for large reads. They share one interpreter, so more would only slow the member down."""
+
+Result = TypeVar("Result")
+
+
+class LargeReads:
+    """Passes requests to one member, and takes the large reads out of them."""
+
+    def __init__(self, driver: MemberDriver) -> None:
+        """Read from the member of this driver."""
+        self._driver = driver
+        self._readers = trio.CapacityLimiter(READERS)
+
+    async def ask(self, message: Message, caller: Caller) -> Message:
+        """The response to any request for the member; `Refused` if it can't be done."""
+        driver = self._driver
+        if isinstance(message, RangeRequest | TxnRequest) and is_large(driver.member, message):
+            if isinstance(message, RangeRequest) or only_reads(message):
+                return await self._read(message, caller)
+            if v3_clients.names_a_revision(message):
+                await self._on_fork(message, caller, lambda store: store.check_txn(message))
+        return await ask(driver, message, caller)
+
+    async def _read(self, message: RangeRequest | TxnRequest, caller: Caller) -> Message:
+        request = V3Request(message, caller)
+        result, _ = await self._on_fork(
+            message, caller, lambda store: v3_clients.read_from(store, request)
+        )
+        if isinstance(result, Refused):
+            raise result
+        return v3_clients.with_ids(self._driver.member, result)
+
+    async def _on_fork(
+        self, message: RangeRequest | TxnRequest, caller: Caller, read: Callable[[Mvcc], Result]
+    ) -> Result:
+        """Call `read` in a thread, with a store that is recent enough for the request."""
+        member = self._driver.member
+        await trio.to_thread.run_sync(check, message, member.config.max_txn_ops)
+        key = next(one.key for one in work.operations(message) if isinstance(one, RangeRequest))
+        one_key = RangeRequest(key, serializable=v3_clients.may_be_old(message), count_only=True)
+        await ask(self._driver, one_key, caller)
+        return await trio.to_thread.run_sync(
+            read, member.v3.store.fork(), limiter=self._readers, abandon_on_cancel=True
+        )

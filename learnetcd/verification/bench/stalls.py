@@ -1,0 +1,153 @@
+"""The bench of stalls: how long one large request keeps a member from responding to anything else.
+
+    Range of all keys, gRPC        0.03 s    etcd 0.01 s
+
+The member has 100,000 keys of 1 KB. While it handles the request, a second client asks for
+`/version` again and again. The stall is the most CPU time that the server used during one of these
+probes. A leader that stalls for an election timeout loses its leadership.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from argparse import Namespace
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from functools import partial
+from http.client import HTTPConnection, HTTPResponse
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.kv import (
+    CompactionRequest,
+    DeleteRangeRequest,
+    PutRequest,
+    RangeRequest,
+    RequestOp,
+    TxnRequest,
+)
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest
+from learnetcd.etcd.v3.message_json import to_json
+from learnetcd.verification.bench import grpc_load
+from learnetcd.verification.bench.figure import Figure, measure, missed
+from learnetcd.verification.bench.http import refuse_unless_comparable
+from learnetcd.verification.bench.load import connect, read_answer, request
+from learnetcd.verification.bench.servers import Server, running
+
+KEYS = 100_000
+VALUE = b"x" * 1024
+PREFIXES = 100
+PUTS_IN_TXN = 20
+NESTED = 64
+LEASE = 7
+ALL = b"/", b"0"
+GOAL_S = 0.2
+PROBE_PAUSE_S = 0.005
+TIMEOUT_S = 300
+
+
+def run(args: Namespace) -> int:
+    """Measure, and print the table."""
+    refuse_unless_comparable("stalls")
+    print(f"Measuring the longest stall with {KEYS:,} keys of 1 KB; this takes two minutes.\n")
+    with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
+        return measure([("Stalls", partial(figures, Path(folder)))])
+
+
+def figures(folder: Path) -> Iterator[Figure]:
+    """The stall of each request, and the longest of all, next to etcd's."""
+    found = []
+    for name in ("learnetcd", "etcd"):
+        with running(name, folder / name) as server:
+            stalls = {case: longest_stall(server, job) for case, job in cases(Load(server.port))}
+        found.append(stalls | {"Longest stall": max(stalls.values())})
+    ours, etcd = found
+    for case, seconds in ours.items():
+        goal = missed(seconds, GOAL_S, f"{GOAL_S} s", at_least=False)
+        yield Figure(case, f"{seconds:.2f} s", f"etcd: {etcd[case]:.2f} s", missed=goal)
+
+
+def cases(load: Load) -> Iterator[tuple[str, Callable[[], object]]]:
+    """The requests. Each leaves the keys that the next one needs."""
+    yield "Writing the keys", load.fill
+    yield "Range of all keys, JSON gateway", partial(load.post, "kv/range", RangeRequest(*ALL))
+    yield "Range of all keys, gRPC", partial(grpc_load.call, load.port, RangeRequest(*ALL))
+    yield "Watch from revision 1", partial(load.watch, [ALL])
+    prefixes = [(b"/%02d/" % number, b"/%02d0" % number) for number in range(PREFIXES)]
+    yield f"{PREFIXES} prefix watchers resume", partial(load.watch, prefixes)
+    read = RequestOp(request_range=RangeRequest(b"/00/", b"/010", count_only=True))
+    inner = RequestOp(request_txn=TxnRequest(success=(read,) * NESTED))
+    nested = TxnRequest(success=(inner,) * NESTED)
+    yield f"Nested transaction of {NESTED**2:,} ranges", partial(load.post, "kv/txn", nested)
+    yield "Delete of all keys", partial(load.post, "kv/deleterange", DeleteRangeRequest(*ALL))
+    yield "Compaction after that", load.compact
+    load.fill()
+    revoke = LeaseRevokeRequest(LEASE)
+    yield "Revoking a lease with all keys", partial(load.post, "kv/lease/revoke", revoke)
+
+
+def longest_stall(server: Server, job: Callable[[], object]) -> float:
+    """Run a job, and return the most CPU seconds that passed during one probe."""
+    longest = 0.0
+    with ThreadPoolExecutor(1) as pool, connect(server.port) as probe:
+        running_job = pool.submit(job)
+        while not running_job.done():
+            before = server.cpu_seconds
+            probe.send(request("GET", "/version"))
+            read_answer(probe)
+            longest = max(longest, server.cpu_seconds - before)
+            time.sleep(PROBE_PAUSE_S)
+        running_job.result()
+    return longest
+
+
+class Load:
+    """A client of the JSON gateway that hardly looks at its responses."""
+
+    def __init__(self, port: int) -> None:
+        """Send to the server at this port."""
+        self.port = port
+        self.post("lease/grant", LeaseGrantRequest(TTL=3600, ID=LEASE))
+
+    def fill(self) -> None:
+        """Write all keys."""
+        for first in range(0, KEYS, PUTS_IN_TXN):
+            keys = (b"/%02d/%d" % (n % PREFIXES, n) for n in range(first, first + PUTS_IN_TXN))
+            puts = tuple(RequestOp(request_put=PutRequest(key, VALUE, LEASE)) for key in keys)
+            self.post("kv/txn", TxnRequest(success=puts))
+
+    def compact(self) -> None:
+        """Compact everything, and wait until the records are gone."""
+        revision = json.loads(self.post("kv/range", RangeRequest(b"/")))["header"]["revision"]
+        self.post("kv/compaction", CompactionRequest(int(revision), physical=True))
+
+    def watch(self, ranges: list[tuple[bytes, bytes]]) -> None:
+        """Watch ranges from the first revision, until there was an event for every key."""
+        requests = [WatchRequest(WatchCreateRequest(*one, start_revision=1)) for one in ranges]
+        with closing(HTTPConnection("127.0.0.1", self.port, TIMEOUT_S)) as connection:
+            response, events = send(connection, "watch", *requests), 0
+            while events < KEYS:
+                line = response.readline()
+                assert line, "the watch has ended"
+                events += line.count(b'"kv":')
+
+    def post(self, path: str, message: Message) -> bytes:
+        """Send a request, read the response, and return its beginning."""
+        with closing(HTTPConnection("127.0.0.1", self.port, TIMEOUT_S)) as connection:
+            response = send(connection, path, message)
+            beginning = response.read(1 << 16)
+            while response.read(1 << 16):
+                pass
+            return beginning
+
+
+def send(connection: HTTPConnection, path: str, *messages: Message) -> HTTPResponse:
+    """Begin a call, which must succeed."""
+    connection.request("POST", f"/v3/{path}", "".join(map(to_json, messages)))
+    response = connection.getresponse()
+    assert response.status == 200, f"{path} has failed: {response.read(200)!r}"
+    return response

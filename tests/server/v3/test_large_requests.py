@@ -1,0 +1,199 @@
+"""While a member works on a large request, it keeps its timers and serves other clients."""
+
+import threading
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from itertools import pairwise
+from typing import Any
+
+import pytest
+import trio
+
+from learnetcd.core.member import v3_clients
+from learnetcd.core.member.inputs import ApplyDue, TimerFired
+from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.mvcc.account_rules import NOBODY
+from learnetcd.core.wire.rpcpb import errors
+from learnetcd.core.wire.rpcpb.kv import (
+    CompactionRequest,
+    Compare,
+    CompareResult,
+    DeleteRangeRequest,
+    PutRequest,
+    RangeRequest,
+    RequestOp,
+    TxnRequest,
+)
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchProgressRequest
+from learnetcd.server import applier
+from learnetcd.server.v3 import watch
+from learnetcd.server.v3.large_reads import LargeReads
+from tests.processes import TIMEOUT_S
+from tests.server.in_process import eventually
+from tests.server.test_member_driver import Driven, answered, held, run
+from tests.server.v3.test_watch import Anybody, Client
+
+STEP = 50
+KEYS = [b"k%03d" % number for number in range(200)]
+ALL = b"k", b"l"
+READ_ALL = RequestOp(request_range=RangeRequest(*ALL))
+ALL_EXIST = Compare(CompareResult.GREATER, key=b"k", range_end=b"l", version=0)
+LEASE = 7
+
+
+async def ask(driven: Driven, message: Any) -> Any:
+    with trio.fail_after(TIMEOUT_S):
+        return await LargeReads(driven.driver).ask(message, NOBODY)
+
+
+async def fill(driven: Driven) -> None:
+    """Write all keys, ten in each of the revisions 2 to 21."""
+    await ask(driven, LeaseGrantRequest(3600, LEASE))
+    for first in range(0, len(KEYS), 10):
+        puts = (PutRequest(key, b"v", LEASE) for key in KEYS[first : first + 10])
+        await ask(driven, TxnRequest(success=tuple(RequestOp(request_put=put) for put in puts)))
+
+
+@asynccontextmanager
+async def paused_in(module: Any, name: str, start: Callable[[], Any]) -> AsyncIterator[None]:
+    """Start a job. The block runs while a worker thread is stopped in this function."""
+    original, has_begun, may_end = getattr(module, name), threading.Event(), threading.Event()
+
+    def paused(*arguments: Any) -> Any:
+        if threading.current_thread() is not threading.main_thread():
+            has_begun.set()
+            may_end.wait(TIMEOUT_S)
+        return original(*arguments)
+
+    with pytest.MonkeyPatch.context() as patched:
+        patched.setattr(module, name, paused)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(start)
+            try:
+                await eventually(has_begun.is_set)
+                yield
+            finally:
+                may_end.set()
+
+
+async def next_timer(driven: Driven) -> None:
+    seen = len(driven.inputs)
+    await eventually(lambda: TimerFired in driven.kinds()[seen:])
+
+
+@pytest.mark.parametrize("message", [RangeRequest(*ALL), TxnRequest((ALL_EXIST,), (READ_ALL,))])
+def test_a_large_read_sees_one_revision_while_writes_continue(message):
+    async def test(driven: Driven) -> None:
+        await fill(driven)
+        expected = (await driven.driver.ask(V3Request(message))).response  # in one step
+        responses = []
+
+        async def read() -> None:
+            responses.append(await ask(driven, message))
+
+        async with paused_in(v3_clients, "read_from", read):
+            await next_timer(driven)
+            assert (await ask(driven, DeleteRangeRequest(KEYS[0]))).deleted == 1
+        assert responses == [expected]
+
+    run(test, step_work=STEP)
+
+
+def test_a_large_read_waits_for_committed_writes_unless_it_is_serializable():
+    async def test(driven: Driven) -> None:
+        await fill(driven)
+        counts = []
+
+        async def count(**options: bool) -> None:
+            counts.append((await ask(driven, RangeRequest(*ALL, **options))).count)
+
+        async with trio.open_nursery() as nursery:
+            with held(driven.gates.committed):
+                driven.submit(V3Request(PutRequest(b"k")))
+                await eventually(lambda: driven.gates.committed.waiting)
+                nursery.start_soon(count)
+                await eventually(lambda: driven.driver.member.fresh_reads)
+                await count(serializable=True)
+        assert counts == [200, 201]
+
+    run(test, step_work=STEP)
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        DeleteRangeRequest(*ALL),
+        LeaseRevokeRequest(LEASE),
+        TxnRequest((ALL_EXIST,), (RequestOp(request_delete_range=DeleteRangeRequest(*ALL)),)),
+    ],
+)
+def test_a_large_write_is_invisible_until_it_is_complete_and_later_writes_follow_it(message):
+    async def test(driven: Driven) -> None:
+        await fill(driven)
+        raft = driven.driver.member.raft
+        async with paused_in(applier, "prepare", lambda: ask(driven, message)):
+            await next_timer(driven)
+            index = raft.log.commit_index
+            later = driven.submit(V3Request(PutRequest(KEYS[0])))
+            await eventually(lambda: raft.log.commit_index > index)
+            assert (await ask(driven, RangeRequest(*ALL, serializable=True))).count == 200
+            assert not later.answers
+        await answered(later)
+        (kv,) = (await ask(driven, RangeRequest(*ALL))).kvs
+        assert (kv.key, kv.version, kv.mod_revision) == (KEYS[0], 1, 23)
+
+    run(test, step_work=STEP)
+
+
+def test_a_large_transaction_that_reads_a_future_revision_writes_nothing():
+    async def test(driven: Driven) -> None:
+        await fill(driven)
+        read = RequestOp(request_range=RangeRequest(b"k", revision=99))
+        message = TxnRequest((ALL_EXIST,), (RequestOp(request_put=PutRequest(b"a")), read))
+        with pytest.raises(errors.Refused) as raised:
+            await ask(driven, message)
+        assert raised.value.status == errors.FUTURE_REVISION
+        assert driven.driver.member.v3.store.revision == 21
+
+    run(test, step_work=STEP)
+
+
+def test_many_committed_entries_are_applied_in_batches():
+    async def test(driven: Driven) -> None:
+        with held(driven.gates.synced):
+            puts = [driven.submit(V3Request(PutRequest(key))) for key in KEYS]
+        await answered(puts[-1])
+        ends = [one.through for one in driven.inputs if isinstance(one, ApplyDue)]
+        assert max(later - earlier for earlier, later in pairwise(ends)) <= 10
+
+    run(test, step_work=STEP)
+
+
+def test_a_physical_compaction_returns_when_the_records_have_left_the_database():
+    async def test(driven: Driven) -> None:
+        await fill(driven)
+        await ask(driven, DeleteRangeRequest(*ALL))
+        await ask(driven, CompactionRequest(22))
+        await driven.driver.database.save()
+        with driven.storage.read_database() as reading:
+            assert not list(reading.bucket(b"key").items())
+
+    run(test, step_work=STEP)
+
+
+def test_progress_is_reported_only_after_the_events_of_a_watcher_that_catches_up():
+    async def test(driven: Driven) -> None:
+        await fill(driven)
+        client = Client()
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(watch.watch, driven.driver, Anybody(), client)
+            with held(driven.gates.due):
+                await client.ask(create_request=WatchCreateRequest(*ALL, start_revision=2))
+                await client.ask(progress_request=WatchProgressRequest())
+            await eventually(lambda: client.got and client.got[-1].watch_id == -1)
+            nursery.cancel_scope.cancel()
+        assert [event.kv.key for one in client.got for event in one.events] == KEYS
+        assert max(len(one.events) for one in client.got) <= STEP
+
+    run(test, step_work=STEP)

@@ -1,0 +1,40 @@
+"""`learnetcd bench stalls`, with few keys. Its requests also make a good recording to replay."""
+
+import signal
+from pathlib import Path
+
+import pytest
+
+from learnetcd.core.wire.rpcpb.kv import PutRequest
+from learnetcd.server.server import STEP_WORK
+from learnetcd.verification.bench import servers, stalls
+from tests.processes import OURS, Process
+from tests.server.played import played
+
+
+def test_each_request_has_a_figure_next_to_etcds(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setitem(servers.PROGRAMS, "etcd", servers.PROGRAMS["learnetcd"])
+    monkeypatch.setattr(stalls, "KEYS", 100)
+    monkeypatch.setattr(stalls, "NESTED", 2)
+    *each, longest = stalls.figures(tmp_path)
+    assert longest.name == "Longest stall"
+    assert longest.value == max(figure.value for figure in each)
+    assert all(figure.how.startswith("etcd: ") for figure in each)
+
+
+def test_a_recording_of_large_requests_replays(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(stalls, "KEYS", STEP_WORK + 100)
+    monkeypatch.setattr(stalls, "PUTS_IN_TXN", 100)
+    monkeypatch.setattr(stalls, "VALUE", b"x")
+    monkeypatch.setattr(stalls, "NESTED", 2)
+    monkeypatch.setattr(stalls, "PREFIXES", 4)
+    server = Process(OURS, tmp_path / "data", f"--record={tmp_path / 'run'}").wait_until_ready()
+    try:
+        load = stalls.Load(server.port)
+        for _, job in stalls.cases(load):
+            job()
+        load.post("kv/put", PutRequest(b"last"))
+    finally:
+        assert server.end() == -signal.SIGTERM
+    keys = played(tmp_path / "run").v3.store.keys
+    assert (keys.key_count, len(keys)) == (1, 2 * stalls.KEYS + 1)
