@@ -137,7 +137,7 @@ class MemberDriver:
         self._is_carrying_out = False
         self._snapshot_saved = Gate("snapshot saved")
         """Held while a snapshot is being written."""
-        self._awaited: list[tuple[Condition, trio.Event]] = []
+        self._awaited: dict[trio.Event, Condition] = {}
         """Conditions that tasks wait for."""
         self._stopped = trio.Event()
         self._nursery: trio.Nursery
@@ -405,17 +405,17 @@ class MemberDriver:
         """Wait until a condition is true of the member."""
         if not condition(self.member):
             became_true = trio.Event()
-            self._awaited.append((condition, became_true))
-            await became_true.wait()
+            self._awaited[became_true] = condition
+            try:
+                await became_true.wait()
+            finally:
+                self._awaited.pop(became_true, None)  # a cancelled task must cost nothing
 
     def _wake_waiting_tasks(self) -> None:
-        waiting = self._awaited
-        self._awaited = []
-        for condition, became_true in waiting:
+        for became_true, condition in list(self._awaited.items()):
             if condition(self.member):
+                del self._awaited[became_true]
                 became_true.set()
-            else:
-                self._awaited.append((condition, became_true))
 
     def kill(self) -> None:
         """End as a killed process does: no client gets another answer."""

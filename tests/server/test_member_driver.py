@@ -394,3 +394,14 @@ def test_a_mistake_of_the_member_ends_it_too():
         return driven
 
     assert isinstance(trio.run(test).driver.failure, AttributeError)
+
+
+def test_the_condition_of_a_cancelled_task_is_not_evaluated_again():
+    async def test(driven: Driven) -> None:
+        evaluations = []
+        with trio.move_on_after(0):
+            await driven.driver.until(lambda member: bool(evaluations.append(member)))
+        await answered(driven.submit(PUT))
+        assert len(evaluations) == 1
+
+    run(test)

@@ -50,8 +50,11 @@ async def time_to_live(driver: MemberDriver, peers: Peers, callers: Callers, cal
     """Say how long a lease lives, and which keys hang on it, if the client may read them."""
     request = await call.request()
     assert isinstance(request, LeaseTimeToLiveRequest), f"{request} is about no lease"
+    caller = await callers.of(call)
     store = driver.member.v3.store
-    access.check(store.accounts, store.leases, await callers.of(call), request)
+    if request.keys and store.accounts.enabled:
+        store = store.fork()  # each key is checked, and there may be many
+        await trio.to_thread.run_sync(access.check, store.accounts, store.leases, caller, request)
     return await by_the_leader(driver, peers, request)
 
 
