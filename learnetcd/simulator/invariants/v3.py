@@ -43,7 +43,7 @@ def key_without_its_lease(store: Mvcc) -> str:
     """What is wrong with the first key that should have gone with its lease; empty if none is."""
     for key, record in store.keys.newest:
         lease = record.kv.lease
-        if lease and (lease not in store.leases or key not in store.leases.keys_of(lease)):
+        if lease and (lease not in store.leases or not store.leases.attached.get((lease, key))):
             return f"its key {shown(key)} is there, and the lease {lease} of that key is not"
     return ""
 

@@ -72,6 +72,7 @@ KNOBS_OF_THE_HOST = {
     "max_request_bytes",
     "hold_proposals",
     "kept_events",
+    "step_work",
     "confirm_renewals",
 }
 
