@@ -37,7 +37,7 @@ from learnetcd.server.v2proxy import proxy
 from learnetcd.text import printable_lines, read_text
 
 HELP = {"--help", "-help", "-h"}
-VERSION = {"--version", "-version"}
+VERSION = {"--version", "-version", "--version=true", "-version=true"}
 
 
 def run(words: Sequence[str]) -> int:

@@ -467,7 +467,7 @@ def listen_at(url: str, default_port: int) -> socket.socket:
             listener = listen_at_path(Path(parts.netloc + parts.path))
         else:
             host = "127.0.0.1" if host == "localhost" else host
-            listener = listen(host, parts.port or default_port)
+            listener = listen(host, default_port if parts.port is None else parts.port)
     except OSError as error:
         why = os.strerror(error.errno) if error.errno else str(error)
         raise UserError(f"Can't listen on {url}: {why}.") from error

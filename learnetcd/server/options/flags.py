@@ -261,7 +261,7 @@ FLAGS = (
     unused(EXPERIMENTAL, "experimental-enable-lease-checkpoint-persist", SWITCH, "false",
         NO_CHECKPOINTS),
     unused(EXPERIMENTAL, "experimental-compaction-batch-limit", INTEGER, "1000",
-        "a compaction is one step"),
+        "a compaction runs in batches of a fixed size"),
     Flag(EXPERIMENTAL, "experimental-peer-skip-client-san-verification", SWITCH,
         "Accept members from other addresses than those in their certificates."),
     unused(EXPERIMENTAL, "experimental-watch-progress-notify-interval", DURATION, "10m",

@@ -12,6 +12,7 @@ import pytest
 
 from learnetcd.server.options.setting_sources import WrongUsage
 from learnetcd.server.options.settings import Settings
+from learnetcd.server.server import PEER_PORT, listen_at
 from tests.processes import OURS, TIMEOUT_S, Process, free_ports, url_of
 from tests.server.reading_settings import settings_of
 from tests.server.secured_server import file
@@ -131,6 +132,11 @@ def test_the_metrics_port_answers_before_there_is_a_quorum(start):
     server.wait_until_it_says("starting a new member")
     with at(port) as client:
         assert ask(client, "/health")[0] == 503
+
+
+def test_port_0_is_any_free_port():
+    with listen_at("http://127.0.0.1:0", PEER_PORT) as listener:
+        assert listener.getsockname()[1] not in {0, PEER_PORT}
 
 
 def test_the_gateway_can_be_turned_off(start):
