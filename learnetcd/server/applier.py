@@ -13,6 +13,7 @@ Source: etcd 3.4 etcdserver/server.go, run: entries are applied outside the Raft
 
 from __future__ import annotations
 
+import time
 from typing import TYPE_CHECKING
 
 import trio
@@ -29,6 +30,8 @@ from learnetcd.core.wire.rpcpb.kv import CompactionRequest
 if TYPE_CHECKING:
     from learnetcd.server.member_driver import MemberDriver
 
+SLOW_S = 0.1
+"""A longer apply counts as slow in `/metrics`, as in etcd."""
 LARGE_PAYLOAD = 1 << 16
 """From this many bytes on, even decoding an entry may take long."""
 
@@ -76,8 +79,10 @@ class Applier:
         if last >= member.apply_queue.start:
             self._feed(last)
             return
+        began = time.perf_counter()
         entry, fork = member.apply_queue[last + 1], member.v3.store.fork()
         prepared = await trio.to_thread.run_sync(prepare, fork, entry, abandon_on_cancel=True)
+        self._count_if_slow(began)
         self._feed(entry.index, prepared)  # the member ignores it if a snapshot came meanwhile
 
     def _end_of_batch(self) -> int:
@@ -92,8 +97,13 @@ class Applier:
         return self._through
 
     def _feed(self, through: int, prepared: Execution | None = None) -> None:
-        driver = self._driver
+        driver, began = self._driver, time.perf_counter()
         driver.feed(ApplyDue(driver.at, through, prepared), driver.gates.applied)
+        self._count_if_slow(began)
+
+    def _count_if_slow(self, began: float) -> None:
+        if self.is_paced and time.perf_counter() - began > SLOW_S:
+            self._driver.meters.slow_applies += 1
 
 
 def work_of(store: Mvcc, entry: Entry, limit: int) -> int:

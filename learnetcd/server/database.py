@@ -82,7 +82,8 @@ class V3Database:
         """Save a snapshot, and the database with it."""
         async with self._lock:
             self._has_unswept |= isinstance(snapshot.v3, Mvcc) and snapshot.v3.keys.is_compacting
-            await self._write(partial(self._storage.save_snapshot, snapshot))
+            save = partial(self._storage.save_snapshot, snapshot)
+            await self._write(save, self._driver.meters.snapshot_save)
 
     async def defragment(self) -> None:
         """Write the database anew, without what deleted keys have left."""

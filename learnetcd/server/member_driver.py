@@ -232,17 +232,31 @@ class MemberDriver:
         is_done = reply.answer.outcome is not Outcome.WAITING
         client = self._client(reply.request_id, is_done=is_done)
         if client is not None:
-            client.replied(reply.answer)
+            try:
+                client.replied(reply.answer)
+            except Exception as error:
+                self._fail_request(reply.request_id, client, error)
 
     def _notify(self, notice: NotifyWatcher) -> None:
         client = self._client(notice.request_id, is_done=notice.done)
         if client is not None:
-            client.notified(notice.event, notice.done)
+            try:
+                client.notified(notice.event, notice.done)
+            except Exception as error:
+                self._fail_request(notice.request_id, client, error)
 
     def _notify_v3(self, notice: NotifyV3Watcher) -> None:
         client = self._client(notice.request_id, is_done=notice.done)
         if client is not None:
-            cast("V3Watcher", client).responded(notice.response)
+            try:
+                cast("V3Watcher", client).responded(notice.response)
+            except Exception as error:
+                self._fail_request(notice.request_id, client, error)
+
+    def _fail_request(self, request_id: int, client: WaitingClient, error: Exception) -> None:
+        """A bug in a client's code ends its request, not the member (see `failures`)."""
+        self.cancel(request_id)
+        client.failed(error)
 
     def _client(self, request_id: int, *, is_done: bool) -> WaitingClient | None:
         """The client of a request, unless it has gone; forgotten if this ends its request."""
@@ -323,7 +337,10 @@ class MemberDriver:
         client = self._clients.get(request_id)
         if client is not None:
             self.cancel(request_id)
-            client.replied(Answer(Outcome.UNKNOWN, error=EtcdError(RAFT_INTERNAL, cause, 0)))
+            try:
+                client.replied(Answer(Outcome.UNKNOWN, error=EtcdError(RAFT_INTERNAL, cause, 0)))
+            except Exception as error:
+                client.failed(error)
 
     # -- other members ------------------------------------------------------------------------
 

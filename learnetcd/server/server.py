@@ -75,6 +75,7 @@ from learnetcd.server.v3.grpc_connection import GrpcConnection
 from learnetcd.server.v3.handlers import V3Api
 from learnetcd.server.v3.keepalive import rules_of
 from learnetcd.server.v3.service import Service
+from learnetcd.server.v3.watch import progress_interval_s
 
 ENDINGS = (signal.SIGTERM, signal.SIGINT)
 CLIENT_PORT, PEER_PORT = 2379, 2380
@@ -276,7 +277,7 @@ def assemble(
         handle = TraceStream(explaining.handle, driver, listening, words, settings, facts).handle
     clients_server = HttpServer(handle, driver, tls=clients_tls)
     clients_server.descriptors = descriptors_for_clients()
-    v3_api = V3Api(driver, peers, facts, clients_server.slow_workers)
+    v3_api = V3Api(driver, peers, facts, clients_server.slow_workers, progress_interval_s(settings))
     largest_message = settings.max_request_bytes + AROUND_REQUEST
     v3_service = Service(v3_api.handlers, facts.meters, largest_message, rules_of(settings))
     clients_server.connect_http2 = partial(GrpcConnection, v3_service)

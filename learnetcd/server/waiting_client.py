@@ -5,7 +5,8 @@
     a watch of the v3 store         replied(WAITING), responded(response), responded ...
     a task of this process          `Question`: sleeps until it is answered
 
-The driver calls these functions between two steps of the member. So they must not wait.
+The driver calls these functions between two steps of the member. So they must not wait. If one
+of them raises an exception, the driver cancels that request and calls `failed`; the member goes on.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ import trio
 from learnetcd.core.member.request import Answer, Request
 from learnetcd.core.store.event import Event
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
+from learnetcd.server.failures import log_failed_request
 
 
 class WaitingClient(Protocol):
@@ -29,6 +31,9 @@ class WaitingClient(Protocol):
 
     def notified(self, event: Event | None, done: bool) -> None:
         """Take an event of a watch; `done` if it is the last one."""
+
+    def failed(self, error: Exception) -> None:
+        """Report a bug in one of the other methods, and fail the request."""
 
 
 @runtime_checkable
@@ -55,6 +60,10 @@ class Question:
     def notified(self, event: Event | None, done: bool) -> None:
         """Questions never watch."""
         raise AssertionError("a question is no watch")
+
+    def failed(self, error: Exception) -> None:
+        """Log a bug in the `replied` of a subclass."""
+        log_failed_request(type(self).__name__, error)
 
 
 def _tell_nobody(request_id: int, request: Request) -> None:

@@ -4,25 +4,21 @@ import json
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, suppress
-from http.client import HTTPConnection, HTTPException
+from http.client import HTTPConnection, HTTPException, IncompleteRead
 from pathlib import Path
 from typing import Any, NoReturn
 
 import pytest
 import trio
 
-from learnetcd.core.member.request import KeyRequest, Method
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest
-from learnetcd.etcd.api.http import HttpResponse, SlowWork, Submission
+from learnetcd.etcd.api.http import HttpResponse, SlowWork
 from learnetcd.server.http.connection import Stream
 from learnetcd.server.v3.call import Call
 from tests.processes import TIMEOUT_S, Process
 from tests.server import http_clients
-from tests.server.http_clients import DONE, EVENT, WAITING
 from tests.server.v3 import grpc_clients
 from tests.server.v3.grpc_clients import PUT, RANGE
-
-GET = KeyRequest(Method.GET, "/x")
 
 
 def bug(*arguments: object) -> NoReturn:
@@ -64,28 +60,6 @@ def test_a_bug_gives_status_500_and_the_next_request_is_served(handler):
         assert [path for path, _ in failures] == ["/bug"]
 
     test()
-
-
-@http_clients.run
-async def test_a_bug_in_building_the_response_does_not_reach_the_member_driver(server):
-    plant(server, lambda: Submission(GET, bug))
-    client = await server.connect()
-    await client.ask("/bug")
-    (await server.driver.client(1)).replied(DONE)
-    assert (await client.until("}")).startswith("HTTP/1.1 500")
-
-
-@http_clients.run
-async def test_a_bug_in_a_watch_cancels_it_and_disconnects_its_client(server):
-    failures = plant(server, lambda: Submission(GET, lambda _: HttpResponse(200, ()), notice=bug))
-    client = await server.connect()
-    await client.ask("/bug")
-    watcher = await server.driver.client(1)
-    watcher.replied(WAITING)
-    watcher.notified(EVENT, False)
-    assert not (await client.rest()).endswith("0\r\n\r\n")  # so the client sees an error
-    assert server.driver.cancelled == [1]
-    assert len(failures) == 1
 
 
 # -- gRPC -------------------------------------------------------------------------------------
@@ -143,9 +117,9 @@ def start(tmp_path: Path) -> Iterator[Callable[[str], Process]]:
         yield start
 
 
-def post(server: Process, path: str) -> tuple[int, Any]:
+def post(server: Process, path: str, body: str = '{"key":"YQ=="}') -> tuple[int, Any]:
     with closing(HTTPConnection("127.0.0.1", server.port, timeout=TIMEOUT_S)) as client:
-        client.request("POST", path, '{"key":"YQ=="}')
+        client.request("POST", path, body)
         with client.getresponse() as response:
             return response.status, json.load(response)
 
@@ -158,6 +132,32 @@ def test_a_bug_behind_the_gateway_is_logged_and_the_member_goes_on(start):
     (line,) = server.complaints()
     assert "Maintenance/Status" in line
     assert "KeyError: 'planted'" in line
+
+
+def test_a_bug_in_building_a_v2_response_fails_only_that_request(start):
+    server = start("learnetcd.etcd.api.answers:words").wait_until_ready()
+    assert server.put("/x", "1") == {"message": "Internal Server Error"}
+    assert server.get("/nope")["errorCode"] == 100
+    (line,) = server.complaints()
+    assert "/v2/keys/x" in line
+
+
+def test_a_bug_in_a_v2_watch_disconnects_only_its_client(start):
+    server = start("learnetcd.core.store.event_json:event").wait_until_ready()
+    with closing(HTTPConnection("127.0.0.1", server.port, timeout=TIMEOUT_S)) as client:
+        client.request("GET", "/v2/keys/x?wait=true")
+        with client.getresponse() as response:
+            assert server.put("/x", "1", noValueOnSuccess="true") == {"action": "set"}
+            with pytest.raises(IncompleteRead):
+                response.read()
+    assert server.get("/nope")["errorCode"] == 100
+
+
+def test_a_bug_in_a_v3_watcher_ends_only_its_stream(start):
+    server = start("learnetcd.server.v3.watch:response_in").wait_until_ready()
+    status, body = post(server, "/v3/watch", '{"create_request":{"key":"YQ=="}}')
+    assert (status, body["code"]) == (500, 13)
+    assert post(server, "/v3/kv/put")[0] == 200
 
 
 def test_a_bug_in_apply_stops_the_member_and_is_named(start):

@@ -4,8 +4,7 @@
                            ... replied(WAITING) --> the head of a watch
                            ... notified(event) ---> one chunk of its body
 
-No task waits here. The member driver calls these methods between two steps of the member, so an
-exception in them must not reach the driver: it fails this request only.
+No task waits here: the member driver calls these methods between two steps of the member.
 
 A watcher that lets a hundred events pile up gets no more events, as in etcd.
 
@@ -47,24 +46,15 @@ class PendingRequest:
 
     def replied(self, answer: Answer) -> None:
         """Turn the member's answer into a response."""
-        try:
-            result = self._submission.respond(answer)
-            if answer.outcome is Outcome.WAITING:
-                assert isinstance(result, HttpResponse), "a watch starts with its head"
-                self._connection.begin(result)
-            else:
-                self._connection.continue_with(result)
-        except Exception as error:
-            self._connection.fail(error)
+        result = self._submission.respond(answer)
+        if answer.outcome is Outcome.WAITING:
+            assert isinstance(result, HttpResponse), "a watch starts with its head"
+            self._connection.begin(result)
+        else:
+            self._connection.continue_with(result)
 
     def notified(self, event: Event | None, done: bool) -> None:
         """Send an event to the watcher; None if the event was lost."""
-        try:
-            self._notify(event, done)
-        except Exception as error:
-            self._connection.fail(error)
-
-    def _notify(self, event: Event | None, done: bool) -> None:
         connection, notice = self._connection, self._submission.notice
         assert notice is not None, "an event without a watch"
         piece = None if event is None else notice(event)
@@ -78,6 +68,10 @@ class PendingRequest:
             done = True
         if done:
             connection.finish()
+
+    def failed(self, error: Exception) -> None:
+        """Respond with an internal error."""
+        self._connection.fail(error)
 
     def cancel(self) -> None:
         """Have the member forget the request."""

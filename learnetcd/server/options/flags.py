@@ -264,10 +264,10 @@ FLAGS = (
         "a compaction runs in batches of a fixed size"),
     Flag(EXPERIMENTAL, "experimental-peer-skip-client-san-verification", SWITCH,
         "Accept members from other addresses than those in their certificates."),
-    unused(EXPERIMENTAL, "experimental-watch-progress-notify-interval", DURATION, "10m",
-        "watchers that want to know hear every 10 minutes how far the store is"),
+    Flag(EXPERIMENTAL, "experimental-watch-progress-notify-interval", DURATION,
+        "How often an idle watcher gets a progress notification, if it asks for them."),
     unused(EXPERIMENTAL, "experimental-warning-apply-duration", DURATION, "100ms",
-        "single requests are not timed"),
+        "an apply of more than 100 ms is counted in /metrics, and not logged"),
 
     Flag(UNSAFE, "force-new-cluster", SWITCH,
         "Start a new cluster of this member alone, with its data; all others are lost."),

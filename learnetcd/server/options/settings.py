@@ -62,6 +62,8 @@ class Settings:
     """A v3 client that is silent for so long is pinged ..."""
     grpc_keepalive_timeout: str = "20s"
     """... and has this time to answer."""
+    experimental_watch_progress_notify_interval: str = "10m"
+    """How often an idle watcher gets a progress notification, if it asks for them."""
     heartbeat_interval_ms: int = 100
     """The time between a leader's heartbeats: one tick."""
     election_timeout_ms: int = 1000

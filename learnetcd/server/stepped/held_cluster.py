@@ -473,6 +473,9 @@ class HeldCluster:
 class OwnClient:
     """A client for our own requests; the run shows their answers."""
 
+    def failed(self, error: Exception) -> None:
+        """Never called: the other methods do nothing."""
+
     def replied(self, answer: Answer) -> None:
         """The session knows the answer already."""
 

@@ -226,10 +226,7 @@ class Link:
 
     async def _keep_posting(self) -> None:
         async for message in self._posts:
-            body = messages.encode(message)
-            if await self._post("/raft", "application/protobuf", body):
-                self.counts.sent_bytes += len(body)
-            else:
+            if not await self._post("/raft", "application/protobuf", messages.encode(message)):
                 self._host.unreachable(self.member_id)
 
     def _install_later(self, install: InstallSnapshot) -> None:
@@ -269,6 +266,7 @@ class Link:
         if response.status != 204:
             self._was_refused(response, response.body)
             return False
+        self.counts.sent_bytes += len(body)
         self._works()
         return True
 

@@ -81,7 +81,12 @@ class V3Api:
     """The calls of one member."""
 
     def __init__(
-        self, driver: MemberDriver, peers: Peers, facts: Facts, workers: trio.CapacityLimiter
+        self,
+        driver: MemberDriver,
+        peers: Peers,
+        facts: Facts,
+        workers: trio.CapacityLimiter,
+        progress_s: float,
     ) -> None:
         """Answer for the member of the driver. `workers`: the threads for passwords."""
         self._driver = driver
@@ -94,7 +99,7 @@ class V3Api:
             **dict.fromkeys(OF_THE_MEMBER, self._ask),
             **dict.fromkeys(("KV/Range", "KV/Txn"), self._ask_and_count_reads),
             "KV/Compact": partial(compact, driver, self._callers),
-            "Watch/Watch": partial(watch, driver, self._callers),
+            "Watch/Watch": partial(watch, driver, self._callers, progress_s=progress_s),
             "Lease/LeaseKeepAlive": partial(keep_alive, driver, peers),
             "Lease/LeaseTimeToLive": partial(time_to_live, driver, peers, self._callers),
             "Cluster/MemberList": partial(list_members, driver),

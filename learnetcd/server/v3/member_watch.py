@@ -18,7 +18,9 @@ from learnetcd.core.store.event import Event as V2Event
 from learnetcd.core.wire.rpcpb.errors import Refused, Status
 from learnetcd.core.wire.rpcpb.values import Event
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
+from learnetcd.server.failures import log_failed_request
 from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.v3.call import INTERNAL_ERROR
 from learnetcd.server.v3.member_requests import why_not
 
 
@@ -68,3 +70,9 @@ class FirstEvents:
     def notified(self, event: V2Event | None, done: bool) -> None:
         """Events of the v2 store never arrive here."""
         raise AssertionError("a v3 watcher was notified of a v2 event")
+
+    def failed(self, error: Exception) -> None:
+        """Fail the handler's call."""
+        log_failed_request(type(self).__name__, error)
+        self.rejected = INTERNAL_ERROR
+        self.done.set()

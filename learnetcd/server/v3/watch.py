@@ -38,12 +38,16 @@ from learnetcd.core.wire.rpcpb.watch import (
     WatchRequest,
     WatchResponse,
 )
+from learnetcd.duration import duration
 from learnetcd.etcd.v3.fragments import fragments
 from learnetcd.etcd.v3.frames import AROUND_REQUEST
 from learnetcd.etcd.v3.pieces import is_large
+from learnetcd.etcd.v3.services import path_of
+from learnetcd.server.failures import log_failed_request
 from learnetcd.server.member_driver import MemberDriver
+from learnetcd.server.options.settings import Settings
 from learnetcd.server.pacing import pace
-from learnetcd.server.v3.call import Call
+from learnetcd.server.v3.call import INTERNAL_ERROR, Call
 from learnetcd.server.v3.callers import Callers
 from learnetcd.server.v3.member_requests import response_in, why_not
 
@@ -51,15 +55,24 @@ MOST_UNSENT = 128
 """Responses that a stream keeps for its client."""
 PROGRESS_S = 10 * 60
 """How often a watcher hears how far the store is, if it wants to and nothing else happens."""
+SHORTEST_PROGRESS_S = 0.1
 NO_WATCHER = -1
 DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream"
 RECHECK_S = 0.01
 """How often a stream that owes a progress response checks whether its watchers have caught up."""
 
 
-async def watch(driver: MemberDriver, callers: Callers, call: Call) -> None:
+async def watch(
+    driver: MemberDriver, callers: Callers, call: Call, progress_s: float = PROGRESS_S
+) -> None:
     """Serve a stream, until the client leaves."""
-    await WatchStream(driver, callers, call).run()
+    await WatchStream(driver, callers, call, progress_s).run()
+
+
+def progress_interval_s(settings: Settings) -> float:
+    """Read `--experimental-watch-progress-notify-interval`; 0 means the default."""
+    seconds = duration(settings.experimental_watch_progress_notify_interval) or 0
+    return max(seconds, SHORTEST_PROGRESS_S) if seconds > 0 else PROGRESS_S
 
 
 def cancel_reason(status: Status) -> str:
@@ -76,8 +89,11 @@ def cancel_reason(status: Status) -> str:
 class WatchStream:
     """The watchers of one stream."""
 
-    def __init__(self, driver: MemberDriver, callers: Callers, call: Call) -> None:
+    def __init__(
+        self, driver: MemberDriver, callers: Callers, call: Call, progress_s: float
+    ) -> None:
         """Begin without watchers."""
+        self._progress_s = progress_s
         self.driver = driver
         self._callers = callers
         self._call = call
@@ -169,6 +185,11 @@ class WatchStream:
         """A watcher has ended."""
         self._watchers.pop(watch_id, None)
 
+    def fail(self, error: Exception) -> None:
+        """End the stream after a bug: going on could leave a gap in the events."""
+        log_failed_request(path_of("Watch/Watch"), error)
+        self._call.end(INTERNAL_ERROR)
+
     # -- responses ----------------------------------------------------------------------------
 
     @property
@@ -226,7 +247,7 @@ class WatchStream:
 
     async def _keep_telling_progress(self) -> None:
         while True:
-            await trio.sleep(PROGRESS_S)
+            await trio.sleep(self._progress_s)
             for watcher in list(self._watchers.values()):
                 is_quiet = watcher.is_synced and not watcher.is_busy
                 if is_quiet and watcher.request.progress_notify:
@@ -289,6 +310,10 @@ class Watcher:
         """Events of the v2 store never come."""
         raise AssertionError("a watcher of the v3 store was told of the v2 store")
 
+    def failed(self, error: Exception) -> None:
+        """End the whole stream."""
+        self._stream.fail(error)
+
     def responded(self, response: WatchResponse) -> None:
         """Pass events on; leave the member if the client does not take them."""
         self.is_busy = True
@@ -321,3 +346,7 @@ class Speaker:
     def notified(self, event: Event | None, done: bool) -> None:
         """It never watches."""
         raise AssertionError("a question is no watch")
+
+    def failed(self, error: Exception) -> None:
+        """End the whole stream."""
+        self._stream.fail(error)

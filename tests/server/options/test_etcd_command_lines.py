@@ -134,6 +134,17 @@ def test_the_metrics_port_answers_before_there_is_a_quorum(start):
         assert ask(client, "/health")[0] == 503
 
 
+def test_an_idle_watcher_gets_progress_notifications_at_the_given_interval(start):
+    server = start("--experimental-watch-progress-notify-interval=100ms").wait_until_ready()
+    with at(server.port) as client:
+        client.request(
+            "POST", "/v3/watch", '{"create_request":{"key":"YQ==","progress_notify":true}}'
+        )
+        with client.getresponse() as response:
+            assert json.loads(response.readline())["result"]["created"]
+            assert json.loads(response.readline())["result"].keys() == {"header"}
+
+
 def test_port_0_is_any_free_port():
     with listen_at("http://127.0.0.1:0", PEER_PORT) as listener:
         assert listener.getsockname()[1] not in {0, PEER_PORT}
