@@ -104,7 +104,7 @@ class ClassRecord:
         if not (
             all(isinstance(text, str) for text in texts)
             and all(isinstance(seconds, int | float) for seconds in (self.seconds, self.written))
-            and isinstance(self.place, int)
+            and type(self.place) is int
             and self.place >= 0
         ):
             raise ValueError("a field has the wrong type")
