@@ -9,7 +9,7 @@ page here computes anything about Raft: what is seen comes out of `learnetcd.ses
 drawn.
 
 Pages, in reading order: `canvas`, `theme`, `focus`, `picture`, `layout`, `contents`, `pane` (how a
-pane gets on the screen); `choosing`, `prompt`, `guide`, `shell`, `commands`, `app` (the
-application); `main`, `recovery`, `kept_score`, `narrate` (start and end, and the same without a
-screen); `dump`, `export`, `film`, `measure`; `line_editor`.
+pane gets on the screen); `choosing`, `prompt`, `guide`, `shell`, `commands`, `stage_commands`,
+`app` (the application); `main`, `recovery`, `kept_score`, `preferences`, `narrate` (start and end,
+and the same without a screen); `dump`, `export`, `film`, `measure`; `line_editor`.
 """

@@ -1,6 +1,6 @@
 """The application: it routes keys, clicks and pasted text to whatever should receive them.
 
-app (input) -> commands (what it does) -> shell (drawing)
+app (input) -> stage_commands, commands (what it does) -> shell (drawing)
 """
 
 from __future__ import annotations
@@ -13,7 +13,6 @@ from textual.app import SuspendNotSupported
 
 from learnetcd.session.controller.keys import KEYS_BY_NAME, LEAVE
 from learnetcd_tui.canvas import Target
-from learnetcd_tui.commands import Commands
 from learnetcd_tui.guide import GUIDE_KEYS
 from learnetcd_tui.overlays.overlay import OverlayClosed
 from learnetcd_tui.pane import Pane
@@ -28,6 +27,7 @@ from learnetcd_tui.shell import (
     TIDY_EVERY,
     Board,
 )
+from learnetcd_tui.stage_commands import StageCommands
 
 __all__ = [
     "BROWSER",
@@ -46,7 +46,7 @@ LEAVES = ("ctrl+c", "ctrl+q")
 """These keys leave from every list and prompt."""
 
 
-class Application(Commands):
+class Application(StageCommands):
     """The TUI."""
 
     async def on_event(self, event: events.Event) -> None:
@@ -94,6 +94,10 @@ class Application(Commands):
             self.controller.do("predict", pressed)
         elif self.guide is not None and pressed in GUIDE_KEYS:
             self.turn_page(GUIDE_KEYS[pressed])
+        elif self.is_on_stage and pressed not in LEAVES:
+            self.take_on_stage(pressed)
+        elif pressed == "I":
+            self.switch_view()
         elif key := KEYS_BY_NAME.get(pressed):
             if key.act:
                 self.press_key(key)
@@ -128,6 +132,8 @@ class Application(Commands):
         if target is not None:
             if self.overlay is not None:
                 self.close_overlay(OverlayClosed(target.name if target.kind == "row" else None))
+            elif event.pane.content.name == "stage":
+                self.click_on_stage(target)
             else:
                 self.click(target)
         self.draw()

@@ -66,7 +66,7 @@ class Commands(Shell):
         elif key is ANSWER and self.guide is not None:
             self.turn_to_session(self.guide.answer(words))
         elif key is not None:
-            self.controller.do(key.act, words)
+            self.controller.do(key.act, words or key.words)
             if key.act == "compare_reads":
                 self.gaze.turn_to("explain")
 
@@ -167,10 +167,12 @@ class Commands(Shell):
         panes = ["", *names.split(), ""]
         focus = self.gaze.focus
         self.gaze.turn_to(panes[panes.index(focus) + 1] if focus in panes else panes[1])
+        self.is_peeking &= self.gaze.focus in panes
 
     def do_escape(self) -> None:
         """Close what is open: a question, a tab."""
         self.controller.card = None
+        self.is_peeking = False
         self.gaze.turn_to("")
 
     def do_light(self) -> None:

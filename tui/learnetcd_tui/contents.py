@@ -28,6 +28,7 @@ from learnetcd_tui.panes import (
     wire,
 )
 from learnetcd_tui.panes import next as next_things
+from learnetcd_tui.stage import screen
 
 CONTENTS = {
     content.name: content
@@ -54,6 +55,7 @@ CONTENTS = {
         Content("timeline", "", "t", timeline.draw),
         Content("status", "", "", status.draw),
         Content("footer", "", "", footer.draw),
+        Content("stage", "", "", screen.draw),
         Content("over", "", "", over.draw),
     )
 }

@@ -88,6 +88,21 @@ def plan(
     return Plan(bottom | places, WIDE)
 
 
+def stage_plan(width: int, height: int, side: str = "") -> Plan:
+    """The stage, and the pane that shares the screen: on its left if there is room, else below."""
+    if is_too_small(width, height):
+        return Plan({"over": Place(0, 0, width, height)}, ((),))
+    if not side:
+        return Plan({"stage": Place(0, 0, width, height)}, ((),))
+    if width >= 110:
+        left = min(64, width - 76)
+        places = {side: Place(0, 0, left, height), "stage": Place(left, 0, width - left, height)}
+    else:
+        top = max(12, height * 3 // 5)
+        places = {"stage": Place(0, 0, width, top), side: Place(0, top, width, height - top)}
+    return Plan(places, ((side,),))
+
+
 def beside_guide(
     left: int, width: int, height: int, members: Heights, recent: tuple[str, ...]
 ) -> Plan:

@@ -27,6 +27,7 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.student_code.trial import loaded_after_trial
 from learnetcd.text import plain, printable
+from learnetcd_tui.preferences import Preferences
 
 if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
@@ -56,6 +57,8 @@ def run(args: argparse.Namespace) -> int:
             light=args.light,
             lessons=partial(lessons_named, args.lessons),
             is_new=asks_for_nothing(args),
+            view=getattr(args, "view", None),
+            animates=not getattr(args, "no_animation", False),
         )
     finally:
         session.close()
@@ -106,6 +109,11 @@ def open_session(args: argparse.Namespace) -> ReadableSession:
         for name in ("members", "profile", "seed")
         if (value := getattr(args, name, None)) is not None
     }
+    is_plain_scene = args.scene and not (given or own or args.narrate)
+    if is_plain_scene and starts_on_stage(getattr(args, "view", "inspect")):
+        from learnetcd.session.stage import Stage
+
+        return Stage.open(args.scene).session
     return Session.open(args.scene, own=own, own_at=own_at, **given)
 
 
@@ -233,20 +241,51 @@ def run_on_screen(
     guide: Guide | None = None,
     lessons: Callable[[], Sequence[Lesson]] | None = None,
     is_new: bool = False,
+    view: str | None = None,
+    animates: bool = True,
 ) -> int:
-    """Show the screen; then name the file in which an unsaved run was kept."""
+    """Show the screen; then name the file in which an unsaved run was kept.
+
+    `view` is "stage" or "inspect". By default it is the one that the user last switched to.
+    """
     from learnetcd_tui.app import Application
     from learnetcd_tui.guide import no_lessons
+    from learnetcd_tui.stage_commands import BACK_TO_STAGE
 
+    controller, stage = controller_of(session), starts_on_stage(view)
+    if stage and not session.missing:
+        controller.notice = ""  # the stage has a title and a hint of its own
+    elif view is None and not controller.notice:
+        controller.notice = BACK_TO_STAGE
     application = Application(
-        controller_of(session),
+        controller,
         light=light,
         ascii_only=is_ascii_only(),
         guide=guide,
         lessons=lessons or no_lessons,
         is_new=is_new,
+        stage=stage,
+        animates=animates and is_animation_on(),
+        preferences=preferences(),
     )
     return run_application(application)
+
+
+def preferences() -> Preferences:
+    """What the user chose in earlier runs."""
+    from platformdirs import user_state_path
+
+    return Preferences(user_state_path("learnetcd") / "tui.json")
+
+
+def starts_on_stage(view: str | None) -> bool:
+    """Whether to start on the stage: as requested, or else as the user last chose."""
+    return view == "stage" if view else not preferences().get("inspect")
+
+
+def is_animation_on() -> bool:
+    """Textual's own variable turns the animation off, also for lessons and lectures."""
+    return os.environ.get("TEXTUAL_ANIMATIONS", "").lower() != "none"
 
 
 def run_application(application: Application) -> int:

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, fields
 from learnetcd.session.controller.view_state import ViewState
 from learnetcd_tui.guide import Guide
 from learnetcd_tui.overlays.overlay import Overlay
+from learnetcd_tui.stage.state import StageState
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +29,8 @@ class Picture(ViewState):
     """The lesson beside the cluster."""
     scroll: Mapping[str, int] = field(default_factory=dict)
     """How far each pane has been scrolled from where it would stand by itself."""
+    stage: StageState | None = None
+    """The stage, unless Inspect is shown."""
 
     @staticmethod
     def of(
@@ -39,6 +42,7 @@ class Picture(ViewState):
         overlay: Overlay | None,
         prompt: tuple[str, str, str] | None,
         guide: Guide | None,
+        stage: StageState | None = None,
     ) -> Picture:
         """Add the state of the screen to the view state."""
         seen = {one.name: getattr(state, one.name) for one in fields(ViewState)}
@@ -50,4 +54,5 @@ class Picture(ViewState):
             overlay=overlay,
             prompt=prompt,
             guide=guide,
+            stage=stage,
         )

@@ -10,6 +10,7 @@ from __future__ import annotations
 import asyncio
 import gc
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import cache
 from importlib import import_module
 from pathlib import Path
@@ -25,14 +26,16 @@ from learnetcd.session.session import Session
 from learnetcd_tui.contents import CONTENTS
 from learnetcd_tui.focus import Gaze
 from learnetcd_tui.guide import Guide, Lesson, no_lessons
-from learnetcd_tui.layout import Place, plan
+from learnetcd_tui.layout import Place, plan, stage_plan
 from learnetcd_tui.overlays.overlay import Overlay
 from learnetcd_tui.pane import Pane
 from learnetcd_tui.panes.members import heights_wanted
 from learnetcd_tui.panes.status import more_rows
 from learnetcd_tui.picture import Picture
+from learnetcd_tui.preferences import Preferences
 from learnetcd_tui.prompt import Prompt
 from learnetcd_tui.recovery import EXIT_CODES, keep
+from learnetcd_tui.stage.player import Player
 
 PICTURES = "learnetcd.session.figures.exports"
 
@@ -47,6 +50,9 @@ LATEST_FILMED = 200
 
 TERMINAL, BROWSER = 2, 1
 """The streams through which Textual draws: errors for a terminal, output for a browser."""
+
+STAGE_FOCUS = ("next", "guide", "quiz", "explain")
+"""The stage shows these itself. Any other pane opens in Inspect."""
 
 TIDY_EVERY = 1.0
 """Seconds from one look for garbage to the next."""
@@ -81,10 +87,14 @@ class Shell(App[int]):
         guide: Guide | None = None,
         lessons: Callable[[], Sequence[Lesson]] = no_lessons,
         is_new: bool = False,
+        stage: bool = False,
+        animates: bool = True,
+        preferences: Preferences | None = None,
     ) -> None:
         """Show a controller, with the guide of a lesson beside it if there is one.
 
         `is_new`: the user asked for no special cluster, so the first screen shows where to begin.
+        `stage`: start on the stage instead of in Inspect.
         """
         super().__init__()
         self.controller = controller
@@ -98,8 +108,15 @@ class Shell(App[int]):
         self.gaze = Gaze()
         if guide is not None:
             self.gaze.turn_to("guide")
-        elif is_new:
+        elif is_new and not stage:
             self.gaze.turn_to("start")
+        self.preferences = preferences or Preferences()
+        self.prefers_stage = stage
+        self.is_peeking = False
+        """Whether a key for one of Inspect's panes has left the stage, until Esc."""
+        self.player = Player(controller, animates=animates)
+        self.player.follows_leader = guide is None
+        self.player.is_touring = stage and is_new and not self.preferences.get("has_seen_tour")
         self.lessons = cache(lessons)
         self.prompt = Prompt()
         self.overlay: Overlay | None = None
@@ -133,9 +150,23 @@ class Shell(App[int]):
         self.call_after_refresh(import_module, PICTURES)  # p draws with them, and must not wait
         self.call_after_refresh(gc.freeze)  # all that is there now is there to stay; see `tidy`
 
+    @property
+    def is_on_stage(self) -> bool:
+        """Whether the stage is shown, and not Inspect."""
+        return self.prefers_stage and not self.is_peeking
+
+    @property
+    def side_pane(self) -> str:
+        """The name of the pane that shares the screen with the stage, if any."""
+        return "guide" if self.guide is not None else ""
+
     def draw(self) -> None:
         """Make a picture and let every pane show it."""
         gaze, asking = self.gaze, self.prompt
+        if self.is_on_stage and (gaze.jumping or gaze.focus not in STAGE_FOCUS):
+            self.is_peeking, self.player.is_playing = True, False
+            self.controller.notice = self.controller.notice or "Esc returns to the stage."
+        stage = self.player.state() if self.is_on_stage else None
         state = self.controller.view_state()
         if state.card != (self.picture.card if self.picture else None):
             gaze.turn_to("quiz" if state.card else "")
@@ -149,20 +180,24 @@ class Shell(App[int]):
             overlay=self.overlay,
             prompt=(asking.key.label, asking.typed, asking.key.asks) if asking.key else None,
             guide=self.guide,
+            stage=stage,
         )
         width, height = self.size
         guided = self.guide is not None
         members = heights_wanted(len(picture.view.members), picture.view.proxy is not None)
         gaze.plan = plan(width, height, members, gaze.recent, guided)
+        if stage is not None:
+            gaze.plan = stage_plan(width, height, self.side_pane)
         self.is_behind = self.terminal_is_slow()
         if self.is_behind:
             return
         places = dict(gaze.plan.places)
         if "status" in places and (more := more_rows(picture, width)):
             places["status"] = Place(0, height - 2 - more, width, 1 + more)
-        if self.overlay is not None:
+        is_covered = self.overlay is not None and "over" not in places
+        if is_covered:
             places["over"] = Place(0, 0, width, height)
-        uncovered = ("over",) if "over" in places else tuple(places)
+        uncovered = ("over",) if is_covered else tuple(places)
         for pane in self.panes:
             pane.move(places.get(pane.content.name))
             if pane.content.name in uncovered:
@@ -180,8 +215,28 @@ class Shell(App[int]):
             while self.controller.pace.is_unbound and monotonic() < now + LONGEST_RUN:
                 self.controller.pass_time(seconds)
             self.draw()
-        elif self.is_behind or self.controller.has_news():
+        elif self.tick_stage(seconds) or self.is_behind or self.controller.has_news():
             self.draw()
+        else:
+            self.animate_stage()
+
+    def tick_stage(self, seconds: float) -> bool:
+        """Let the stage's time pass while it is visible; returns whether it played a beat."""
+        is_visible = self.is_on_stage and (self.overlay is None or self.side_pane == "over")
+        has_moved = is_visible and self.player.tick(seconds)
+        if has_moved and self.guide is not None:
+            self.guide.look(self.controller.session.full())
+        return has_moved
+
+    def animate_stage(self) -> None:
+        """Draw the next frame of a running animation. Only the stage's pane changes."""
+        picture = self.picture
+        if picture is None or picture.stage is None or picture.stage.elapsed_s is None:
+            return
+        if "stage" in self.gaze.plan.places and not self.terminal_is_slow():
+            self.picture = replace(picture, stage=self.player.animated(picture.stage))
+            pane = next(pane for pane in self.panes if pane.content.name == "stage")
+            pane.show(self.picture, self.gaze.plan, self.light)
 
     def terminal_is_slow(self) -> bool:
         """Whether the terminal takes no output now.

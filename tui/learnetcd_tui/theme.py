@@ -24,9 +24,21 @@ ASCII = str.maketrans(
         "▶": ">", "▸": ">", "›": ">", "▼": "v", "↓": "v", "▲": "^", "↑": "^", "▏": "_",
         "→": ">", "←": "<", "⇏": "!", "…": "~", "✓": "+", "✗": "x", "≡": "=", "‖": "H",
         "–": "-", "§": "S", "•": "-", "▒": ":", "▓": "#", "↩": "<", "×": "x", "≠": "!",
+        "╭": ".", "╮": ".", "╰": "`", "╯": "'", "╎": ":", "║": "H", "◀": "<", "◂": "<",
+        "┏": "#", "┓": "#", "┗": "#", "┛": "#", "╔": "+", "╗": "+", "╚": "+", "╝": "+",
+        "▇": "#", "▁": "_", "★": "*", "♥": "*", "○": "o", "◉": "@", "◌": "o",
+        **{chr(braille): "." for braille in range(0x2800, 0x2900)},
     }
 )  # fmt: skip
 """One letter for each glyph."""
+
+FILLS = {
+    "leader-fill": "bold #10151c on #f2b134",
+    "vote-fill": "bold #ffffff on #6b3fd4",
+    "entry-fill": "bold #ffffff on #1d5fbf",
+    "commit-fill": "bold #ffffff on #1a7f37",
+}
+"""The solid colors of the stage, which are the same in both themes."""
 
 DARK = {
     "": "#d8dee9 on #10151c",
@@ -55,6 +67,12 @@ DARK = {
     "comment": "italic #7b8698",
     "word": "bold #c9a0dc",
     "here": "bold #ffffff on #2f3d52",
+    "link": "#8a94a6",
+    "cut": "#8f4a44",
+    "vote": "bold #b79cff",
+    "leader-edge": "bold #f2b134",
+    "entry": "bold #7fb2ff",
+    **FILLS,
 }
 
 LIGHT = {
@@ -84,6 +102,12 @@ LIGHT = {
     "comment": "italic #6a7280",
     "word": "bold #6b2f8a",
     "here": "bold #000000 on #dfe6ee",
+    "link": "#7a8494",
+    "cut": "#d58f89",
+    "vote": "bold #6b3fd4",
+    "leader-edge": "bold #9a6400",
+    "entry": "bold #1d5fbf",
+    **FILLS,
 }
 
 

@@ -53,6 +53,12 @@ def add_tui_options(parser: ArgumentParser) -> None:
         "--step", type=int, metavar="N", help="--recording: open it at this step instead of its end"
     )
     parser.add_argument("--light", action="store_true", help="dark text on a light background")
+    parser.add_argument(
+        "--view",
+        choices=("stage", "inspect"),
+        help="the simple picture or the detailed view (default: the one you last chose with I)",
+    )
+    parser.add_argument("--no-animation", action="store_true", help="show each beat at once")
     add_own_option(parser)
     parser.add_argument(
         "--own-at", metavar="S1,S2", help="--own: only in these members (default: in all)"

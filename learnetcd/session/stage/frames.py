@@ -150,6 +150,7 @@ def _member(view: MemberView, first: int, last: int) -> Member:
         last_index=view.last_index,
         commit_index=view.commit_index,
         snapshot_index=view.snapshot_index,
+        timeout_ms=timer.full_ms if timer else 0,
     )
 
 
@@ -197,10 +198,8 @@ def _meters(member: MemberView, members: Sequence[MemberView]) -> Iterator[Meter
     yes = [peer.member for peer in voters if peer.match_index >= entry.index]
     yes += [member.id] if member.durable_index >= entry.index else []
     slots, reached = len(voters) + 1, entry.index <= member.commit_index
-    result = "committed" if reached else f"needs {member.votes_needed}"
-    if not reached and len(yes) >= member.votes_needed:
-        result = "not committed"
-    text = f"{clip(short_text(entry.text))} is on {len(yes)} of {slots}: {result}"
+    name, count = clip(short_text(entry.text)), f"{len(yes)} of {slots}"
+    text = f"{name} is on {count}: committed" if reached else f"{name}: {count} confirmed"
     counted = _owner_first(member.id, yes)
     yield Meter(
         "commit", member.id, slots, member.votes_needed, counted, (), reached, text, entry.index

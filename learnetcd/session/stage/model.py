@@ -97,6 +97,8 @@ class Member:
     commit_index: int
     snapshot_index: int
     """A snapshot replaces the entries up to this index; 0 without one."""
+    timeout_ms: int = 0
+    """The whole length of its election timer, which is random; 0 if it has none."""
 
 
 @dataclass(frozen=True, slots=True)

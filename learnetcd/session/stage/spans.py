@@ -25,6 +25,9 @@ TOGETHER_MS = 60
 CLIENT_WAIT_MS = 8_000
 """How far to look ahead while a client waits: longer than the request timeout."""
 
+CLOSING = ("follow", "commit-learned")
+"""These beats end an election or a write, so they also include the routine replies."""
+
 MAX_STEPS = 1_500
 """The longest span."""
 
@@ -92,7 +95,7 @@ def _rest_of_beat(first: Step, run: Iterator[Step], tracer: Tracer) -> list[Step
     """The steps after the first cause that belong to its beat."""
     assert first.cause is not None
     members, seen, length = [first.cause.member], [], 0
-    is_busy = _has_local_work(tracer.world, members)
+    is_busy = _is_busy(tracer.world, first.cause.kind, members)
     for step in run:
         seen.append(step)
         if step.at_ms > first.at_ms + TOGETHER_MS:
@@ -104,7 +107,7 @@ def _rest_of_beat(first: Step, run: Iterator[Step], tracer: Tracer) -> list[Step
         elif step.cause or not is_busy:
             is_busy = False
             continue
-        length, is_busy = len(seen), _has_local_work(tracer.world, members)
+        length, is_busy = len(seen), _is_busy(tracer.world, first.cause.kind, members)
     return seen[:length]
 
 
@@ -126,6 +129,8 @@ def _is_repetition(first: Step, step: Step) -> bool:
     return (one.kind, one.subject) == (other.kind, other.subject)
 
 
-def _has_local_work(world: World, members: list[int]) -> bool:
+def _is_busy(world: World, kind: str, members: list[int]) -> bool:
+    if kind in CLOSING and any(packet.sender in members for packet in world.packets()):
+        return True
     known = [member for member in members if member in world.member_ids]
     return world_queries.local_work(world, known) is not None

@@ -1,0 +1,76 @@
+"""Where the members and the client are: a ring of the largest boxes that fit.
+
+client     S1
+S2      S3
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import lru_cache
+from itertools import combinations
+from math import cos, pi, sin
+
+from learnetcd.session.stage import CLIENT
+from learnetcd_tui.stage.grid import Box, Point
+
+SIZES = ((30, 11), (26, 9), (20, 7), (14, 5), (14, 3), (12, 3), (12, 1))
+"""The (width, height) of a member, the largest first."""
+
+CELL_ASPECT = 4
+"""A ring is at most this many columns wide for each row of its height."""
+
+
+@lru_cache(maxsize=16)
+def places(members: tuple[int, ...], width: int, height: int) -> dict[int, Box]:
+    """The box of each member and of the client."""
+    for size in SIZES:
+        boxes = _ring(members, width, height, size)
+        gap_x, gap_y = (size[0] // 2, size[1] // 2) if size[1] > 3 else (2, 0)
+        is_roomy = not any(
+            boxes[a].overlaps(boxes[b], *((1, 0) if CLIENT in (a, b) else (gap_x, gap_y)))
+            for a, b in combinations(boxes, 2)
+        )
+        if is_roomy and size[1] <= max(1, height // 3) and size[0] <= width // 3:
+            break
+    return boxes
+
+
+def route(sender: Box, receiver: Box) -> tuple[Point, Point]:
+    """The part of the line between two boxes that is outside of both."""
+    return _edge(sender, receiver.center), _edge(receiver, sender.center)
+
+
+def between(start: Point, end: Point, fraction: float) -> Point:
+    """A point on a line."""
+    return start[0] + (end[0] - start[0]) * fraction, start[1] + (end[1] - start[1]) * fraction
+
+
+def _ring(members: Sequence[int], width: int, height: int, size: tuple[int, int]) -> dict[int, Box]:
+    box_width, box_height = size
+    ring_width = min(width, max(CELL_ASPECT * height, 50))
+    left = (width - ring_width) // 2
+    angles = [2 * pi * place / len(members) for place in range(len(members))]
+    points = [(-sin(angle), -cos(angle)) for angle in angles]
+    if len(members) == 2:
+        points = [(-1.0, 0.0), (1.0, 0.0)]
+    xs = _spread([x for x, _ in points], ring_width - box_width)
+    ys = _spread([y for _, y in points], height - box_height)
+    boxes = {
+        member: Box(left + x, y, box_width, box_height)
+        for member, x, y in zip(members, xs, ys, strict=True)
+    }
+    return boxes | {CLIENT: Box(left, 0, min(box_width, 22) - 1, min(box_height, 3))}
+
+
+def _spread(values: list[float], room: int) -> list[int]:
+    """Scale values so that they fill the room; equal values go in its middle."""
+    values = [round(value, 6) for value in values]
+    low, high = min(values), max(values)
+    return [round(room * ((value - low) / (high - low) if high > low else 0.5)) for value in values]
+
+
+def _edge(box: Box, toward: Point) -> Point:
+    x, y = box.center
+    reach = max(abs(toward[0] - x) / box.width, abs(toward[1] - y) / box.height)
+    return between(box.center, toward, 0.5 / reach if reach else 0)

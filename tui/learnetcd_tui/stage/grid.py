@@ -1,0 +1,112 @@
+"""A grid of character cells on which text can be placed anywhere, later text on top."""
+
+from __future__ import annotations
+
+from itertools import groupby
+from typing import NamedTuple
+
+from learnetcd.text import printable
+from learnetcd_tui.canvas import Line, Target, fit, width_of
+
+BRAILLE = 0x2800
+DOTS = ((0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80))
+"""The bit of each dot in a braille character, by column and row."""
+
+Point = tuple[float, float]
+
+
+class Cell(NamedTuple):
+    """One character. The second cell of a wide character has no text."""
+
+    text: str
+    style: str
+    target: Target | None
+
+
+BLANK = Cell(" ", "", None)
+
+
+class Box(NamedTuple):
+    """A rectangle of cells."""
+
+    x: int
+    y: int
+    width: int
+    height: int
+
+    @property
+    def center(self) -> Point:
+        """Its middle."""
+        return self.x + self.width / 2, self.y + self.height / 2
+
+    def overlaps(self, other: Box, gap_x: int = 0, gap_y: int = 0) -> bool:
+        """Whether two boxes are closer than a gap."""
+        return (
+            self.x < other.x + other.width + gap_x
+            and other.x < self.x + self.width + gap_x
+            and self.y < other.y + other.height + gap_y
+            and other.y < self.y + self.height + gap_y
+        )
+
+
+class Grid:
+    """Cells of a fixed width and height. Anything outside is clipped."""
+
+    def __init__(self, width: int, height: int) -> None:
+        """Start with blank cells."""
+        self.width, self.height = width, height
+        self._rows = [[BLANK] * width for _ in range(height)]
+
+    def put(self, x: int, y: int, text: str, style: str = "", target: Target | None = None) -> int:
+        """Write text, and return the column after it."""
+        for character in printable(text):
+            width = width_of(character)
+            if width and x >= 0 and x + width <= self.width and 0 <= y < self.height:
+                row = self._rows[y]
+                if not row[x].text:  # never leave half of a wide character
+                    row[x - 1] = BLANK
+                if x + width < self.width and not row[x + width].text:
+                    row[x + width] = BLANK
+                cells = [Cell(character, style, target), Cell("", style, target)]
+                row[x : x + width] = cells[:width]
+            x += width
+        return x
+
+    def line(self, start: Point, end: Point, style: str, target: Target | None = None) -> None:
+        """Draw a straight line: with box characters if it is level or upright, else with dots."""
+        (x0, y0), (x1, y1) = start, end
+        if int(y0) == int(y1):
+            self.put(int(min(x0, x1)), int(y0), "─" * int(abs(x1 - x0)), style, target)
+            return
+        count = int(max(2 * abs(x1 - x0), 4 * abs(y1 - y0)))
+        cells: dict[tuple[int, int], int] = {}
+        for at in range(count + 1):
+            x, y = x0 + (x1 - x0) * at / count, y0 + (y1 - y0) * at / count
+            dot = DOTS[int(x * 2) % 2][int(y * 4) % 4]
+            cells[int(x), int(y)] = cells.get((int(x), int(y)), 0) | dot
+        for (column, row), dots in cells.items():
+            if 0 <= column < self.width and 0 <= row < self.height:
+                glyph = "│" if int(x0) == int(x1) else chr(BRAILLE + dots)
+                self._rows[row][column] = Cell(glyph, style, target)
+
+    def lines(self) -> list[Line]:
+        """The rows, with neighboring cells of the same style joined."""
+        lines = []
+        for row in self._rows:
+            line = Line()
+            for (style, target), cells in groupby(row, key=lambda cell: cell[1:]):
+                line.add("".join([cell.text for cell in cells]), style, target)
+            lines.append(line)
+        return lines
+
+
+def clipped(text: str, width: int) -> str:
+    """The text in at most this many columns."""
+    return fit(text, min(width, width_of(text)))
+
+
+def centered(text: str, width: int, fill: str = " ") -> str:
+    """The text in the middle of exactly this many columns."""
+    text = clipped(text, width)
+    spare = width - width_of(text)
+    return fill * (spare // 2) + text + fill * (spare - spare // 2)

@@ -1,0 +1,62 @@
+"""The keys that the stage offers, as (Textual's name for the key, its label, what it does)."""
+
+from __future__ import annotations
+
+from learnetcd_tui.stage.grid import clipped
+from learnetcd_tui.stage.state import StageState
+
+Offer = tuple[str, str, str]
+
+WHY: Offer = ("question_mark", "?", "why")
+
+ESSENTIAL = (
+    ("→ ←", "go to the next or the previous beat"),
+    ("space", "play or pause"),
+    ("P", "put a key, as a client"),
+    ("K U", "crash a member, or restart it"),
+    ("C H", "partition the network, or heal it"),
+    ("?", "explain what just happened"),
+    ("↑ ↓", "select a member; a click selects a member or a message, or cuts a link"),
+    ("s", "open a scene or a lesson"),
+    ("I", "switch between the stage and Inspect, the detailed view"),
+    ("q", "quit"),
+)
+"""The first section of the help."""
+
+
+def footer_keys(state: StageState, member: int) -> list[Offer]:
+    """At most eight keys. A key that undoes a fault replaces the key that caused it."""
+    frame = state.view.beat.after
+    down = [one for one in frame.members if not one.up]
+    is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)
+    return [
+        ("right", "→", "next"),
+        ("left", "←", "back"),
+        ("space", "space", "pause" if state.is_playing else "play"),
+        ("P", "P", "put"),
+        ("U", "U", "restart") if down else ("K", "K", f"crash {clipped(frame.name(member), 6)}"),
+        ("H", "H", "heal") if is_cut else ("C", "C", "partition"),
+        WHY,
+        ("f1", "F1", "help"),
+    ]
+
+
+def selection_keys(state: StageState) -> tuple[str, list[Offer]]:
+    """A heading for the selected member or message, and the keys that act on it."""
+    frame, selected = state.view.beat.after, state.selected
+    assert selected is not None
+    for message in frame.messages:
+        if message.id == selected.name:
+            heading = f"{frame.name(message.sender)} → {frame.name(message.receiver)}:  "
+            hold = ("L", "L", "release" if message.held else "delay")
+            return heading, [("X", "X", "drop"), hold, ("D", "D", "duplicate"), WHY]
+    for member in frame.members:
+        if member.id == selected.member:
+            keys = [("K", "K", "crash"), ("P", "P", "put here"), ("C", "C", "isolate")]
+            keys += [("T", "T", "time out")] if member.timer is not None else []
+            timer = f", timer {member.timer_ms} ms" if member.timer_ms is not None else ""
+            return f"{member.name}{timer}:  ", [
+                *(keys if member.up else [("U", "U", "restart")]),
+                WHY,
+            ]
+    return "", []

@@ -1,0 +1,108 @@
+"""The panel beside the cluster: the logs, and the meters that count toward a majority.
+
+log    1       2
+S1  [a=7 ✓] [ x=1 ]
+S2  [a=7 ✓] [x=1 ✓]
+
+S2 counts copies
+[S2] [S1] ┃ [  ]
+x=1 is on 2 of 3: committed
+"""
+
+from __future__ import annotations
+
+from learnetcd.session.stage import Frame, Member, Meter, Tile
+from learnetcd_tui.canvas import Line, Target, fit, wrap
+from learnetcd_tui.stage.grid import centered, clipped
+from learnetcd_tui.stage.state import StageState
+
+TILE_STYLES = {"memory": "entry", "disk": "entry-fill", "committed": "commit-fill"}
+
+METER_ROWS = 5
+"""The rows that the logs leave for a meter."""
+
+TIMER_LEGEND = "A leader's heartbeat refills it. If it runs out, the member starts an election."
+
+
+def draw_panel(state: StageState, width: int, height: int) -> list[Line]:
+    """The logs if the run has any, and the meters; before either, what the timer bars mean."""
+    frame = state.frame
+    lines = _logs(frame, width, height - METER_ROWS) if "logs" in state.view.layers else []
+    meters = sorted(frame.meters, key=lambda meter: meter.kind != "votes")
+    if not lines and not meters:
+        legend = [Line(row, "dim") for row in wrap(TIMER_LEGEND, width)]
+        lines = [Line("▇▇▇▇▁▁", "link").add(" election timer"), *legend]
+    room = (height - len(lines)) // max(1, len(meters))
+    for meter in meters:
+        lines += _meter(meter, frame, width, room)
+    if "logs" in state.view.layers:
+        return lines
+    return [Line()] * ((height - len(lines)) // 2) + lines
+
+
+def _logs(frame: Frame, width: int, height: int) -> list[Line]:
+    names = min(8, max(3, *(len(member.name) for member in frame.members))) + 1
+    longest = max((len(tile.text) for member in frame.members for tile in member.log), default=3)
+    tile_width = min(max(7 if width < 40 else 9, longest + 4), (width - names) // 2 - 1, 16)
+    count = min((width - names + 1) // (tile_width + 1), frame.last_index - frame.first_index + 4)
+    first = max(frame.first_index, frame.last_index - count + 1)
+    indexes = range(first, first + count)
+    rows = min(3, max(1, (height - 1) // len(frame.members)))
+    header = Line(fit("log", names), "dim")
+    for index in indexes:
+        header.add(centered(str(index), tile_width) + " ", "dim")
+    lines = [header]
+    for member in frame.members:
+        style = "leader-edge" if member.role == "leader" else "strong" if member.up else "dim"
+        top, bottom = Line(fit(member.name, names - 1) + " ", style), Line(" " * names)
+        for index in indexes:
+            text, term, style = _cell(member, index, tile_width)
+            target = Target("entry", member=member.id, index=index)
+            top.add(text, style, target).add(" ")
+            bottom.add(centered(term, tile_width), style if term else "", target).add(" ")
+        lines += [top, bottom, Line()][:rows]
+    return lines
+
+
+def _cell(member: Member, index: int, width: int) -> tuple[str, str, str]:
+    """The text, the term and the style of one place in a log."""
+    tile = next((tile for tile in member.log if tile.index == index), None)
+    if tile is not None:
+        style = "conflict" if tile.conflicts else TILE_STYLES[tile.state]
+        return _tile_text(tile, width), f"term {tile.term}", style
+    if index <= member.snapshot_index:
+        return centered("snap", width, "▒"), "", "good"
+    return centered("╌", width), "", "rule"
+
+
+def _tile_text(tile: Tile, width: int) -> str:
+    """`(x=1)` in memory, `[x=1]` on disk, `[x=1 ✓]` committed, `[x=1 ✗]` to be overwritten."""
+    mark = " ✗" if tile.conflicts else " ✓" if tile.state == "committed" else ""
+    inside = centered(clipped(tile.text, width - 2 - len(mark)) + mark, width - 2)
+    return f"({inside})" if tile.state == "memory" else f"[{inside}]"
+
+
+def _meter(meter: Meter, frame: Frame, width: int, room: int) -> list[Line]:
+    """A meter in at most `room` rows."""
+    is_vote, gap = meter.kind == "votes", " " if meter.slots * 5 + 2 <= width else ""
+    fill = "vote-fill" if is_vote else "commit-fill" if meter.reached else "entry-fill"
+    slots = [(_short(frame.name(member), "✓ "), fill) for member in meter.yes]
+    slots += [("  ", "dim")] * (meter.slots - len(meter.yes) - len(meter.no))
+    slots += [("✗ ", "wall")] * len(meter.no)
+    line, mark = Line(), 0
+    for place, (text, style) in enumerate(slots, 1):
+        line.add(f"[{text}]", style).add(gap)
+        if place == meter.needed:
+            mark = line.width
+            line.add("┃", "strong").add(gap)
+    owner = frame.name(meter.owner)
+    heading = Line(f"{owner} counts {'votes' if is_vote else 'copies'}", "strong")
+    result = Line(clipped(meter.text, width), "committed" if meter.reached else "")
+    majority = Line(" " * max(0, mark - 4)).add("majority", "dim")
+    layouts = [[line], [heading, line], [heading, line, result], [heading, majority, line, result]]
+    rows = layouts[max(0, min(room, len(layouts)) - 1)]
+    return [*rows, Line()] if room > len(rows) else rows
+
+
+def _short(name: str, instead: str) -> str:
+    return name if len(name) == len(instead) else instead

@@ -1,0 +1,110 @@
+"""The boxes of the members and the client. Each role has its own border as well as its own color.
+
+╭──── S1 ────╮   ╔════ S2 ════╗   ┏━━━━ S3 ━━━━┓
+│  follower  │   ║ candidate  ║   ┃  ★ LEADER  ┃
+│   term 1   │   ║   term 2   ║   ┃   term 1   ┃
+│ ▇▇▇▇▇▇▁▁▁▁ │   ║ ▇▇▇▇▇▇▇▇▇▁ ║   ┃            ┃
+╰─ voted S3 ─╯   ╚════════════╝   ┗━━━━━━━━━━━━┛
+"""
+
+from __future__ import annotations
+
+from math import ceil
+
+from learnetcd.session.stage import Client, Frame, Member
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.stage.grid import Box, Grid, centered, clipped
+
+ROUND = "╭╮╰╯─│"
+
+LOOKS = {
+    "leader": ("┏┓┗┛━┃", "★ LEADER", "leader-edge", "leader-fill"),
+    "candidate": ("╔╗╚╝═║", "candidate", "vote", "vote-fill"),
+    "pre-candidate": ("╔╗╚╝═║", "pre-vote", "vote", "vote"),
+    "down": ("┌┐└┘╌╎", "✕ down", "dim", "wall"),
+}
+"""By role: the border, the word, and the styles of the border and of the inside."""
+
+URGENT = 0.2
+"""A timer changes color for this last fraction of its time."""
+
+RESPONSES = {
+    "waiting": ("waiting…", "warn"),
+    "watching": ("watching", "warn"),
+    "unknown": ("no response", "wall"),
+}
+
+
+def draw_member(grid: Grid, box: Box, member: Member, frame: Frame, is_selected: bool) -> None:
+    """One member, with as much detail as its box has room for."""
+    border, role, edge, fill = LOOKS.get(member.role, (ROUND, member.role, "follower", ""))
+    role = "‖ paused" if member.paused else role
+    target, inner = Target("member", member=member.id), box.width - 2
+    name_style = "focus" if is_selected else "strong"
+    name = f"▸{member.name}◂" if is_selected else f" {member.name} "
+    if box.height == 1:
+        words = centered(f"{member.name} {role.removeprefix('★ ')}", box.width)
+        grid.put(box.x, box.y, words, "focus" if is_selected else fill or "here", target)
+        return
+    _draw_border(grid, box, border, edge, fill, target)
+    middle, bottom = box.y + box.height // 2, box.y + box.height - 1
+    if box.height == 3:
+        term = f"term {member.term}" if inner > 10 else f"t{member.term}"
+        grid.put(box.x + 1 + inner - len(term), box.y, term, edge, target)
+        grid.put(box.x + 1, box.y, clipped(name, inner), name_style, target)
+        grid.put(box.x + 1, middle, centered(role, inner), fill, target)
+        _draw_timer(grid, Box(box.x + 1, bottom, inner, 1), member, frame, target)
+        return
+    name = clipped(name, inner)
+    grid.put(box.x + (box.width - len(name)) // 2, box.y, name, name_style, target)
+    grid.put(box.x + 1, middle - 1, centered(role, inner), fill, target)
+    grid.put(box.x + 1, middle, centered(f"term {member.term}", inner), fill, target)
+    timer_y = middle + 1 + (box.height > 5)
+    _draw_timer(grid, Box(box.x + 2, timer_y, inner - 2, 1), member, frame, target)
+    if member.voted_for not in (0, member.id):
+        vote = centered(f" voted {frame.name(member.voted_for)} ", inner, border[4])
+        grid.put(box.x + 1, bottom, vote, edge, target)
+
+
+def draw_client(grid: Grid, box: Box, client: Client | None) -> None:
+    """The client, with its latest request and the response."""
+    target = Target("client", index=client.id) if client else None
+    if box.height == 1:
+        grid.put(box.x, box.y, centered("client", box.width), "here", target)
+        return
+    inner = box.width - 2
+    _draw_border(grid, box, "┌┐└┘─│", "follower", "", target)
+    grid.put(box.x + 1, box.y, centered(" client ", inner, "─"), "follower", target)
+    if client is not None:
+        answered = (f"✓ {client.response}", "committed")
+        if client.state == "failed":
+            answered = (f"✗ {client.response}", "wall")
+        response, style = RESPONSES.get(client.state, answered)
+        response = clipped(response if len(response) > inner - 2 else f" {response} ", inner)
+        grid.put(box.x + 1, box.y + 1, centered(client.request, inner), "strong", target)
+        grid.put(box.x + (box.width - len(response)) // 2, box.y + 2, response, style, target)
+
+
+def _draw_border(
+    grid: Grid, box: Box, border: str, edge: str, fill: str, target: Target | None
+) -> None:
+    inner, bottom = box.width - 2, box.y + box.height - 1
+    grid.put(box.x, box.y, border[0] + border[4] * inner + border[1], edge, target)
+    grid.put(box.x, bottom, border[2] + border[4] * inner + border[3], edge, target)
+    for y in range(box.y + 1, bottom):
+        x = grid.put(box.x, y, border[5], edge, target)
+        x = grid.put(x, y, " " * inner, fill, target)
+        grid.put(x, y, border[5], edge, target)
+
+
+def _draw_timer(grid: Grid, bar: Box, member: Member, frame: Frame, target: Target) -> None:
+    """A bar whose whole length is proportional to the member's election timeout."""
+    if member.timer is None:
+        return
+    longest = max(1, *(other.timeout_ms for other in frame.members))
+    length = max(1, round(bar.width * member.timeout_ms / longest))
+    left = ceil(member.timer * length)
+    style = "vote" if member.timer < URGENT else "link"
+    style = "vote-fill" if member.role == "candidate" else style
+    x = grid.put(bar.x, bar.y, "▇" * left, style, target)
+    grid.put(x, bar.y, "▁" * (length - left), style, target)

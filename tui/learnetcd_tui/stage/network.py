@@ -1,0 +1,168 @@
+"""The cluster picture: links, members, and the messages that rest or fly on the links."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from itertools import product
+
+from learnetcd.session.stage import CLIENT, Flight, Frame, Link, Message
+from learnetcd_tui.canvas import Line, Target, width_of
+from learnetcd_tui.stage.geometry import between, places, route
+from learnetcd_tui.stage.grid import Box, Grid, Point, clipped
+from learnetcd_tui.stage.members import draw_client, draw_member
+from learnetcd_tui.stage.state import StageState
+
+CHIPS = {
+    "vote-request": (" {} ", "vote-fill"),
+    "ballot": (" ✓ {} ", "vote-fill"),
+    "crossed-ballot": (" ✗ {} ", "bad"),
+    "entry": ("[{}]", "entry-fill"),
+    "request": ("[{}]", "entry-fill"),
+    "snapshot": ("[{}]", "entry-fill"),
+    "ack": (" {} ", "here"),
+    "reject": (" ✗ {} ", "bad"),
+    "response": (" {} ", "commit-fill"),
+    "heartbeat": ("♥", "leader-edge"),
+    "heartbeat-reply": ("•", "link"),
+    "other": (" {} ", "here"),
+}
+"""By the kind of message: the format of its label, and its style."""
+
+FULL_MESH = 4
+"""A larger cluster shows only its ring and the links that matter at the moment."""
+
+NUDGES = sorted(product(range(-10, 11), range(-3, 4)), key=lambda d: abs(d[0]) + 3 * abs(d[1]))
+"""Offsets at which a message may rest if its own place is taken, the nearest first."""
+
+Boxes = Mapping[int, Box]
+
+
+def draw_network(state: StageState, width: int, height: int) -> list[Line]:
+    """The members and everything between them."""
+    frame, grid = state.frame, Grid(width, height)
+    boxes = dict(places(tuple(member.id for member in frame.members), width, height))
+    client = frame.clients[-1] if frame.clients else None
+    if "client" not in state.view.layers:
+        del boxes[CLIENT]
+    for flight in state.view.beat.flights:
+        if flight.message.sender == CLIENT and flight.message.receiver in boxes:
+            grid.line(boxes[CLIENT].center, boxes[flight.message.receiver].center, "rule")
+    if client and client.member in boxes and CLIENT in boxes and client.member != CLIENT:
+        grid.line(boxes[CLIENT].center, boxes[client.member].center, "rule")
+    _draw_links(grid, frame, boxes)
+    for point, message, is_lost in _messages(state, boxes, grid):
+        text, style = ("✕ lost", "wall") if is_lost else _chip(message, boxes)
+        target = None if is_lost else Target("flight", name=message.id)
+        style = "focus" if target and target == state.selected else style
+        grid.put(round(point[0] - width_of(text) / 2), int(point[1]), text, style, target)
+    for member in frame.members:
+        is_selected = state.selected == Target("member", member=member.id)
+        draw_member(grid, boxes[member.id], member, frame, is_selected)
+    if CLIENT in boxes:
+        draw_client(grid, boxes[CLIENT], client)
+    return grid.lines()
+
+
+def _draw_links(grid: Grid, frame: Frame, boxes: Boxes) -> None:
+    links = [link for link in frame.links if _matters(link, frame)]
+    for link in links:
+        start, end = boxes[link.a].center, boxes[link.b].center
+        target = Target("link", link=(link.a, link.b))
+        if link.a_to_b or link.b_to_a:
+            grid.line(start, end, "link", target)
+        else:
+            near, far = route(boxes[link.a], boxes[link.b])
+            grid.line(start, between(near, far, 0.25), "cut", target)
+            grid.line(between(near, far, 0.75), end, "cut", target)
+    for link in links:
+        if not (link.a_to_b and link.b_to_a):
+            a, b = boxes[link.a], boxes[link.b]
+            x, y = between(*route(a, b), 0.5)
+            arrow = _arrow(b, a) if link.a_to_b else _arrow(a, b) if link.b_to_a else " "
+            grid.put(
+                int(x) - 1, int(y), f" ✕{arrow}", "wall", Target("link", link=(link.a, link.b))
+            )
+
+
+def _matters(link: Link, frame: Frame) -> bool:
+    ids = [member.id for member in frame.members]
+    busy = {member.id for member in frame.members if member.role in ("leader", "candidate")}
+    is_ring = abs(ids.index(link.a) - ids.index(link.b)) in (1, len(ids) - 1)
+    is_used = any({one.sender, one.receiver} == {link.a, link.b} for one in frame.messages)
+    is_odd_cut = not frame.groups and not (link.a_to_b and link.b_to_a)
+    return (
+        len(ids) <= FULL_MESH or is_ring or is_used or is_odd_cut or bool(busy & {link.a, link.b})
+    )
+
+
+def _messages(state: StageState, boxes: Boxes, grid: Grid) -> Iterator[tuple[Point, Message, bool]]:
+    """The center of each visible message, and whether it is shown as lost."""
+    beat, time = state.view.beat, state.flight_time
+    flights = [one for one in beat.flights if _is_drawable(one.message, boxes)]
+    lost = [one.message for one in flights if one.fate == "lost" and one.message.label]
+    ends = _resting_places([*beat.after.messages, *lost], boxes, grid)
+    if time is None:
+        yield from ((ends[one.id], one, False) for one in beat.after.messages if one.id in ends)
+        yield from ((ends[one.id], one, True) for one in lost if beat.kind == "lost")
+        return
+    starts = _resting_places(list(beat.before.messages), boxes, grid)
+    for flight in flights:
+        message = flight.message
+        path = route(boxes[message.sender], boxes[message.receiver])
+        done = _progress(flight, time)
+        is_waiting = time < flight.departs and message.id not in starts
+        if not is_waiting and not (done == 1 and flight.fate == "arrives"):
+            start = starts.get(message.id, path[0])
+            end = ends.get(message.id, between(*path, flight.end))
+            yield between(start, end, done), message, flight.fate == "lost" and done > 0.8
+
+
+def _progress(flight: Flight, time: float) -> float:
+    return min(1.0, max(0.0, (time - flight.departs) / (flight.arrives - flight.departs)))
+
+
+def _resting_places(messages: list[Message], boxes: Boxes, grid: Grid) -> dict[str, Point]:
+    """A free place for each message, near its position on its link. Labeled ones choose first.
+
+    Of several heartbeats on one link, only one gets a place.
+    """
+    taken, found = list(boxes.values()), {}
+    messages = list(
+        {
+            one.id if one.label else (one.kind, one.sender, one.receiver): one for one in messages
+        }.values()
+    )
+    for message in sorted(messages, key=lambda message: not message.label):
+        if not _is_drawable(message, boxes):
+            continue
+        path = route(boxes[message.sender], boxes[message.receiver])
+        x, y = between(*path, message.position or 0.5)
+        width = width_of(_chip(message, boxes)[0])
+        for dx, dy in NUDGES:
+            box = Box(round(x - width / 2) + dx, int(y) + dy, width, 1)
+            is_inside = 0 <= box.x <= grid.width - width and 0 <= box.y < grid.height
+            if is_inside and not any(box.overlaps(other, 1) for other in taken):
+                taken.append(box)
+                found[message.id] = box.center
+                break
+    return found
+
+
+def _is_drawable(message: Message, boxes: Boxes) -> bool:
+    return message.sender in boxes and message.receiver in boxes
+
+
+def _chip(message: Message, boxes: Boxes) -> tuple[str, str]:
+    """The text and style of a message, with an arrow toward its receiver."""
+    form, style = CHIPS[message.kind]
+    text = form.format(clipped(message.label, 10))
+    arrow = "‖" if message.held else _arrow(boxes[message.sender], boxes[message.receiver])
+    points_left = boxes[message.receiver].x < boxes[message.sender].x
+    return (arrow + text if points_left else text + arrow), style
+
+
+def _arrow(sender: Box, receiver: Box) -> str:
+    dx, dy = receiver.x - sender.x, receiver.y - sender.y
+    if abs(dx) > 2 * abs(dy):
+        return "▶" if dx > 0 else "◀"
+    return "▼" if dy > 0 else "▲"

@@ -1,0 +1,212 @@
+"""The player: it moves the controller's session from beat to beat and times the animation.
+
+A key takes effect at once. The animation only shows how the cluster got there, and the next key
+cuts it short.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from learnetcd.errors import UserError
+from learnetcd.session.controller.acts import predicting
+from learnetcd.session.controller.controller import Controller
+from learnetcd.session.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.session.stage import Member, Stage, StageView
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.stage import tour
+from learnetcd_tui.stage.state import StageState, duration_s
+
+READING_S = 1.6
+"""During play, a finished beat stays this long."""
+
+SPEEDS = (0.25, 0.5, 1.0, 2.0, 4.0, 8.0)
+
+END_OF_SCENE = "End of the scene. Press Home to replay it, → to continue, or s for another."
+
+
+class Player:
+    """The stage of a controller's session, and what the user has opened on it."""
+
+    def __init__(self, controller: Controller, *, animates: bool = True) -> None:
+        """Start paused."""
+        self.controller = controller
+        self.animates = animates
+        self.is_touring = False
+        self.is_playing = False
+        self.shows_why = False
+        self.selected: Target | None = None
+        """The member or message whose actions are listed, until the next move."""
+        self.follows_leader = True
+        """Whether keys act on the leader, because the user has not selected a member."""
+        self._speed = SPEEDS.index(1.0)
+        self._stage: Stage | None = None
+        self._shown: StageView | None = None
+        self._elapsed_s = 0.0
+        self._is_animating = False
+        self._has_ended = False
+
+    @property
+    def stage(self) -> Stage:
+        """The stage of the controller's current session."""
+        if self._stage is None or self._stage.session is not self.controller.session:
+            self._stage, self._shown = Stage(self.controller.session), None
+        return self._stage
+
+    # --- drawing --------------------------------------------------------------------------------
+
+    def state(self) -> StageState:
+        """Catch up with the session. A beat that directly follows the last one is animated."""
+        view, shown = self.stage.view(), self._shown
+        if shown is None or (view.beat.last, view.beat.kind) != (shown.beat.last, shown.beat.kind):
+            is_next = shown is not None and view.beat.first == shown.beat.last + 1
+            self._is_animating = self.animates and is_next and not self.controller.running
+            self._has_ended = bool(shown and is_next and not shown.at_end and view.at_end)
+            self._has_ended &= shown is not None and shown.stops == view.stops
+            self._elapsed_s, self.selected, self.shows_why = 0.0, None, False
+        self._shown = view
+        if self.follows_leader:
+            self.controller.member = self._default_member().id
+        return self.animated(StageState(view, hint=self._hint(view)))
+
+    def animated(self, state: StageState) -> StageState:
+        """The same state at the current instant."""
+        self._is_animating &= self._elapsed_s < duration_s(state.view.beat)
+        return replace(
+            state,
+            elapsed_s=self._elapsed_s if self._is_animating else None,
+            is_playing=self.is_playing or self.controller.running,
+            selected=self.selected,
+            shows_why=self.shows_why,
+        )
+
+    def tick(self, seconds: float) -> bool:
+        """Let time pass, and return whether play has moved on to another beat."""
+        self._elapsed_s += seconds * SPEEDS[self._speed]
+        if not self.is_playing or self._shown is None:
+            return False
+        if self._elapsed_s < duration_s(self._shown.beat) + READING_S:
+            return False
+        self._play_beat()
+        return True
+
+    def _hint(self, view: StageView) -> str:
+        session = self.controller.session
+        if self.is_touring:
+            return tour.next_step(view.beat.after)
+        if self._has_ended and self.follows_leader and session.view().scene:
+            return END_OF_SCENE
+        if session.is_live:
+            if any(client.state == "waiting" for client in view.beat.after.clients):
+                return "A client is waiting. Press → to step its request."
+            is_new = session.invitation and not view.beat.after.clients
+            return f"In another terminal: {session.invitation[0]}" if is_new else ""
+        if view.number == 0 and self.follows_leader:
+            if view.at_end and session.script():
+                return "Press r to load this scene's script, or → to let the cluster run."
+            return "Press → to start, or s for scenes and lessons."
+        return ""
+
+    def _default_member(self) -> Member:
+        members = self._members()
+        return max(members, key=lambda one: (one.role == "leader", one.up, one.term))
+
+    def _members(self) -> tuple[Member, ...]:
+        return (self._shown or self.stage.view()).beat.after.members
+
+    # --- moving ---------------------------------------------------------------------------------
+
+    def next(self) -> None:
+        """Go to the next beat."""
+        self.move(self.stage.next)
+
+    def back(self) -> None:
+        """Go to the previous beat."""
+        self.move(self.stage.back)
+
+    def first(self) -> None:
+        """Go to the opening."""
+        self.move(lambda: self.stage.seek(0))
+
+    def toggle_play(self) -> None:
+        """Play, starting with the next beat right away, or pause."""
+        if self.is_playing or self.controller.running:
+            self.is_playing = False
+            self.controller.stand_still()
+        else:
+            self._play_beat()
+
+    def change_speed(self, by: int) -> None:
+        """Animate and play faster or slower."""
+        self._speed = max(0, min(len(SPEEDS) - 1, self._speed + by))
+        self.controller.notice = f"Speed: {SPEEDS[self._speed]:g}x."
+
+    def move(self, action: Callable[[], object]) -> bool:
+        """Pause and run an action on the stage. If it is impossible, the notice says why."""
+        controller, self.is_playing = self.controller, False
+        controller.stand_still()
+        controller.notice, controller.bound_for = "", None
+        before = controller.session.view()
+        try:
+            action()
+        except UserError as error:
+            controller.notice = str(error)
+            return False
+        controller.look_back(before)
+        if controller.is_asking:
+            predicting.ask_next(controller)
+        controller.ask_again()
+        return True
+
+    def _play_beat(self) -> None:
+        was_recorded = not self.stage.view().at_end
+        has_moved = self.move(self.stage.next)
+        is_over = was_recorded and self.stage.view().at_end
+        self.is_playing = has_moved and not is_over and self.controller.card is None
+        self._elapsed_s = 0.0
+
+    # --- selecting ------------------------------------------------------------------------------
+
+    def select(self, target: Target) -> None:
+        """Select a member or a message, so that the next key acts on it."""
+        self.is_playing = self.shows_why = False
+        self.controller.notice = ""
+        if target.kind == "member":
+            self.controller.choose(target)
+            self.follows_leader = False
+        else:
+            try:
+                packet = self.stage.packet(target.name)
+            except UserError as error:
+                self.controller.notice = str(error)
+                return
+            self.controller.choose(Target("message", link=packet.link, index=packet.number))
+        self.selected = target
+
+    def select_neighbor(self, by: int) -> None:
+        """Select the next or the previous member or message."""
+        frame = self.stage.view().beat.after
+        targets = [Target("member", member=member.id) for member in frame.members]
+        targets += [Target("flight", name=message.id) for message in frame.messages]
+        place = targets.index(self.selected) + by if self.selected in targets else min(0, by)
+        self.select(targets[place % len(targets)])
+
+    def prepared(self, key: Key) -> Key:
+        """Aim a key at a member for which it makes sense, and give its prompt a default."""
+        controller, members = self.controller, self._members()
+        suitable = {
+            "restart": [one.id for one in members if not one.up],
+            "time_out": [one.id for one in members if one.timer is not None],
+        }.get(key.act)
+        if suitable and controller.member not in suitable and self.selected is None:
+            controller.member = suitable[0]
+        if key is KEYS_BY_NAME["P"]:
+            value = f"x={len(controller.session.view().clients) + 1}"
+            return replace(key, words=value, asks=f"type key=value, or just Enter for {value}")
+        if key is KEYS_BY_NAME["C"] and len(members) > 1:
+            others = "".join(str(one.id) for one in members if one.id != controller.member)
+            groups = f"{controller.member}|{others}"
+            asks = f"type groups such as 1|23, or just Enter to isolate S{controller.member}"
+            return replace(key, words=groups, asks=asks)
+        return key

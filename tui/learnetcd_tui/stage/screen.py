@@ -1,0 +1,171 @@
+"""The whole stage: a title, the picture, the caption, a scrubber and the keys."""
+
+from __future__ import annotations
+
+from string import ascii_uppercase
+from typing import TYPE_CHECKING
+
+from learnetcd.session.stage import StageView
+from learnetcd_tui.canvas import Line, Target, width_of, wrap
+from learnetcd_tui.panes.footer import prompt_line
+from learnetcd_tui.stage.grid import Grid, clipped
+from learnetcd_tui.stage.keys import footer_keys, selection_keys
+from learnetcd_tui.stage.logs import draw_panel
+from learnetcd_tui.stage.network import draw_network
+from learnetcd_tui.stage.state import StageState
+
+if TYPE_CHECKING:
+    from learnetcd_tui.picture import Picture
+
+MARGIN = 2
+TEXT_ROWS = 6
+"""The rows between the picture and the keys. Only a question or a long answer takes more."""
+
+SHORT = 20
+"""A stage with fewer rows has no scrubber."""
+
+MIN_PICTURE_ROWS = 7
+WIDEST_TEXT = 130
+
+
+def draw(picture: Picture, width: int, height: int) -> list[Line]:
+    """All rows of the stage."""
+    state = picture.stage
+    if state is None:
+        return []
+    room = min(width - 2 * MARGIN, WIDEST_TEXT)
+    text = _text(picture, state, room, height)[: height - 2 - MIN_PICTURE_ROWS]
+    top = [_title(picture, state.view, width), *[Line()] * (height >= 30)]
+    rows = height - len(top) - len(text) - 1
+    return [
+        *top,
+        *_picture(state, width, rows),
+        *(Line(" " * ((width - room) // 2)).append(line) for line in text),
+        _footer(picture, state, width, (width - room) // 2 - 1),
+    ]
+
+
+def _title(picture: Picture, view: StageView, width: int) -> Line:
+    switch, target = "I inspect ", Target("press", name="I")
+    standing = f"   {picture.standing.value}" if picture.standing.value else ""
+    line = Line(" learnetcd  ", "dim")
+    room = width - line.width - len(switch) - len(standing) - 2
+    if violation := view.beat.after.violation:
+        line.add(clipped(f" ✗ {violation} ", room), "bad")
+    else:
+        line.add(clipped(view.title, room), "strong")
+    line.add(standing, "warn").to(width - len(switch))
+    return line.add(switch[:1], "key", target).add(switch[1:], "", target)
+
+
+def _picture(state: StageState, width: int, height: int) -> list[Line]:
+    panel_width = max(20, min(width * 3 // 8 - 1, 64))
+    network_width = width - panel_width - 4
+    network = draw_network(state, network_width, height)
+    panel = draw_panel(state, panel_width, height)
+    panel += [Line()] * (height - len(panel))
+    return [
+        Line(" ").append(left).add("   ").append(right)
+        for left, right in zip(network, panel, strict=False)
+    ]
+
+
+def _text(picture: Picture, state: StageState, width: int, height: int) -> list[Line]:
+    """The caption, and below it the one thing that matters most right now."""
+    beat, is_short = state.view.beat, height < SHORT
+    lines = [Line()] * (not is_short) + _rows(beat.caption, width, "strong")
+    rows = 3 if is_short else TEXT_ROWS
+    if picture.focus == "explain" and picture.answer:
+        lines += _rows(picture.answer.title, width, "title")
+        for sign, sentence, _ in picture.answer.lines:
+            lines += _rows(f"{sign} {sentence}", width, {"+": "good", "-": "warn"}.get(sign, ""))
+    elif state.shows_why:
+        lines += _rows(beat.why + (f" [{beat.citation}]" if beat.citation else ""), width, "title")
+    elif picture.card:
+        lines += _question(picture, width)
+    else:
+        if picture.notice:
+            lines += _rows(picture.notice, width, "warn")
+        elif state.selected:
+            lines.append(_keys_line(*selection_keys(state), width))
+        elif state.hint:
+            lines += _rows(state.hint, width, "key")
+        if not is_short and len(lines) <= rows - 2:
+            lines += [Line()] * (rows - 2 - len(lines))
+            lines += _scrubber(state.view, width, hides_future=picture.guide is not None)
+    return lines + [Line()] * (rows - len(lines))
+
+
+def _rows(text: str, width: int, style: str) -> list[Line]:
+    return [Line(row, style) for row in wrap(text, width)]
+
+
+def _question(picture: Picture, width: int) -> list[Line]:
+    card = picture.card
+    assert card is not None
+    lines = _rows(card.question, width, "title")
+    if card.verdict:
+        style = "good" if card.verdict.startswith("Right") else "wall"
+        return lines + _rows(f"{card.verdict} ({card.score})", width, style)
+    lines.append(Line())
+    for letter, option in zip(ascii_uppercase, card.options, strict=False):
+        if lines[-1].width and lines[-1].width + width_of(option) + 2 > width:
+            lines.append(Line())
+        target = Target("answer", name=letter)
+        lines[-1].add(letter, "key", target).add(f" {option}", "", target).add("    ")
+    return [*lines, Line("Press a letter to answer, or Esc to skip.", "dim")]
+
+
+def _scrubber(view: StageView, width: int, *, hides_future: bool) -> list[Line]:
+    """A track with a mark for each labeled beat. The labels nearest to the current beat win."""
+    last = len(view.stops) - 1
+    if last == 0:
+        return [Line(), Line()]
+    count = f"  {view.number} of {last}"
+    length = min(width - len(f"  {last} of {last}"), 8 * last + 1)
+    grid = Grid(width, 2)
+    columns = [round(number * (length - 1) / last) for number in range(last + 1)]
+    for x in range(length):
+        target = Target("beat", index=round(x * last / (length - 1)))
+        is_past = x <= columns[view.number]
+        grid.put(x, 0, "━" if is_past else "─", "link" if is_past else "rule", target)
+    taken: list[range] = []
+    for number in sorted(range(last + 1), key=lambda number: abs(number - view.number)):
+        label, target = view.stops[number].label, Target("beat", index=number)
+        if not label or (hides_future and number > view.number):
+            continue
+        grid.put(columns[number], 0, "●" if number <= view.number else "○", "link", target)
+        x = max(0, min(columns[number] - width_of(label) // 2, width - width_of(label)))
+        cells = range(x - 1, x + width_of(label) + 1)
+        if not any(cells.start < other.stop and other.start < cells.stop for other in taken):
+            taken.append(cells)
+            grid.put(x, 1, label, "dim", target)
+    grid.put(columns[view.number], 0, "◉", "key")
+    grid.put(length, 0, count, "dim")
+    return grid.lines()
+
+
+def _footer(picture: Picture, state: StageState, width: int, indent: int) -> Line:
+    if picture.prompt is not None:
+        return Line(" " * indent).append(prompt_line(*picture.prompt, width - indent))
+    keys = footer_keys(state, picture.member)
+    return Line(" " * (indent + 1)).append(_keys_line("", keys, width - indent - 1))
+
+
+def _keys_line(heading: str, keys: list[tuple[str, str, str]], width: int) -> Line:
+    """Clickable keys. If they do not all fit, those before the last one give way."""
+    keys = list(keys)
+
+    def length(gap: int) -> int:
+        return (
+            len(heading) + sum(len(label) + len(words) + 1 + gap for _, label, words in keys) - gap
+        )
+
+    while len(keys) > 1 and length(1) > width:
+        del keys[-2]
+    gap = next((gap for gap in (3, 2) if length(gap) <= width), 1)
+    line = Line(heading, "strong")
+    for place, (name, label, words) in enumerate(keys):
+        target = Target("press", name=name)
+        line.add(" " * gap if place else "").add(label, "key", target).add(f" {words}", "", target)
+    return line

@@ -1,0 +1,85 @@
+"""The state of the stage at one instant of its animation.
+
+| timers drain | messages fly, wave after wave |  the beat is complete
+0          drain_s                         duration_s
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from learnetcd.session.stage import Beat, Frame, Member, StageView
+from learnetcd_tui.canvas import Target
+
+DRAIN_S = 0.8
+"""The longest time for which timers are seen draining."""
+
+WAVE_S = 0.55
+"""The flight time of one message."""
+
+NOTICEABLE_MS = 150
+"""A shorter wait is not animated."""
+
+
+@dataclass(frozen=True, slots=True)
+class StageState:
+    """Everything that the stage draws, apart from the controller's view state."""
+
+    view: StageView
+    elapsed_s: float | None = None
+    """The time since the beat started; None when its animation is over."""
+    is_playing: bool = False
+    selected: Target | None = None
+    """The member or message whose actions are listed."""
+    shows_why: bool = False
+    hint: str = ""
+    """The next step of the tour, or another suggestion."""
+
+    @property
+    def flight_time(self) -> float | None:
+        """The elapsed fraction of the flight time: negative before it, None after it."""
+        if self.elapsed_s is None:
+            return None
+        beat = self.view.beat
+        return (self.elapsed_s - drain_s(beat)) / max(WAVE_S, flight_s(beat))
+
+    @property
+    def frame(self) -> Frame:
+        """The members, logs and meters to draw. They change when the first message arrives."""
+        beat, time = self.view.beat, self.flight_time
+        if time is None or self.elapsed_s is None:
+            return beat.after
+        if time < 0:
+            done = self.elapsed_s / drain_s(beat)
+            pairs = zip(beat.before.members, beat.ready.members, strict=True)
+            return replace(beat.before, members=tuple(_drained(*pair, done) for pair in pairs))
+        arrivals = [
+            flight.arrives
+            for flight in beat.flights
+            if flight.fate == "arrives" and beat.kind != "timeout"
+        ]
+        return beat.ready if time < min(arrivals, default=0) else beat.after
+
+
+def drain_s(beat: Beat) -> float:
+    """How long the timers drain before the cause of a beat."""
+    if beat.kind == "timeout":
+        return DRAIN_S
+    return min(DRAIN_S, beat.waited_ms / 1000) if beat.waited_ms >= NOTICEABLE_MS else 0.0
+
+
+def flight_s(beat: Beat) -> float:
+    """How long the messages of a beat fly."""
+    moving = [flight for flight in beat.flights if flight.start != flight.end]
+    return WAVE_S / (moving[0].arrives - moving[0].departs) if moving else 0.0
+
+
+def duration_s(beat: Beat) -> float:
+    """The length of a beat's animation."""
+    return drain_s(beat) + flight_s(beat)
+
+
+def _drained(before: Member, ready: Member, done: float) -> Member:
+    if before.timer is None or ready.timer is None:
+        return before
+    return replace(before, timer=before.timer + (ready.timer - before.timer) * done)

@@ -1,0 +1,127 @@
+"""The keys and clicks of the stage. Any key that it does not handle works as in Inspect."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from learnetcd.session.controller.keys import KEYS_BY_NAME
+from learnetcd.session.controller.lists import Row
+from learnetcd.session.session import Session
+from learnetcd_tui.canvas import Target
+from learnetcd_tui.commands import Commands
+from learnetcd_tui.guide import AFTER, BEFORE
+from learnetcd_tui.overlays.picking import Picking
+from learnetcd_tui.panes import start
+from learnetcd_tui.stage import tour
+from learnetcd_tui.stage.keys import footer_keys, selection_keys
+
+TOUR = "tour"
+BACK_TO_STAGE = "I returns to the stage."
+
+
+class StageCommands(Commands):
+    """The commands of the stage."""
+
+    def switch_view(self) -> None:
+        """Switch between the stage and Inspect, and remember the choice."""
+        self.prefers_stage = not self.is_on_stage
+        self.preferences.set("inspect", not self.prefers_stage)
+        self.player.is_playing = self.is_peeking = False
+        self.controller.notice = "" if self.prefers_stage else BACK_TO_STAGE
+        self.gaze.turn_to("guide" if self.guide else "")
+
+    def take_on_stage(self, pressed: str) -> None:
+        """Handle a key while the stage is shown."""
+        player, pressed = self.player, self._capitalized(pressed)
+        if player.is_touring and self._shown_hint() == tour.FINISHED:
+            self._end_tour()
+        is_explaining = self.gaze.focus == "explain"
+        self.gaze.put_away("explain")
+        moves = {
+            **dict.fromkeys(("right", "enter", "pagedown"), player.next),
+            **dict.fromkeys(("left", "pageup"), player.back),
+            **dict.fromkeys(("down", "tab"), partial(player.select_neighbor, +1)),
+            **dict.fromkeys(("up", "shift+tab"), partial(player.select_neighbor, -1)),
+            **dict.fromkeys(("plus", "equals_sign"), partial(player.change_speed, +1)),
+            "minus": partial(player.change_speed, -1),
+            "space": player.toggle_play,
+            "home": player.first,
+            "s": self._offer_scenes,
+            "I": self.switch_view,
+        }
+        if self.guide is not None and pressed in ("pagedown", "pageup"):
+            self.turn_page(AFTER if pressed == "pagedown" else BEFORE)
+        elif pressed in moves:
+            moves[pressed]()
+        elif pressed in ("question_mark", "escape") and (is_explaining or player.shows_why):
+            player.shows_why = False
+        elif pressed == "question_mark" and player.selected is None:
+            player.shows_why, player.is_playing = True, False
+        elif pressed == "escape":
+            self._escape()
+        elif key := KEYS_BY_NAME.get(pressed):
+            player.is_playing = False
+            self.press_key(player.prepared(key))
+            if key.act == "choose_member" and not self.controller.was_refused:
+                player.select(Target("member", member=self.controller.member))
+
+    def click_on_stage(self, target: Target) -> None:
+        """Act on the thing that was clicked."""
+        player = self.player
+        self.gaze.put_away("explain")
+        match target.kind:
+            case "member" | "flight":
+                player.select(target)
+            case "link":
+                player.move(lambda: player.stage.toggle_link(*target.link))
+            case "beat":
+                player.move(lambda: player.stage.seek(target.index))
+            case "press":
+                self.take_on_stage(target.name)
+            case "answer":
+                self.choose(target)
+            case _:
+                self.controller.choose(target)
+                self.do_why()
+
+    def _capitalized(self, pressed: str) -> str:
+        """An offered letter works without Shift, except in lessons, which use both cases."""
+        state = self.picture.stage if self.picture else None
+        if state is None or self.guide is not None:
+            return pressed
+        offered = footer_keys(state, self.controller.member)
+        offered += selection_keys(state)[1] if state.selected else []
+        is_offered = pressed.upper() in ("I", "K", *(name for name, _, _ in offered))
+        return pressed.upper() if is_offered else pressed
+
+    def _escape(self) -> None:
+        player = self.player
+        if player.is_touring and player.selected is None and self.controller.card is None:
+            self._end_tour()
+        player.selected, player.follows_leader = None, self.guide is None
+        self.controller.notice = ""
+        self.do_escape()
+
+    def _shown_hint(self) -> str:
+        return self.picture.stage.hint if self.picture and self.picture.stage else ""
+
+    def _end_tour(self) -> None:
+        self.player.is_touring = False
+        self.preferences.set("has_seen_tour", True)
+
+    def _offer_scenes(self) -> None:
+        rows = [Row(name, "", text) for name, text in start.ROWS.items()]
+        rows.append(Row(TOUR, "", "An election, a write and a crash, in two minutes."))
+
+        def follow(name: str) -> None:
+            self.player.is_touring, self.player.is_playing = name == TOUR, False
+            self.player.follows_leader = name != start.LESSONS
+            if name == TOUR:
+                self.guide = None
+                self.controller.turn_to(Session.open())
+            else:
+                self.begin_at(name)
+            if not self.controller.was_refused:
+                self.controller.notice = ""
+
+        self.overlay = Picking("Scenes and lessons", rows, follow)
