@@ -23,7 +23,13 @@ from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.recorded import keep
 from learnetcd_lectures.rehearsal import Rehearsed, rehearse
 from learnetcd_lectures.room import Room
-from learnetcd_tui.main import has_screen, is_ascii_only, run_application
+from learnetcd_tui.main import (
+    has_screen,
+    is_animation_on,
+    is_ascii_only,
+    run_application,
+    starts_on_stage,
+)
 
 NO_TERMINAL = "learnetcd class draws a screen, and this is no terminal."
 
@@ -137,5 +143,12 @@ def present(
 
     presentation = Presentation(rehearsed, record, room, Controller(Session.open()))
     return run_application(
-        Presenter(presentation, address=address, light=light, ascii_only=is_ascii_only())
+        Presenter(
+            presentation,
+            address=address,
+            light=light,
+            ascii_only=is_ascii_only(),
+            stage=starts_on_stage(None),
+            animates=is_animation_on(),
+        )
     )

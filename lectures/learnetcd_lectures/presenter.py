@@ -37,6 +37,9 @@ PAGE_WIDTH = 60
 PAGES = ("pagedown", "pageup")
 """Every clicker has these keys. They always lead on in the lecture, or back to it."""
 
+ARROWS = ("left", "right")
+"""On the stage, these follow the lecture too."""
+
 ASIDES = ("b", "Q")
 """Keys that lay a slide over all."""
 
@@ -56,9 +59,17 @@ class Presenter(Application):
         address: str = "",
         light: bool = False,
         ascii_only: bool = False,
+        stage: bool = False,
+        animates: bool = True,
     ) -> None:
         """Show the place where the lecture is; first the address of the students' pages."""
-        super().__init__(presentation.controller, light=light, ascii_only=ascii_only)
+        super().__init__(
+            presentation.controller,
+            light=light,
+            ascii_only=ascii_only,
+            stage=stage,
+            animates=animates,
+        )
         self.presentation = presentation
         self.began = monotonic() - presentation.record.seconds
         self.address = address
@@ -68,6 +79,17 @@ class Presenter(Application):
         if address:
             self.lay_aside("Q")
         presentation.show = self.show_key
+
+    @property
+    def is_guided(self) -> bool:
+        """A lecture asks questions, so the stage must not reveal what comes next."""
+        return True
+
+    @property
+    def side_pane(self) -> str:
+        """A question appears beside the stage, so that the class can still see the cluster."""
+        is_slide = isinstance(self.overlay, Slide) and not self.overlay.is_aside
+        return "over" if is_slide and isinstance(self.presentation.part, Asked) else ""
 
     def on_mount(self) -> None:
         """Begin, and look at the answers of the room once a second."""
@@ -92,6 +114,8 @@ class Presenter(Application):
             self.take_on_slide(pressed, character)
         elif is_free and pressed in PAGES:
             self.go(pressed == "pagedown")
+        elif is_free and self.is_on_stage and pressed in (*ARROWS, "enter"):
+            self.go(pressed != "left")
         elif is_free and pressed in STEPS and self.presentation.stops:
             self.go(True)
         elif is_free and pressed in ASIDES:
@@ -173,6 +197,7 @@ class Presenter(Application):
     def go(self, is_on: bool) -> None:
         """On or back in the lecture; the panes stand as at first."""
         self.gaze.turn_to("")
+        self.is_peeking = self.player.is_playing = False
         if is_on:
             self.presentation.go_on()
         else:

@@ -16,7 +16,7 @@ SERVES = "from textual_serve.server import Server; Server({!r}, '127.0.0.1', {})
 @pytest.fixture
 def address() -> Iterator[str]:
     port = free_port()
-    code = SERVES.format(f"{sys.executable} -m learnetcd tui", port)
+    code = SERVES.format(f"{sys.executable} -m learnetcd tui --view inspect", port)
     server = subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.DEVNULL)
     try:
         wait_until_it_answers(f"http://127.0.0.1:{port}/")

@@ -154,3 +154,12 @@ def test_classes_are_compared_question_by_question_and_no_record_has_a_name(
         == {"question", "options", "counts", "right", "why", "asked_at", "answered_at", "began"}
         for vote in votes.values()
     )
+
+
+def test_a_question_on_the_stage_does_not_hide_the_cluster():
+    lecture = begun("election")
+    text = shown(lecture, "right", "right", stage=True)
+    assert type(lecture.part).__name__ == "Asked"
+    assert text.count("follower") == 3
+    assert "A  S1" in text
+    assert "Who becomes leader?" not in text

@@ -23,7 +23,7 @@ class Browser:
 
     def __init__(self, state: Path, **more: str) -> None:
         self.process = subprocess.Popen(
-            [sys.executable, "-m", "learnetcd", "tui"],
+            [sys.executable, "-m", "learnetcd", "tui", "--view", "inspect"],
             env={**os.environ, **DRIVER, "XDG_STATE_HOME": str(state), **more},
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,

@@ -289,3 +289,33 @@ def test_what_was_tried_in_the_past_is_there_again_the_next_time(folder):
         assert controller.session.view().step == session.view().step
         controller.do("branch", tried)
         assert not controller.session.view().members[0].alive
+
+
+def test_a_polling_client_does_not_starve_a_write_on_the_stage(folder):
+    with ready(folder) as session:
+        app = Application(Controller(session), stage=True, animates=False)
+        url = f"{session.client_urls[0]}/v2/keys/msg"
+        write = Curl(url, "PUT", b"value=hello")
+
+        async def step(pilot):
+            await appears(app, pilot, "A client is waiting")
+            assert "waiting…" in screen_text(app)
+            for _ in range(20):
+                app.take_key("right", None)
+                if any(client.outcome == "done" and "put" in client.text for client in clients()):
+                    return
+                if not session.at_the_door():
+                    polls.append(Curl(url))
+                    end = time.monotonic() + TIMEOUT_S
+                    while not session.at_the_door():
+                        assert time.monotonic() < end
+                        await pilot.pause(0.01)
+            pytest.fail("the write was never answered")
+
+        def clients():
+            return session.view().clients
+
+        polls = []
+        play(app, then=step)
+        assert write.outcome() == 201
+        assert polls

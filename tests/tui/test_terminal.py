@@ -22,7 +22,7 @@ from learnetcd_tui.recovery import keep
 from tests.processes import TIMEOUT_S
 from tests.tui.looks import screen_text
 
-COMMAND = [sys.executable, "-m", "learnetcd", "tui"]
+COMMAND = [sys.executable, "-m", "learnetcd", "tui", "--view", "inspect"]
 
 
 # --- tmux ----------------------------------------------------------------------------------------
@@ -347,7 +347,7 @@ def test_a_mistake_of_ours_keeps_the_run_and_is_no_success(tmp_path: Path):
         "from learnetcd_tui.app import Application\n"
         "from learnetcd_tui.main import run_on_screen\n"
         "Application.do_light = lambda self: 1 / 0\n"
-        "raise SystemExit(run_on_screen(Session.open(), light=False))\n"
+        "raise SystemExit(run_on_screen(Session.open(), light=False, view='inspect'))\n"
     )
     lecture = Lecture(tmp_path, [sys.executable, "-c", script])
     lecture.wait_for(b"Press n")

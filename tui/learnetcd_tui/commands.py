@@ -5,6 +5,8 @@ A key with the action `x` calls the method `do_x` if there is one, and otherwise
 
 from __future__ import annotations
 
+from functools import partial
+
 from learnetcd.session.controller.keys import KEYS, LEAVE, Key
 from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.session import Session
@@ -12,7 +14,9 @@ from learnetcd_tui import choosing
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.guide import AFTER, ANSWER, Lesson
 from learnetcd_tui.overlays import glossary, opening
+from learnetcd_tui.overlays.help import help_text
 from learnetcd_tui.overlays.overlay import OverlayClosed
+from learnetcd_tui.overlays.reading import Reading
 from learnetcd_tui.panes import start
 from learnetcd_tui.panes.guide import next_screen
 from learnetcd_tui.shell import Shell
@@ -181,7 +185,10 @@ class Commands(Shell):
 
     def do_help(self) -> None:
         """All keys."""
-        self.overlay = opening.all_keys(self.lessons())
+        text = partial(help_text, lessons=self.lessons(), on_stage=True)
+        self.overlay = (
+            Reading("Keys", text) if self.is_on_stage else opening.all_keys(self.lessons())
+        )
 
     def do_command_palette(self) -> None:
         """Everything by its name."""

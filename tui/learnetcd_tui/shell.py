@@ -115,7 +115,6 @@ class Shell(App[int]):
         self.is_peeking = False
         """Whether a key for one of Inspect's panes has left the stage, until Esc."""
         self.player = Player(controller, animates=animates)
-        self.player.follows_leader = guide is None
         self.player.is_touring = stage and is_new and not self.preferences.get("has_seen_tour")
         self.lessons = cache(lessons)
         self.prompt = Prompt()
@@ -156,6 +155,11 @@ class Shell(App[int]):
         return self.prefers_stage and not self.is_peeking
 
     @property
+    def is_guided(self) -> bool:
+        """Whether a lesson or a lecture leads the user."""
+        return self.guide is not None
+
+    @property
     def side_pane(self) -> str:
         """The name of the pane that shares the screen with the stage, if any."""
         return "guide" if self.guide is not None else ""
@@ -166,7 +170,7 @@ class Shell(App[int]):
         if self.is_on_stage and (gaze.jumping or gaze.focus not in STAGE_FOCUS):
             self.is_peeking, self.player.is_playing = True, False
             self.controller.notice = self.controller.notice or "Esc returns to the stage."
-        stage = self.player.state() if self.is_on_stage else None
+        stage = self.player.state(is_guided=self.is_guided) if self.is_on_stage else None
         state = self.controller.view_state()
         if state.card != (self.picture.card if self.picture else None):
             gaze.turn_to("quiz" if state.card else "")

@@ -87,7 +87,7 @@ class StageCommands(Commands):
     def _capitalized(self, pressed: str) -> str:
         """An offered letter works without Shift, except in lessons, which use both cases."""
         state = self.picture.stage if self.picture else None
-        if state is None or self.guide is not None:
+        if state is None or self.is_guided:
             return pressed
         offered = footer_keys(state, self.controller.member)
         offered += selection_keys(state)[1] if state.selected else []
@@ -98,7 +98,7 @@ class StageCommands(Commands):
         player = self.player
         if player.is_touring and player.selected is None and self.controller.card is None:
             self._end_tour()
-        player.selected, player.follows_leader = None, self.guide is None
+        player.selected, player.follows_leader = None, True
         self.controller.notice = ""
         self.do_escape()
 
@@ -115,7 +115,7 @@ class StageCommands(Commands):
 
         def follow(name: str) -> None:
             self.player.is_touring, self.player.is_playing = name == TOUR, False
-            self.player.follows_leader = name != start.LESSONS
+            self.player.follows_leader = True
             if name == TOUR:
                 self.guide = None
                 self.controller.turn_to(Session.open())

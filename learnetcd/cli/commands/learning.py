@@ -150,8 +150,8 @@ LEARNING = (
         summary="watch, step, break and rewind a cluster in the terminal",
         story="""\
 Opens a simulated cluster in the terminal. Nothing happens until you press a key:
-the list on the right shows the possible next steps, and you choose one. Press F1
-for all keys, and ? on any item to ask why.
+the right arrow shows what happens next, and ? explains why. Press I for Inspect,
+the detailed view, and F1 for all keys.
 """,
         examples="""\
   learnetcd tui                              three members without a leader

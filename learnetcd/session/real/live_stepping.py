@@ -23,11 +23,13 @@ from learnetcd.session.lock import locked
 from learnetcd.session.real.forward_only import ForwardOnlySession, refuse_what_no_server_does
 from learnetcd.session.real.lockstep import Lockstep, Noted, as_decisions, followed
 from learnetcd.session.views import Choice
-from learnetcd.simulator import grains
+from learnetcd.simulator import grains, world_queries
 from learnetcd.simulator.decisions import (
     Crash,
     Decision,
+    Deliver,
     Drop,
+    FireTimer,
     Impossible,
     PassTime,
     Restart,
@@ -36,6 +38,9 @@ from learnetcd.simulator.decisions import (
 from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.live_recorder import decision_of
 from learnetcd.simulator.words import request_text
+
+CLUSTER_TURNS = 50
+"""After a step has admitted requests, later ones wait for at most this many messages and timers."""
 
 
 class LiveStepping(ForwardOnlySession):
@@ -48,15 +53,20 @@ class LiveStepping(ForwardOnlySession):
     """The requests that wait at the gates, each with its member, in order of arrival."""
     _trouble: str
     """An error that occurred between two actions; the next action raises it."""
+    _batch: frozenset[int] = frozenset()
+    """The requests that were waiting when the first of them was admitted."""
+    _cluster_turns = 0
+    """How many more messages and timers go before the next batch of requests."""
 
     @locked
     def choices(self) -> tuple[Choice, ...]:
-        """What can happen next: waiting requests first, held ones last."""
-        first = self._door()
-        held = [one for one in self._at_the_door if one not in first and self._world.alive(one[0])]
+        """What can happen next: requests whose turn it is first, held ones last."""
+        first, door = self._admissible(), self._door()
+        held = [one for one in self._at_the_door if one not in door and self._world.alive(one[0])]
         return (
             *(taking(*one) for one in first),
             *super().choices(),
+            *(taking(*one) for one in door if one not in first),
             *(replace(taking(*one), text=f"held: {taking(*one).text}") for one in held),
         )
 
@@ -75,6 +85,27 @@ class LiveStepping(ForwardOnlySession):
             if world.alive(member) and not world.paused(member)
             if "received" not in world.machine(member).held
         ]
+
+    def _admissible(self) -> list[tuple[int, RequestSubmitted]]:
+        """The waiting requests that the next step may admit.
+
+        Clients and the cluster take turns, so that a client that polls cannot starve the cluster.
+        """
+        door = self._door()
+        if self._cluster_turns and self._world.next_decision() is not None:
+            return [(member, one) for member, one in door if one.request_id in self._batch]
+        return door
+
+    def _count_turn(self, decision: Decision) -> None:
+        """Start a batch at an admitted request, and end the cluster's turn once it is idle."""
+        waiting = frozenset(one.request_id for _, one in self._door())
+        if isinstance(decision, Submit) and decision.request_id in waiting - self._batch:
+            self._batch, self._cluster_turns = waiting, CLUSTER_TURNS
+        elif isinstance(decision, Deliver | Drop | FireTimer) and self._cluster_turns:
+            world = self._world
+            is_busy = any(not packet.held for packet in world.packets())
+            is_busy |= world_queries.local_work(world, list(world.member_ids)) is not None
+            self._cluster_turns = self._cluster_turns - 1 if is_busy else 0
 
     # -- going on -------------------------------------------------------------------------------
 
@@ -102,7 +133,7 @@ class LiveStepping(ForwardOnlySession):
     def _waiting_request(self, grain: Grain) -> list[Decision]:
         """The decisions with which a member takes the request that waits first, if there is one."""
         self._catch_up()
-        for member, one in self._door():
+        for member, one in self._admissible():
             taken: Decision = Submit(member, one.request_id, one.request)
             trial = self._world.fork()
             trial.decide(taken)
@@ -172,6 +203,7 @@ class LiveStepping(ForwardOnlySession):
         trial.observer = None
         for one in came:
             self._take_in(one, verb, trial if came == [wanted] else None)
+        self._count_turn(wanted)
         self._lockstep.compare({member for member, _ in noted}, self._world)
 
     def _catch_up(self) -> None:

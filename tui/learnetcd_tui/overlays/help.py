@@ -7,6 +7,12 @@ from collections.abc import Sequence
 from learnetcd.session.controller.keys import GROUPS, KEYS, Key
 from learnetcd_tui.canvas import Line, wrap
 from learnetcd_tui.guide import Lesson
+from learnetcd_tui.stage.keys import ESSENTIAL
+
+STAGE_LEGEND = (
+    "Entries: (x=1) in memory, [x=1] on disk, [x=1 ✓] committed, [x=1 ✗] will be overwritten."
+    " ♥ is a heartbeat. The keys below work in both views; panes open in Inspect."
+)
 
 LEGEND = (
     "Members: L ◆ leader, C ◈ candidate, P ◇ pre-candidate, F ● follower, - ✕ down."
@@ -45,10 +51,16 @@ LABEL = 11
 """Columns for the name of a key; the longest is `shift+tab`."""
 
 
-def help_text(width: int, lessons: Sequence[Lesson] = ()) -> list[Line]:
-    """The groups one under the other, inside a group one or two columns; legend and lessons."""
+def help_text(width: int, lessons: Sequence[Lesson] = (), *, on_stage: bool = False) -> list[Line]:
+    """The groups one under the other, inside a group one or two columns; legend and lessons.
+
+    On the stage, its essential keys come first.
+    """
     columns = 2 if width >= 100 else 1
-    lines = []
+    lines = [Line("Essential keys", "title")] if on_stage else []
+    for label, words in ESSENTIAL if on_stage else ():
+        lines.append(Line(f" {label}", "key").to(LABEL).add(words))
+    lines += [Line(), *(Line(row) for row in wrap(STAGE_LEGEND, width)), Line()] * on_stage
     for group, title in GROUPS.items():
         lines.append(Line(title, "title"))
         keys = [key for key in KEYS if key.group == group]

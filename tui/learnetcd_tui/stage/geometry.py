@@ -26,7 +26,7 @@ def places(members: tuple[int, ...], width: int, height: int) -> dict[int, Box]:
     """The box of each member and of the client."""
     for size in SIZES:
         boxes = _ring(members, width, height, size)
-        gap_x, gap_y = (size[0] // 2, size[1] // 2) if size[1] > 3 else (2, 0)
+        gap_x, gap_y = (size[0] // 2, size[1] // 3) if size[1] > 3 else (2, 0)
         is_roomy = not any(
             boxes[a].overlaps(boxes[b], *((1, 0) if CLIENT in (a, b) else (gap_x, gap_y)))
             for a, b in combinations(boxes, 2)

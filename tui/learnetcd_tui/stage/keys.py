@@ -16,7 +16,7 @@ ESSENTIAL = (
     ("K U", "crash a member, or restart it"),
     ("C H", "partition the network, or heal it"),
     ("?", "explain what just happened"),
-    ("↑ ↓", "select a member; a click selects a member or a message, or cuts a link"),
+    ("↑ ↓", "select a member or a message; or click it, or click a link"),
     ("s", "open a scene or a lesson"),
     ("I", "switch between the stage and Inspect, the detailed view"),
     ("q", "quit"),

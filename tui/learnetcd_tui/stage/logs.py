@@ -36,14 +36,15 @@ def draw_panel(state: StageState, width: int, height: int) -> list[Line]:
     for meter in meters:
         lines += _meter(meter, frame, width, room)
     if "logs" in state.view.layers:
-        return lines
+        tallest = 1 + 3 * len(frame.members) + 2 * METER_ROWS  # so that the logs never move
+        return [Line()] * ((height - tallest) // 2) + lines
     return [Line()] * ((height - len(lines)) // 2) + lines
 
 
 def _logs(frame: Frame, width: int, height: int) -> list[Line]:
     names = min(8, max(3, *(len(member.name) for member in frame.members))) + 1
     longest = max((len(tile.text) for member in frame.members for tile in member.log), default=3)
-    tile_width = min(max(7 if width < 40 else 9, longest + 4), (width - names) // 2 - 1, 16)
+    tile_width = min(max(7, width // 5 | 1, longest + 4), (width - names) // 2 - 1, 16)
     count = min((width - names + 1) // (tile_width + 1), frame.last_index - frame.first_index + 4)
     first = max(frame.first_index, frame.last_index - count + 1)
     indexes = range(first, first + count)
@@ -89,9 +90,10 @@ def _meter(meter: Meter, frame: Frame, width: int, room: int) -> list[Line]:
     slots = [(_short(frame.name(member), "✓ "), fill) for member in meter.yes]
     slots += [("  ", "dim")] * (meter.slots - len(meter.yes) - len(meter.no))
     slots += [("✗ ", "wall")] * len(meter.no)
+    padding = " " * min(2, max(0, (width // meter.slots - 9) // 2))
     line, mark = Line(), 0
     for place, (text, style) in enumerate(slots, 1):
-        line.add(f"[{text}]", style).add(gap)
+        line.add(f"[{padding}{text}{padding}]", style).add(gap)
         if place == meter.needed:
             mark = line.width
             line.add("┃", "strong").add(gap)

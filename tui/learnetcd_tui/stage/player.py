@@ -56,8 +56,11 @@ class Player:
 
     # --- drawing --------------------------------------------------------------------------------
 
-    def state(self) -> StageState:
-        """Catch up with the session. A beat that directly follows the last one is animated."""
+    def state(self, *, is_guided: bool = False) -> StageState:
+        """Catch up with the session. A beat that directly follows the last one is animated.
+
+        `is_guided`: a lesson or a lecture gives the instructions, and may ask what comes next.
+        """
         view, shown = self.stage.view(), self._shown
         if shown is None or (view.beat.last, view.beat.kind) != (shown.beat.last, shown.beat.kind):
             is_next = shown is not None and view.beat.first == shown.beat.last + 1
@@ -66,9 +69,10 @@ class Player:
             self._has_ended &= shown is not None and shown.stops == view.stops
             self._elapsed_s, self.selected, self.shows_why = 0.0, None, False
         self._shown = view
-        if self.follows_leader:
+        if self.follows_leader and not is_guided:
             self.controller.member = self._default_member().id
-        return self.animated(StageState(view, hint=self._hint(view)))
+        hint = "" if is_guided else self._hint(view)
+        return self.animated(StageState(view, hint=hint, hides_future=is_guided))
 
     def animated(self, state: StageState) -> StageState:
         """The same state at the current instant."""
@@ -95,14 +99,14 @@ class Player:
         session = self.controller.session
         if self.is_touring:
             return tour.next_step(view.beat.after)
-        if self._has_ended and self.follows_leader and session.view().scene:
+        if self._has_ended and session.view().scene:
             return END_OF_SCENE
         if session.is_live:
             if any(client.state == "waiting" for client in view.beat.after.clients):
                 return "A client is waiting. Press → to step its request."
             is_new = session.invitation and not view.beat.after.clients
             return f"In another terminal: {session.invitation[0]}" if is_new else ""
-        if view.number == 0 and self.follows_leader:
+        if view.number == 0:
             if view.at_end and session.script():
                 return "Press r to load this scene's script, or → to let the cluster run."
             return "Press → to start, or s for scenes and lessons."

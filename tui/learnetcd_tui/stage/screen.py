@@ -35,7 +35,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         return []
     room = min(width - 2 * MARGIN, WIDEST_TEXT)
     text = _text(picture, state, room, height)[: height - 2 - MIN_PICTURE_ROWS]
-    top = [_title(picture, state.view, width), *[Line()] * (height >= 30)]
+    top = [_title(picture, state, width), *[Line()] * (height >= 30)]
     rows = height - len(top) - len(text) - 1
     return [
         *top,
@@ -45,15 +45,16 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     ]
 
 
-def _title(picture: Picture, view: StageView, width: int) -> Line:
+def _title(picture: Picture, state: StageState, width: int) -> Line:
+    violation = state.view.beat.after.violation
     switch, target = "I inspect ", Target("press", name="I")
     standing = f"   {picture.standing.value}" if picture.standing.value else ""
-    line = Line(" learnetcd  ", "dim")
+    line = Line(" " if violation else " learnetcd  ", "dim")
     room = width - line.width - len(switch) - len(standing) - 2
-    if violation := view.beat.after.violation:
+    if violation:
         line.add(clipped(f" ✗ {violation} ", room), "bad")
-    else:
-        line.add(clipped(view.title, room), "strong")
+    elif not (state.hides_future or picture.card):  # a scene's title may be the answer
+        line.add(clipped(state.view.title, room), "strong")
     line.add(standing, "warn").to(width - len(switch))
     return line.add(switch[:1], "key", target).add(switch[1:], "", target)
 
@@ -92,7 +93,7 @@ def _text(picture: Picture, state: StageState, width: int, height: int) -> list[
             lines += _rows(state.hint, width, "key")
         if not is_short and len(lines) <= rows - 2:
             lines += [Line()] * (rows - 2 - len(lines))
-            lines += _scrubber(state.view, width, hides_future=picture.guide is not None)
+            lines += _scrubber(state.view, width, hides_future=state.hides_future)
     return lines + [Line()] * (rows - len(lines))
 
 

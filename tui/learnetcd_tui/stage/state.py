@@ -34,6 +34,8 @@ class StageState:
     shows_why: bool = False
     hint: str = ""
     """The next step of the tour, or another suggestion."""
+    hides_future: bool = False
+    """In a lesson or a lecture, nothing may reveal how the run continues."""
 
     @property
     def flight_time(self) -> float | None:

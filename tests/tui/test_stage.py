@@ -1,0 +1,209 @@
+"""The stage in the terminal: its pictures, keys, mouse, tour and animation."""
+
+import random
+from pathlib import Path
+
+import pytest
+from looks import CHARACTERS, NAMED_KEYS, assert_looks_like, play, screen_text
+
+from learnetcd.session.controller.controller import Controller
+from learnetcd.session.session import Session
+from learnetcd.session.stage import Stage
+from learnetcd_tui.app import Application
+from learnetcd_tui.guide import Guide, Page
+from learnetcd_tui.preferences import Preferences
+from learnetcd_tui.stage import tour
+from learnetcd_tui.stage.network import draw_network
+from learnetcd_tui.stage.state import StageState, duration_s
+from tests.tui.test_terminal import COMMAND, Tmux
+
+SIZES = [(80, 24), (120, 40), (200, 60)]
+ELECTION = "right right right right"
+
+
+def on_stage(session: Session | None = None, **options) -> Application:
+    controller = Controller(session or Session.open())
+    controller.notice = ""
+    return Application(controller, stage=True, **{"animates": False} | options)
+
+
+def press(app: Application, keys: str, size: tuple[int, int] = (80, 24), then=None) -> str:
+    return play(app, *(NAMED_KEYS.get(key, key) for key in keys.split()), size=size, then=then)
+
+
+def state_of(app: Application) -> StageState:
+    assert app.picture is not None
+    assert app.picture.stage is not None
+    return app.picture.stage
+
+
+def clicking(app: Application, *texts: str):
+    async def click(pilot) -> None:
+        for text in texts:
+            await pilot.pause()
+            rows = screen_text(app).splitlines()
+            y = next(y for y, row in enumerate(rows) if text in row)
+            await pilot.click(offset=(rows[y].index(text) + len(text) // 2, y))
+
+    return click
+
+
+@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize(("scene", "beats"), [("first-leader", 3), ("one-write", 4)])
+def test_the_picture(scene: str, beats: int, size: tuple[int, int]):
+    text = press(on_stage(Stage.open(scene).session), "right " * beats, size)
+    assert_looks_like(f"stage-{scene}-{size[0]}x{size[1]}", text)
+
+
+def test_the_picture_in_ascii():
+    text = press(on_stage(Stage.open("cut-leader").session, ascii_only=True), "right " * 9)
+    assert text.isascii()
+    assert_looks_like("stage-ascii", text)
+
+
+@pytest.mark.parametrize("size", [(60, 16), *SIZES[:2]])
+@pytest.mark.parametrize("members", [1, 2, 4, 5, 6, 7])
+def test_every_member_is_visible(members: int, size: tuple[int, int]):
+    text = press(on_stage(Session.open(members=members)), "right " * 7 + "P enter", size)
+    assert (text.count("LEADER"), text.count("follower")) == (1, members - 1)
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_the_tour_can_be_followed_by_its_own_instructions(size: tuple[int, int], tmp_path: Path):
+    app = on_stage(is_new=True, preferences=Preferences(tmp_path / "tui.json"))
+    kinds = []
+
+    async def follow(pilot) -> None:
+        while (hint := state_of(app).hint) != tour.FINISHED:
+            key = hint.lower().partition("press ")[2][0]
+            for name in {"→": ["right"], "p": ["p", "enter"]}.get(key, [key]):
+                app.take_key(name, None)
+            kinds.append(state_of(app).view.beat.kind)
+            assert len(kinds) < 20
+        app.take_key("right", None)
+
+    press(app, "", size, follow)
+    milestones = [kind for kind in kinds if kind in ("elected", "commit", "crash", "restart")]
+    assert milestones == ["elected", "commit", "crash", "elected", "restart"]
+    again = on_stage(is_new=True, preferences=Preferences(tmp_path / "tui.json"))
+    assert "Tour" not in press(again, "")
+
+
+def test_escape_skips_the_tour():
+    assert "Tour 1/4" in press(on_stage(is_new=True), "")
+    assert "Tour" not in press(on_stage(is_new=True), "escape")
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_the_obvious_keys_work_in_any_order(seed: int):
+    keys = [*["right"] * 6, "left", "down", "enter", "escape", "home", "question_mark"]
+    keys += [*"PKUCHTXIzn.,12"]
+    app, chance = on_stage(Session.open(members=3 + 2 * seed)), random.Random(seed)
+
+    async def mash(pilot) -> None:
+        for key in chance.choices(keys, k=80):
+            app.take_key(NAMED_KEYS.get(key, key), CHARACTERS.get(key))
+            if app.prompt.key is not None:
+                app.take_key("enter", None)
+            if app.is_on_stage:
+                assert state_of(app).view.beat.last == app.controller.session.view().step
+
+    press(app, "", then=mash)
+
+
+def test_why_explains_the_beat_and_closes_again():
+    assert "at most one leader" in press(on_stage(), "right right right ?", (120, 40))
+    assert "Raft §" not in press(on_stage(), "right right right ? ?")
+    assert "S2 leads term 1" in press(on_stage(), f"{ELECTION} 2 ?")
+
+
+def test_inspect_shows_the_same_step_and_the_choice_is_remembered(tmp_path: Path):
+    app = on_stage(preferences=Preferences(tmp_path / "tui.json"))
+    assert "step 7" in press(app, "right right right I")
+    assert Preferences(tmp_path / "tui.json").get("inspect")
+    assert "becomes the leader" in press(on_stage(), "right right right I I")
+
+
+def test_a_pane_opens_in_inspect_until_escape():
+    assert "DISK" in press(on_stage(), f"{ELECTION} d")
+    assert "LEADER" in press(on_stage(), f"{ELECTION} d escape")
+
+
+@pytest.mark.parametrize("content", ["", "[1]", "3", '{"inspect": "x"}', "\xff{"])
+def test_damaged_preferences_are_ignored(content: str, tmp_path: Path):
+    (tmp_path / "tui.json").write_text(content, encoding="latin-1")
+    assert not Preferences(tmp_path / "tui.json").get("inspect")
+
+
+def test_help_starts_with_the_essential_keys():
+    text = press(on_stage(), "f1")
+    assert text.index("Essential keys") < text.index("quit") < text.index("Go on")
+
+
+def test_s_opens_a_scene_with_its_script():
+    assert "When is a write safe?" in press(on_stage(), "s down enter")
+
+
+def test_the_mouse_acts_on_members_messages_and_links():
+    app = on_stage()
+    assert "✕ down" in press(app, ELECTION, then=clicking(app, " S3 ", "K crash"))
+    assert [member.alive for member in app.controller.session.view().members] == [True, True, False]
+    app = on_stage()
+    assert "is lost" in press(app, "right", then=clicking(app, "vote?", "X drop"))
+    app = on_stage()
+    assert "link between S2 and S3 is down" in press(app, "", then=clicking(app, "─" * 18))
+
+
+def test_a_question_shows_the_cluster_and_hides_the_future():
+    text = press(on_stage(Stage.open("split").session), "right A")
+    assert "Which member leads next?" in text
+    assert text.count("candidate") == 3
+    assert "S3 leads" not in text
+    assert "split" not in text
+
+
+@pytest.mark.parametrize("size", SIZES[:2])
+def test_a_lesson_shares_the_screen_and_turns_pages(size: tuple[int, int]):
+    guide = Guide([Page("One", "First page."), Page("Two", "Second page.")])
+    text = press(on_stage(Stage.open("first-leader").session, guide=guide), "pagedown", size)
+    assert "Second page." in text
+    assert text.count("follower") == 3
+    assert "S2 leads" not in text
+
+
+def test_timers_drain_and_then_messages_move():
+    view = Stage(Session.open()).next()
+    times = [duration_s(view.beat) * part / 10 for part in range(10)]
+    states = [StageState(view, elapsed_s=time) for time in times]
+    timers = [state.frame.members[1].timer or 0 for state in states[:5]]
+    assert timers == sorted(set(timers), reverse=True)
+    pictures = {"".join(line.text for line in draw_network(state, 90, 30)) for state in states[6:]}
+    assert len(pictures) == 4
+
+
+def test_a_key_cuts_an_animation_short():
+    app = on_stage(animates=True)
+    assert "becomes the leader" in press(app, "right right right")
+
+
+def test_play_stops_at_the_end_of_a_scene():
+    app = on_stage(Stage.open("split").session)
+
+    async def wait(pilot) -> None:
+        for _ in range(20):
+            app.tick_stage(10)
+            app.draw()
+
+    assert "End of the scene" in press(app, "space", then=wait)
+    assert not app.player.is_playing
+
+
+def test_learnetcd_tui_opens_on_the_stage(tmp_path: Path):
+    words = " ".join([*COMMAND[: COMMAND.index("--view")], "; sleep 60"])
+    terminal = Tmux(tmp_path / "socket", 80, 24, words=words, XDG_STATE_HOME=str(tmp_path))
+    try:
+        terminal.wait_for("Tour 1/4")
+        terminal.press("Right", "Right", "Right")
+        terminal.wait_for("LEADER")
+    finally:
+        terminal.kill()
