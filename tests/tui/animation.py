@@ -18,7 +18,7 @@ from textual.strip import Strip
 
 from learnetcd_tui.app import Application
 
-SIZE = (100, 28)
+SIZE = (88, 26)
 """Columns and rows: a page shows the SVG about 800 pixels wide, and the words can still be read."""
 
 CELL_WIDTH, CELL_HEIGHT = 9.6, 19

@@ -32,10 +32,12 @@ NAMED_KEYS = {
     ">": "greater_than_sign",
     "<": "less_than_sign",
     " ": "space",
+    "→": "right",
+    "↵": "enter",
 }
 """The names that Textual has for keys that are no letters."""
 
-CHARACTERS = {name: character for character, name in NAMED_KEYS.items()}
+CHARACTERS = {name: character for character, name in NAMED_KEYS.items() if character.isascii()}
 
 SNAPSHOTS = Path(__file__).parent / "snapshots"
 

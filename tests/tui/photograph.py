@@ -1,7 +1,7 @@
 """The picture of the README, an animated SVG: `make picture`.
 
-It shows the first election of `learnetcd tui`, stepped by key in the real application. The captions
-are written by hand; the test beside this page fails when the screen has changed.
+It shows the first election and the first write of `learnetcd tui`, stepped by key in the real
+application. The lines below the screen are written by hand. A test fails when the screen changes.
 """
 
 import asyncio
@@ -16,23 +16,25 @@ from tests.places import ROOT
 PICTURE = ROOT / "tui" / "first-election.svg"
 
 ELECTION = [
-    Scene("", "learnetcd tui: three members, paused. The timer of S2 will fire first."),
-    Scene(".", "One step: the timer fires. S2 is a candidate and asks for votes."),
-    Scene(".", "The request reaches S1: it votes for S2."),
-    Scene(".", "The request reaches S3: it votes for S2, too."),
-    Scene(".", "The vote of S1 reaches S2: 2 of 3 votes, S2 leads term 1.", seconds=5),
-    Scene("2", "Choose S2.", seconds=1.5),
-    Scene("?", "Why does S2 lead? The answer names the clauses that decided it."),
-    Scene(",", "One step back: S2 does not lead yet, and the answer says why not."),
+    Scene("", "learnetcd tui starts paused, with three members.", seconds=3),
+    Scene("→", "Each press shows one cause and its effect.", seconds=3),
+    Scene("→", "The votes travel to the candidate.", seconds=3),
+    Scene("→", "A majority elects the leader."),
+    Scene("→", "The leader announces itself.", seconds=2),
+    Scene("P", "Write a key.", seconds=1.5),
+    Scene("↵", "The leader replicates the entry.", seconds=3),
+    Scene("→", "The followers acknowledge it.", seconds=3),
+    Scene("→", "The same majority commits the write."),
+    Scene("?", "Ask why, at any time.", seconds=6),
 ]
 
-ANSWERED = 6
+ANSWERED = 8
 """The scene for viewers that ask for less motion."""
 
 
 def first_election() -> str:
     """The whole SVG."""
-    application = Application(Controller(Session.open()), is_new=True)
+    application = Application(Controller(Session.open()), stage=True, animates=False)
     return asyncio.run(animate(application, ELECTION, ANSWERED))
 
 

@@ -23,7 +23,6 @@ ELECTION = "right right right right"
 
 def on_stage(session: Session | None = None, **options) -> Application:
     controller = Controller(session or Session.open())
-    controller.notice = ""
     return Application(controller, stage=True, **{"animates": False} | options)
 
 

@@ -253,9 +253,7 @@ def run_on_screen(
     from learnetcd_tui.stage_commands import BACK_TO_STAGE
 
     controller, stage = controller_of(session), starts_on_stage(view)
-    if stage and not session.missing:
-        controller.notice = ""  # the stage has a title and a hint of its own
-    elif view is None and not controller.notice:
+    if not stage and view is None and not controller.notice:
         controller.notice = BACK_TO_STAGE
     application = Application(
         controller,

@@ -110,6 +110,8 @@ class Shell(App[int]):
             self.gaze.turn_to("guide")
         elif is_new and not stage:
             self.gaze.turn_to("start")
+        if stage and not (controller.session.missing or controller.is_opening):
+            controller.notice = ""  # the stage has a title and a hint of its own
         self.preferences = preferences or Preferences()
         self.prefers_stage = stage
         self.is_peeking = False

@@ -56,6 +56,9 @@ CLIENT_STATES: dict[str, ClientState] = {
     "watching": "watching",
 }
 
+INTERNAL = {"expire by ": "TTL check", "0/members/": "member", "0/version=": "version"}
+"""Short names for the entries that etcd writes by itself, by the start of their text."""
+
 VIOLATIONS = {
     "election safety": "Two leaders were elected in the same term",
     "one vote a term": "A member voted twice in one term",
@@ -303,7 +306,7 @@ def short_text(text: str) -> str:
     if text == "(empty)":
         return "no-op"
     text = short_request(text).removeprefix("put ")
-    return "TTL check" if text.startswith("expire by ") else text
+    return next((name for start, name in INTERNAL.items() if text.startswith(start)), text)
 
 
 def short_request(text: str) -> str:

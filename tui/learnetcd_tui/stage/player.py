@@ -13,6 +13,7 @@ from learnetcd.errors import UserError
 from learnetcd.session.controller.acts import predicting
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.controller.keys import KEYS_BY_NAME, Key
+from learnetcd.session.session import Session
 from learnetcd.session.stage import Member, Stage, StageView
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage import tour
@@ -101,6 +102,8 @@ class Player:
             return tour.next_step(view.beat.after)
         if self._has_ended and session.view().scene:
             return END_OF_SCENE
+        if not isinstance(session, Session):
+            return "These servers run on their own. Press I for their events." * session.is_live
         if session.is_live:
             if any(client.state == "waiting" for client in view.beat.after.clients):
                 return "A client is waiting. Press → to step its request."
