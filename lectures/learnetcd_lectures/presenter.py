@@ -89,7 +89,7 @@ class Presenter(Application):
     def side_pane(self) -> str:
         """A question appears beside the stage, so that the class can still see the cluster."""
         is_slide = isinstance(self.overlay, Slide) and not self.overlay.is_aside
-        return "over" if is_slide and isinstance(self.presentation.part, Asked) else ""
+        return "slide" if is_slide and isinstance(self.presentation.part, Asked) else ""
 
     def on_mount(self) -> None:
         """Begin, and look at the answers of the room once a second."""

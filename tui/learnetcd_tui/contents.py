@@ -35,17 +35,17 @@ CONTENTS = {
     for content in (
         Content("header", "", "", header.draw),
         Content("members", "", "m", members.draw),
-        Content("flight", "in flight", "f", flight.draw),
+        Content("flight", "in-flight", "f", flight.draw),
         Content("story", "story", "s", story.draw),
         Content("next", "next", "n", next_things.draw),
         Content("clients", "clients", "c", clients.draw),
         Content("explain", "why", "w", explain.draw),
         Content("source", "code", "o", source.draw),
         Content("disk", "disk", "d", disk.draw),
-        Content("wire", "wire bytes", "i", wire.draw),
+        Content("wire", "wire-bytes", "i", wire.draw),
         Content("http", "http", "h", http.draw),
         Content("keys", "keys", "k", keyspace.draw),
-        Content("v3", "v3 store", "v", v3_store.draw),
+        Content("v3", "v3-store", "v", v3_store.draw),
         Content("safety", "safety", "e", safety.draw),
         Content("tasks", "tasks", "a", tasks.draw),
         Content("quiz", "quiz", "q", quiz.draw),
@@ -56,6 +56,7 @@ CONTENTS = {
         Content("status", "", "", status.draw),
         Content("footer", "", "", footer.draw),
         Content("stage", "", "", screen.draw),
+        Content("slide", "", "", over.draw_beside),
         Content("over", "", "", over.draw),
     )
 }

@@ -200,7 +200,7 @@ class Shell(App[int]):
         places = dict(gaze.plan.places)
         if "status" in places and (more := more_rows(picture, width)):
             places["status"] = Place(0, height - 2 - more, width, 1 + more)
-        is_covered = self.overlay is not None and "over" not in places
+        is_covered = self.overlay is not None and "slide" not in places
         if is_covered:
             places["over"] = Place(0, 0, width, height)
         uncovered = ("over",) if is_covered else tuple(places)
@@ -228,7 +228,7 @@ class Shell(App[int]):
 
     def tick_stage(self, seconds: float) -> bool:
         """Let the stage's time pass while it is visible; returns whether it played a beat."""
-        is_visible = self.is_on_stage and (self.overlay is None or self.side_pane == "over")
+        is_visible = self.is_on_stage and (self.overlay is None or self.side_pane == "slide")
         has_moved = is_visible and self.player.tick(seconds)
         if has_moved and self.guide is not None:
             self.guide.look(self.controller.session.full())

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
 
 from learnetcd.session.controller.keys import KEYS_BY_NAME
@@ -37,7 +38,7 @@ class StageCommands(Commands):
             self._end_tour()
         is_explaining = self.gaze.focus == "explain"
         self.gaze.put_away("explain")
-        moves = {
+        moves: dict[str, Callable[[], None]] = {
             **dict.fromkeys(("right", "enter", "pagedown"), player.next),
             **dict.fromkeys(("left", "pageup"), player.back),
             **dict.fromkeys(("down", "tab"), partial(player.select_neighbor, +1)),

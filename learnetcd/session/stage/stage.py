@@ -129,8 +129,8 @@ class Stage:
             waiting = session.view().clients if session.is_live else ()  # this also catches up
             outline, origin = self._update(session)
             step = session.history.timeline.step
-            stops = (Stop(origin.step, "start"),)
-            stops += tuple(Stop(part.last, part.words.label) for part in outline.parts)
+            later = (Stop(part.last, part.words.label) for part in outline.parts)
+            stops = (Stop(origin.step, "start"), *later)
             number = bisect_left([stop.step for stop in stops], step)
             if stops[number].step == step:
                 beat = self._beat(outline, origin, number)

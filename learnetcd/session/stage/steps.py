@@ -138,7 +138,9 @@ class Tracer:
         if world.judge and len(world.judge.violations) > violated:
             cause = Cause("violation", world.judge.violations[-1].member, subject=world.step)
         elif is_drop and packet and (is_manual or self._is_missed(packet)):
-            cause = Cause("lost", packet.sender, subject=(packet.sender, type(packet.message)))
+            cause = Cause(
+                "lost", packet.sender, subject=(packet.sender, type(packet.message).__name__)
+            )
         sent = tuple(one for one in world.packets() if one.sent_in == world.step)
         events = tuple(self._events)
         return Step(world.step, world.now, decision, events, packet, sent, sentence, cause)

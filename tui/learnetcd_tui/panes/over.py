@@ -18,3 +18,8 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         )
         return [Line(), *(Line("  ").add(row) for row in wrap(sentence, width - 4))]
     return picture.overlay.draw(width, height) if picture.overlay else []
+
+
+def draw_beside(picture: Picture, width: int, height: int) -> list[Line]:
+    """An overlay that shares the screen with the stage."""
+    return picture.overlay.draw(width, height) if picture.overlay else []

@@ -55,12 +55,14 @@ def _ring(members: Sequence[int], width: int, height: int, size: tuple[int, int]
     if len(members) == 2:
         points = [(-1.0, 0.0), (1.0, 0.0)]
     xs = _spread([x for x, _ in points], ring_width - box_width)
-    ys = _spread([y for _, y in points], height - box_height)
+    ring_height = min(height, max(17, width // 2))
+    top = (height - ring_height) // 2
+    ys = _spread([y for _, y in points], ring_height - box_height)
     boxes = {
-        member: Box(left + x, y, box_width, box_height)
+        member: Box(left + x, top + y, box_width, box_height)
         for member, x, y in zip(members, xs, ys, strict=True)
     }
-    return boxes | {CLIENT: Box(left, 0, min(box_width, 22) - 1, min(box_height, 3))}
+    return boxes | {CLIENT: Box(left, top, min(box_width, 22) - 1, min(box_height, 3))}
 
 
 def _spread(values: list[float], room: int) -> list[int]:
