@@ -298,11 +298,11 @@ def test_a_polling_client_does_not_starve_a_write_on_the_stage(folder):
         write = Curl(url, "PUT", b"value=hello")
 
         async def step(pilot):
-            await appears(app, pilot, "A client is waiting")
+            await appears(app, pilot, "put msg=hello")
             assert "waiting…" in screen_text(app)
             for _ in range(20):
                 app.take_key("right", None)
-                if any(client.outcome == "done" and "put" in client.text for client in clients()):
+                if "applies put msg=hello" in app.picture.stage.view.beat.caption:
                     return
                 if not session.at_the_door():
                     polls.append(Curl(url))
@@ -311,9 +311,6 @@ def test_a_polling_client_does_not_starve_a_write_on_the_stage(folder):
                         assert time.monotonic() < end
                         await pilot.pause(0.01)
             pytest.fail("the write was never answered")
-
-        def clients():
-            return session.view().clients
 
         polls = []
         play(app, then=step)

@@ -104,7 +104,7 @@ def test_a_word_of_the_glossary_leads_to_the_place_where_it_is_seen():
     app = plain()
     teach(app, "n n n g")
     assert "on the screen now" in teach(plain(), "n n n g")
-    assert "▸FLIGHT" in teach(plain(), 'N N g "append" enter')
+    assert "▸IN-FLIGHT" in teach(plain(), 'N N g "append" enter')
     app = plain()
     teach(app, 'n n n g "match" space "i" enter')
     assert app.controller.member == 2

@@ -9,7 +9,7 @@ looks up the target at that column of the line.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import groupby
 
 from rich.segment import Segment
@@ -37,6 +37,8 @@ class Content:
     """Empty for panes that have no line for a title."""
     letter: str
     draw: Draw
+    short: str = ""
+    """A shorter title for jump mode, where every pane's letter should be visible."""
 
 
 class Pane(Widget):
@@ -140,6 +142,10 @@ def title_line(
 
     Where there is no room for all names, the last ones are left out, but never that of this pane.
     """
+    if picture.jumping:
+        contents = {
+            name: replace(one, title=one.short or one.title) for name, one in contents.items()
+        }
     line = Line("─", "rule")
     room = width - line.width - len(contents[content.name].title) - 1
     for name in names_in_title(content.name, contents, plan):

@@ -14,7 +14,7 @@ from dataclasses import replace
 from learnetcd.core.member.inputs import (
     RequestSubmitted,
 )
-from learnetcd.core.member.request import Request
+from learnetcd.core.member.request import ClusterRequest, Request
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.server.stepped.cluster_thread import ClusterThread
@@ -98,7 +98,9 @@ class LiveStepping(ForwardOnlySession):
 
     def _count_turn(self, decision: Decision) -> None:
         """Start a batch at an admitted request, and end the cluster's turn once it is idle."""
-        waiting = frozenset(one.request_id for _, one in self._door())
+        waiting = frozenset(
+            one.request_id for _, one in self._door() if not isinstance(one.request, ClusterRequest)
+        )
         if isinstance(decision, Submit) and decision.request_id in waiting - self._batch:
             self._batch, self._cluster_turns = waiting, CLUSTER_TURNS
         elif isinstance(decision, Deliver | Drop | FireTimer) and self._cluster_turns:

@@ -9,6 +9,7 @@ from learnetcd.core.tracing.elections import BecameLeader
 from learnetcd.session.stage.captions import Words, voters_of
 from learnetcd.session.stage.frames import (
     client_of,
+    client_records,
     clip,
     frame_of,
     latest_clients,
@@ -108,7 +109,7 @@ def _frame_at_cause(span: Span, before: Frame) -> Frame:
 def _responses(span: Span) -> list[tuple[int, ClientRecord]]:
     """The clients that received something during a span, each with the step in which it did."""
     found = []
-    for record in span.after.clients.latest(20):
+    for record in client_records(span.after):
         earlier = span.before.clients.get(record.request_id)
         client = client_of(record)
         if client.response and (earlier is None or client_of(earlier).response != client.response):

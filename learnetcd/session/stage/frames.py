@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations
 
-from learnetcd.core.member.request import KeyRequest, Method, V3Answer
+from learnetcd.core.member.request import ClusterRequest, KeyRequest, Method, V3Answer
 from learnetcd.core.raft import messages as raft
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.tracing import member_name
@@ -88,7 +88,7 @@ def frame_of(world: World, later_ms: int = 0) -> Frame:
         step=world.step,
         now_ms=painter.now,
         messages=tuple(message_of(packet, painter.now) for packet in world.packets()),
-        clients=latest_clients([client_of(record) for record in world.clients.latest(20)]),
+        clients=latest_clients([client_of(record) for record in client_records(world)]),
         violation=violation_text(violations[-1].name) if violations else "",
     )
 
@@ -267,6 +267,12 @@ def _kind_and_label(message: raft.Message) -> tuple[MessageKind, str]:
         case _:
             kind, label = "other", message_kind(message)
     return kind, label
+
+
+def client_records(world: World) -> list[ClientRecord]:
+    """The latest requests, without those with which real members announce themselves."""
+    latest = world.clients.latest(20)
+    return [record for record in latest if not isinstance(record.request, ClusterRequest)]
 
 
 def client_of(record: ClientRecord) -> Client:
