@@ -85,7 +85,10 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             drawn = figure_block(
                 cells.picture_of_scene(chapter, part), scene.claim, to_open(chapter, name)
             )
-            return f"{drawn}\n\n{raw(frames.fold(name))}"
+            if part.in_strip:
+                return f"{drawn}\n\n{raw(frames.stage(name))}"
+            folded = raw('<details class="run"><summary>The whole run in one figure</summary>')
+            return "\n\n".join([raw(frames.stage(name)), folded, drawn, raw("</details>")])
         case lesson.Defended(text, name):
             return f"**{text}**\n\n{raw(frames.fold(name))}"
         case lesson.Asked(name):

@@ -20,11 +20,12 @@ import webbrowser
 from argparse import Namespace
 from collections.abc import Callable, Iterable
 from concurrent.futures import ProcessPoolExecutor
-from importlib.resources import files
 from pathlib import Path
 from typing import TypeVar
 
 from learnetcd.errors import UserError
+from learnetcd.simulator.language.library import scene_names
+from learnetcd.widgets import scripts
 from learnetcd_book import registers, scene_pages
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading.judging import to_open
@@ -86,6 +87,8 @@ def write_source(source: Path, *, has_python: bool) -> None:
     texts = {
         **dict(on_all_cores(page, numbers)),
         **registers.lists(),
+        **dict(on_all_cores(scene_pages.thumbnail_file, scene_names() if has_python else ())),
+        "lists/election.md": scene_pages.OPENING,
         **api_reference.pages(),
         **(scene_pages.pages() if has_python else {"lists/start.md": "", "lists/files.md": ""}),
         **{f"_static/runs/{name}.js": text for name, text in runs.items()},
@@ -130,9 +133,7 @@ def script(*, has_python: bool) -> str:
 
     A page that was opened as a file may not load modules; so the module becomes a constant.
     """
-    widget = files("learnetcd.widgets").joinpath("cluster.js").read_text(encoding="utf-8")
-    assert widget.count("\nexport default {") == 1
-    widget = widget.replace("\nexport default {", "\nconst widget = {")
+    widget = f"const widget = {scripts.script('stage/widget.js')}.default;"
     flag = f"const HAS_PYTHON = {'true' if has_python else 'false'};"
     names = ("python.js", "work.js", "book.js") if has_python else ("book.js",)
     answering = [(HERE / "theme" / name).read_text(encoding="utf-8") for name in names]

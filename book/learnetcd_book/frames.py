@@ -23,8 +23,10 @@ from dataclasses import replace
 from learnetcd.session.controller.keys import KEYS
 from learnetcd.session.figures.svg import element
 from learnetcd.session.session import Grain, Session
+from learnetcd.session.stage import Stage
 from learnetcd.widgets import panes
 from learnetcd.widgets.browser_bridge import NAMED, BrowserBridge
+from learnetcd.widgets.stage_script import recorded_script
 
 MOST = 60
 """A walk with more stops than this is left out, to keep the book small; changes are cut there."""
@@ -59,7 +61,7 @@ class Pieces:
 
 def recorded(session: Session, needs: str) -> dict[str, object]:
     """From the session's step to the end of its run; `needs` is the answer to all other keys."""
-    pieces = Pieces()
+    pieces, view = Pieces(), session.view()
     walks = {act: walk(session, act, pieces) for act in WALKS if stops(session, act) <= MOST}
     if "next_change" not in walks:
         walks["next_change"] = walk(session, "next_change", pieces)
@@ -68,6 +70,7 @@ def recorded(session: Session, needs: str) -> dict[str, object]:
     offered = ", ".join(f"[data-key='{name}']" for name in acts)
     return {
         "code": session.share_code(),
+        "stage": recorded_script(Stage(session), MOST, view.step, view.length),
         "panes": [
             {"name": name, "title": title, "folded": name in panes.FOLDED}
             for name, title in panes.TITLES.items()
@@ -132,10 +135,19 @@ def packed(run: dict[str, object]) -> str:
     return base64.b64encode(zlib.compress(plain.encode(), 9)).decode()
 
 
-def fold(name: str, *, is_open: bool = False) -> str:
+def fold(name: str) -> str:
     """A part of a page that unfolds to the stepper of the run `name`."""
     summary = f"<summary>Step through <code>{name}</code> here</summary>"
-    return f'<details class="frames" data-run="{name}"{" open" * is_open}>{summary}</details>'
+    return f'<details class="frames" data-run="{name}">{summary}</details>'
+
+
+def stage(name: str, invitation: str = "") -> str:
+    """The open stage of a run. With an invitation, it plays up to the first crash and offers it."""
+    summary = element("summary", f"The run {name}")
+    return element(
+        "details", summary, class_="frames stage", open="", data_run=name,
+        data_invitation=invitation or None,
+    )  # fmt: skip
 
 
 def file_of(name: str, session: Session, command: str) -> str:

@@ -46,7 +46,11 @@ def answer_to(request: dict[str, object]) -> dict[str, object]:
             session, judges[number] = work_in_page.opened(id_, code)
             clusters[number] = at_step(step, session)
         case {"cluster": int(number), "code": str(code), "step": int(step), "title": str(title)}:
-            clusters[number] = at_step(step, Session.of(replace(read_code(code), title=title)))
+            session, opening = (
+                Session.of(replace(read_code(code), title=title)),
+                request.get("opening"),
+            )
+            clusters[number] = at_step(step, session, opening if isinstance(opening, int) else 0)
         case {"cluster": int(number), "hears": dict(message)}:
             if not clusters[number].hear(message):
                 return {}
@@ -60,7 +64,7 @@ def answer_to(request: dict[str, object]) -> dict[str, object]:
     return {"shown": bridge.shown(), "code": run.share_code(), "judged": judged}
 
 
-def at_step(step: int, session: Session) -> BrowserBridge:
+def at_step(step: int, session: Session, opening: int = 0) -> BrowserBridge:
     """What answers the page for a cluster, at this step of its run or at the last."""
     session.seek(min(step, session.view().length))
-    return BrowserBridge(session)
+    return BrowserBridge(session, opening)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from learnetcd.errors import UserError
 
-MISSING = ("trio.py", "httptools.py")
+MISSING = ("trio.py", "httptools.py", "yaml.py")
 """The files of packages that are not there."""
 STAND_IN = "from learnetcd_book.no_sockets import something_of_it as __getattr__\n"
 

@@ -12,12 +12,16 @@ is what the reader knows afterwards.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from itertools import groupby
 
 from learnetcd.session.controller.start_here import START_HERE
+from learnetcd.session.figures.svg import element
+from learnetcd.session.stage import Stage
+from learnetcd.session.stage.scripts import title
 from learnetcd.simulator.language.library import load_scene, scene_names, scenes
 from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.widgets.stage_still import thumbnail
 from learnetcd_book import frames, registers
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal import pages as guiding
@@ -34,6 +38,9 @@ RUN = f"""\
 A link to a run is the address of this page, the sign `#`, and a share code. A step may follow:
 `run.html#LE1-...@12`. In the terminal the key `x` writes the share code of a run to a file.
 """
+
+OPENING = f"```{{raw}} html\n{frames.stage('first-leader', 'Crash the leader')}\n```\n"
+"""The start page opens on a running election."""
 
 ORPHAN = "---\norphan: true\n---\n"
 """For a page that does not stand in the menu."""
@@ -75,15 +82,20 @@ def runs() -> dict[str, str]:
     }
 
 
+def thumbnail_file(name: str) -> tuple[str, str]:
+    """The path and the text of a scene's thumbnail."""
+    return f"_static/thumbnails/{name}.svg", str(thumbnail(Stage.open(name)))
+
+
 def scene_page(scene: Scene) -> str:
     """One scene; those of the title page lead to each other."""
     watch_for = next(line.text for line in scene.body if line.sign == "#")
     return "\n\n".join(
         [
-            ORPHAN + f"# {scene.name}",
+            ORPHAN + f"# {title(scene.name).removesuffix('.')}",
             f"**Watch for this:** {watch_for}",
-            f"**Then you know:** {scene.claim}",
-            f"```{{raw}} html\n{frames.fold(scene.name, is_open=True)}\n```",
+            f"```{{raw}} html\n{frames.stage(scene.name)}\n```",
+            *([f"**Then you know:** {scene.claim}"] if scene.name in START_HERE else []),
             next_link(scene.name),
             "",
         ]
@@ -99,7 +111,7 @@ def next_link(name: str) -> str:
         there = registers.link(chapters()[0]).replace("](", "](../")
         return f"These were the five. Go on with chapter {there}."
     following = first[first.index(name) + 1]
-    return f"Next: [{following}]({following}.md). {START_HERE[following]}"
+    return f"Next: [{title(following)}]({following}.md) {START_HERE[following]}"
 
 
 def scene_list() -> Iterator[str]:
@@ -107,13 +119,27 @@ def scene_list() -> Iterator[str]:
     yield "# Scenes"
     for topic, group in groupby(scenes(), lambda scene: scene.topic):
         yield f"\n## {topic.capitalize()}\n"
-        yield from (f"- [{scene.name}]({scene.name}.md): {scene.claim}" for scene in group)
+        yield cards({scene.name: scene.name for scene in group}, "../")
 
 
 def start_list() -> Iterator[str]:
     """The first five."""
     yield "## Begin here\n"
     yield "Step through these five runs, in this order. You need to know nothing:\n"
-    for number, (name, sentence) in enumerate(START_HERE.items(), 1):
-        yield f"{number}. [{name}](scenes/{name}.md): {sentence}"
+    yield cards(START_HERE, "")
     yield MENU
+
+
+def cards(subtitles: Mapping[str, str], root: str) -> str:
+    """Links to scenes, each with its thumbnail, its title and a subtitle."""
+    links = [
+        element(
+            "a",
+            element("img", src=f"{root}_static/thumbnails/{name}.svg", alt="", loading="lazy"),
+            element("strong", title(name)),
+            element("span", subtitle),
+            href=f"{root}scenes/{name}.html",
+        )
+        for name, subtitle in subtitles.items()
+    ]
+    return f"```{{raw}} html\n{element('div', *links, class_='scene-cards')}\n```"

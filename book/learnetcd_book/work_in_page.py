@@ -23,8 +23,10 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd.simulator.share import read_code
+from learnetcd_lessons.checks.exercise import Code
 from learnetcd_lessons.content.chapter import chapter_by_id, exercise_by_id
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.judge_process import failing_run
 from learnetcd_lessons.grading.judging import judge
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.pages import Notebook, exercise_pages
@@ -91,7 +93,12 @@ def noted(id_: str) -> dict[str, object]:
     verdict, known = judge(HERE, id_), progress()
     known.note(id_, verdict)
     known.save()
-    return {"done": verdict.passed, "said": verdict.sentence, "printed": verdict.printed}
+    reply = {"done": verdict.passed, "said": verdict.sentence, "printed": verdict.printed}
+    _, exercise = exercise_by_id(id_)
+    if isinstance(exercise, Code) and (run := failing_run(exercise, file_of(id_), verdict)):
+        said = verdict.sentence.partition("\nWatch it:")[0]
+        return reply | {"said": said, "run": f"{run.share_code()}@{run.view().step}"}
+    return reply
 
 
 def opened(id_: str, code: str) -> tuple[Session, Callable[[Session], str]]:

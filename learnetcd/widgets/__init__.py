@@ -8,13 +8,14 @@
 
     live = LiveCluster(3)                        # real members; curl from a cell waits for a step
 
-Python draws the page as SVG and HTML (`panes`). A small file of JavaScript, `cluster.js`, replaces
-the old picture by the new one, moves things from their old places, and reports keys and clicks. A
-step is one message to the browser. Without a kernel, for example in a viewer of notebooks, the last
-picture stays, with its text.
+The widget has two views of one run. The *stage* animates it beat by beat: Python sends the beats
+(`stage_script`), and the ES modules in `stage/` draw them. *Inspect* shows every detail: Python
+draws its panes as SVG and HTML (`panes`), and `cluster.js` swaps them in. A step is one message to
+the browser. Without a kernel, for example in a notebook viewer, a still picture remains.
 
-Pages, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `looks`, `browser_bridge`,
-`results`, `tables`, `cluster_methods`, `cluster`, `live`.
+Pages, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `scripts`, `looks`,
+`stage_script`, `stage_page`, `stage_still`, `stage_bridge`, `browser_bridge`, `results`, `tables`,
+`cluster_methods`, `cluster`, `live`.
 """
 
 from typing import TYPE_CHECKING

@@ -24,6 +24,7 @@ from learnetcd.session.controller.target import Target
 from learnetcd.session.figures.svg import Markup
 from learnetcd.session.session import Session
 from learnetcd.widgets import panes, prompts
+from learnetcd.widgets.stage_bridge import StageBridge
 
 BROWSER_NAMES = {
     "full_stop": ".", "comma": ",", "question_mark": "?", "exclamation_mark": "!", "colon": ":",
@@ -62,20 +63,27 @@ LONGEST_OPENING_S = 0.2
 class BrowserBridge:
     """A controller that a browser uses."""
 
-    def __init__(self, session: Session) -> None:
-        """Make a controller for a session."""
+    def __init__(self, session: Session, opening: int = 0) -> None:
+        """Make a controller for a session, whose stage opens at the step `opening`."""
         self.controller = Controller(session)
         self.open: Key | Choosable | None = None
         """What the user is asked for: the words after a key, or one row of a list; or the help."""
         self.opened = ""
         """The pane that the page unfolds."""
         self.pulsed_at = monotonic()
+        self.stage = StageBridge(self.controller, opening)
+        self.responds_to = ""
+        """The id of the last message from the stage, which waits for its response."""
 
     # -- messages from the browser ---------------------------------------------------------------
 
     def hear(self, message: dict[str, Any]) -> bool:
         """A key, a click, words, or that time has passed; returns whether there is news to show."""
+        self.responds_to = message.get("id", self.responds_to)
         match message:
+            case {"stage": dict(command)}:
+                self.open, self.opened = None, ""
+                self.stage.execute(command)
             case {"key": str(name)}:
                 self.press(name)
             case {"target": str(words)}:
@@ -164,6 +172,9 @@ class BrowserBridge:
         state = self.controller.view_state()
         bodies = panes.panes(state, self.asked())
         return {
+            "stage": self.stage.script(),
+            "responds_to": self.responds_to,
+            "prompts": self.open is not None or bool(self.opened),
             "title": panes.page_title(state),
             "step": state.view.step,
             "said": panes.sentence_of(state),

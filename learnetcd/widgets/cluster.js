@@ -1,3 +1,4 @@
+// @ts-nocheck
 // What a browser does for a cluster. Python draws each picture whole (`panes.py`, `figures/`) and
 // sends it when a step is done. Here one picture takes the place of the one before: what has the same
 // name in both (`data-id`) moves from where it was to where it is, a new message leaves its sender, one

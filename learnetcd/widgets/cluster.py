@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 import anywidget
 import traitlets
@@ -23,15 +24,19 @@ from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd.widgets.cluster_methods import Expressions, figure_of_now, refuse_unless_whole
 from learnetcd.widgets.looks import style_sheet
+from learnetcd.widgets.scripts import module
+from learnetcd.widgets.stage_still import strip
 
 
 class Cluster(Expressions, anywidget.AnyWidget):
     """A cluster to step, break, rewind and question."""
 
-    _esm = Path(__file__).parent / "cluster.js"
+    _esm = module("stage/widget.js")
     _css = style_sheet()
     shown = traitlets.Dict().tag(sync=True)
     """What the browser shows; a new value is a message."""
+    _comm_id = traitlets.Unicode().tag(sync=True)
+    """With it the browser finds Jupyter's model of this widget (`bypassLoadTimeout`)."""
 
     def __init__(
         self,
@@ -47,7 +52,10 @@ class Cluster(Expressions, anywidget.AnyWidget):
         if session is None:
             session = opened(members, scene, recording, profile, seed)
         Expressions.__init__(self, session)
-        anywidget.AnyWidget.__init__(self, shown=self.bridge.shown())
+        comm_id = uuid4().hex
+        anywidget.AnyWidget.__init__(
+            self, shown=self.bridge.shown(), model_id=comm_id, _comm_id=comm_id
+        )
         self.on_msg(self._hear)
         hear_while_a_cell_runs(self.comm)
 
@@ -59,7 +67,9 @@ class Cluster(Expressions, anywidget.AnyWidget):
     def _hear(self, _widget: object, told: dict[str, Any], _buffers: object) -> None:
         """Handle a message of the browser."""
         with self.lock:
-            if self.bridge.hear(told):
+            if told.get("resend"):
+                self.send_state("shown")
+            elif self.bridge.hear(told):
                 self.show()
 
     def close(self) -> None:
@@ -76,7 +86,9 @@ class Cluster(Expressions, anywidget.AnyWidget):
         data, metadata = super()._repr_mimebundle_(**how) or ({}, {})
         with self.lock:
             figure = figure_of_now(self.session)
-        return {**data, "image/svg+xml": figure.svg, "text/plain": figure.text}, metadata
+            # With a run ahead, a reader without a kernel sees where it leads.
+            svg = strip(self.bridge.stage.stage) if self.session.steps_ahead else figure.svg
+        return {**data, "image/svg+xml": str(svg), "text/plain": figure.text}, metadata
 
     def __repr__(self) -> str:
         """Its state in words."""

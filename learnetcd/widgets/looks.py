@@ -10,12 +10,13 @@ from __future__ import annotations
 from pathlib import Path
 
 from learnetcd.session.figures.svg import COLOURS, FONT
+from learnetcd.widgets.scripts import source_of
 
 SHEET = Path(__file__).parent / "cluster.css"
 
 
 def style_sheet() -> str:
-    """Colours first, then `cluster.css`."""
+    """The colors, then the style sheets of Inspect and of the stage."""
     grounds = (
         f'.learnetcd[data-ground="{ground}"]{{'
         + "".join(f"--{name}:{colours[place]};" for name, colours in COLOURS.items())
@@ -27,4 +28,4 @@ def style_sheet() -> str:
         f".learnetcd .learnetcd-figure.{name}{{color:var(--{name})}}"
         for name in COLOURS
     )
-    return "\n".join([*grounds, words, SHEET.read_text(encoding="utf-8")])
+    return "\n".join([*grounds, words, SHEET.read_text("utf-8"), source_of("stage/stage.css")])

@@ -17,7 +17,7 @@ one of `learnetcd tui`, with slides over it. Students answer on their phones:
 | a lecture | `lecture` `rehearsal` `chapter_lecture` `catalogue` |
 | the room | `room` `room_picture` `room_files` `room_server` `qr_code` `measure` |
 | a class | `class_record` `recorded` `presentation` `comparison` |
-| the two screens | `big_type` `slides` `presenter` `notes` |
+| the screens | `big_type` `slides` `projector` `presenter` `notes` |
 | the command | `command` |
 """
 

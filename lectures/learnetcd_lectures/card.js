@@ -15,7 +15,7 @@ export function drawCard(card, { question, result }, chosen, isOpen, vote) {
   const focused = [...options.querySelectorAll("button")].indexOf(document.activeElement);
   title.textContent = question.text;
   options.replaceChildren(...question.options.map((words, option) => {
-    const own = option === chosen ? ["✓ your answer"] : [];
+    const own = option === chosen ? [`${result && result.right !== option ? "✕" : "✓"} your answer`] : [];
     const item = document.createElement("li");
     if (result) item.append(counted(words, option, own, result));
     else if (isOpen && vote) item.append(button(words, option, own, () => vote(question.number, option)));

@@ -93,7 +93,7 @@ def show_notes(light: bool) -> int:
 
 def give(args: argparse.Namespace) -> int:
     """The presenter's screen, and the students' pages, for this machine alone without --host."""
-    from learnetcd_lectures.room_server import PORT, lecturers_address, serving
+    from learnetcd_lectures.room_server import PORT, lecturers_address, projector_address, serving
 
     name, text, folder = lecture_text(args.lecture)
     rehearsed = rehearse(parse(name, text), folder)
@@ -106,7 +106,8 @@ def give(args: argparse.Namespace) -> int:
     try:
         with pages as address:
             record.page = lecturers_address(room, address)
-            return present(rehearsed, record, room, address if args.host else "", light=args.light)
+            students, projector = address if args.host else "", projector_address(room, address)
+            return present(rehearsed, record, room, students, light=args.light, projector=projector)
     finally:  # also if the address can't be used
         close(rehearsed, record)
 
@@ -136,7 +137,13 @@ def close(rehearsed: Rehearsed, record: ClassRecord) -> None:
 
 
 def present(
-    rehearsed: Rehearsed, record: ClassRecord, room: Room, address: str, *, light: bool
+    rehearsed: Rehearsed,
+    record: ClassRecord,
+    room: Room,
+    address: str,
+    *,
+    light: bool,
+    projector: str = "",
 ) -> int:
     """Open the screen at the place of the record."""
     from learnetcd_lectures.presenter import Presenter
@@ -146,6 +153,7 @@ def present(
         Presenter(
             presentation,
             address=address,
+            projector=projector,
             light=light,
             ascii_only=is_ascii_only(),
             stage=starts_on_stage(None),

@@ -113,6 +113,8 @@ def notes(
     lines += coming_lines(parts, place, width, is_away=record.is_away)
     if record.page and place == 0:
         lines += labelled("page", f"these notes in a browser: {record.page}", "dim", width)
+        projector = record.page.replace("/notes/", "/stage#")
+        lines += labelled("stage", f"for the projector: {projector}", "dim", width)
     asked = next((part for part in parts[place::-1] if isinstance(part, Asked)), None)
     if asked is not None:
         lines += [*answers(asked, parts, record, width), Line()]

@@ -3,6 +3,7 @@
     page down   the next part of the lecture        page up   the part before
     b           a blank screen, and back            digits    at a question: the counts of hands
     Q           the address of the students' pages
+    J           open the projector page in a browser
     escape      the cluster under a slide, and back
 
 All other keys are those of the stepper, so the lecturer can leave the lecture at any moment to show
@@ -11,6 +12,7 @@ what the class asks for.
 
 from __future__ import annotations
 
+import webbrowser
 from time import monotonic, time
 
 from learnetcd.errors import UserError
@@ -18,6 +20,7 @@ from learnetcd.session.controller.keys import Key
 from learnetcd_lectures.lecture import Answered, Asked
 from learnetcd_lectures.notes import notes
 from learnetcd_lectures.presentation import Presentation
+from learnetcd_lectures.projector import next_picture, screen_of
 from learnetcd_lectures.slides import Slide, blank, invitation, slide_of
 from learnetcd_tui.app import LEAVES, Application
 
@@ -46,6 +49,8 @@ ASIDES = ("b", "Q")
 COUNTS = Key("", "#", "counts", "ask", "type the counts", asks="hands for A, B, C ...: 4 19 2")
 """The question for the counts. It is no row of the table of keys."""
 
+OFFER = "J opens the animated stage in a browser, for the projector."
+
 NO_PAGES = "Phones reach no page: start with --host, or type the counts."
 
 
@@ -57,6 +62,7 @@ class Presenter(Application):
         presentation: Presentation,
         *,
         address: str = "",
+        projector: str = "",
         light: bool = False,
         ascii_only: bool = False,
         stage: bool = False,
@@ -73,6 +79,12 @@ class Presenter(Application):
         self.presentation = presentation
         self.began = monotonic() - presentation.record.seconds
         self.address = address
+        self.projector = projector
+        """The address of the projector page."""
+        self.aside = ""
+        """The key of the last slide that was laid over the lecture."""
+        self.preview: tuple[int, object] = (-1, None)
+        """A place in the lecture, and the picture that follows it."""
         self.has_warned = False
         """Whether the lecturer knows that the record cannot be written."""
         self.turn()
@@ -96,6 +108,7 @@ class Presenter(Application):
         super().on_mount()
         self.note()
         self.set_interval(1.0, self.count)
+        self.presentation.room.on_key = lambda key: self.call_later(self.take_key, key, None)
 
     def draw(self) -> None:
         """Draw the screen, and show the class the same cluster: also while it runs."""
@@ -108,7 +121,9 @@ class Presenter(Application):
         """The keys of the lecture; all others are the stepper's."""
         is_typing = self.prompt.key is not None or self.gaze.jumping
         is_free = self.overlay is None and not is_typing
-        if pressed in PAGES and (is_typing or not isinstance(self.overlay, Slide | None)):
+        if pressed == "J" and self.projector and not is_typing:
+            self.open_projector()
+        elif pressed in PAGES and (is_typing or not isinstance(self.overlay, Slide | None)):
             self.put_away()
         elif isinstance(self.overlay, Slide) and pressed not in THROUGH:
             self.take_on_slide(pressed, character)
@@ -183,8 +198,17 @@ class Presenter(Application):
                 f"Type a number for each option, such as 4 19 2; not {' '.join(words)!r}."
             )
 
+    def open_projector(self) -> None:
+        """Open the projector page in this machine's browser."""
+        self.controller.notice = (
+            "In the browser, f switches to full screen."
+            if webbrowser.open(self.projector)
+            else "No browser could be opened. `learnetcd class --notes` shows the page's address."
+        )
+
     def lay_aside(self, pressed: str) -> None:
         """Lay a slide over all: a blank one, or the address of the students' pages."""
+        self.aside = pressed
         if pressed == "b":
             self.overlay = blank()
         elif self.address:
@@ -215,6 +239,8 @@ class Presenter(Application):
         if self.prompt.key is COUNTS:
             return f"{COUNTS.asks} → {self.prompt.typed}▏"
         notice = self.controller.notice
+        if self.projector and self.presentation.place == 0:
+            notice = notice or OFFER
         if notice or not isinstance(self.presentation.part, Asked):
             return notice
         answers = sum(self.presentation.room.counts())
@@ -253,6 +279,16 @@ class Presenter(Application):
                 self.controller.notice = f"This class is not being saved: {error.strerror}."
             self.has_warned = True
         self.tell_notes()
+        self.project()
+
+    def project(self) -> None:
+        """Let the projector page show the same slide as this screen."""
+        presentation = self.presentation
+        if self.preview[0] != presentation.place:
+            self.preview = (presentation.place, next_picture(presentation))
+        is_aside = isinstance(self.overlay, Slide) and self.overlay.is_aside
+        screen = screen_of(presentation, self.address, self.aside if is_aside else "")
+        presentation.room.project(screen | {"next": self.preview[1]})
 
     def tell_notes(self) -> None:
         """Show the notes on the lecturer's own page, too."""

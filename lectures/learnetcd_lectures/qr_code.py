@@ -11,6 +11,7 @@ capital letters mean the same.
 
 from __future__ import annotations
 
+from functools import cache
 from io import StringIO
 
 import segno
@@ -28,3 +29,9 @@ def qr_code(address: str, *, is_dark: bool) -> tuple[str, ...]:
     lines = drawing.getvalue().splitlines()
     # Half of the last line is below the border: the ground of a light terminal is light there.
     return tuple(lines if is_dark else (one.translate(OTHER_WAY_ROUND) for one in lines[:-1]))
+
+
+@cache
+def qr_image(address: str) -> str:
+    """The code as an image for a web page."""
+    return segno.make(address.removesuffix("/").upper(), micro=False).png_data_uri(border=BORDER)

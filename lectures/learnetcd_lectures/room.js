@@ -1,18 +1,15 @@
 // A student's page. It follows the room's news, and keeps what it showed after each piece of them:
-// so the student can step back. The widget's own script draws the cluster. A page whose address has
+// so the student can step back. It shows the same stage as the projector. A page whose address has
 // the lecturer's secret also gets notes and counts.
 
 import widget from "/cluster.js";
 import { drawCard, letter } from "/card.js";
-
-const SILENCE_MS = 40_000; // then the connection is lost: the server says something every 15 seconds
-const AGAIN_MS = 1000;
+import { Stage } from "/learnetcd/widgets/stage/stage.js";
+import { AGAIN_MS, follow, press, SILENCE_MS } from "/news.js";
 
 const secret = /^\/notes\/(.+)/.exec(location.pathname)?.[1] ?? "";
 const find = (name) => document.getElementById(name);
 
-let room = ""; // the name of the room, and how many of its news are here
-let has = 0;
 let states = []; // {shown, question, result, hasMoved}, as each was on show
 let at = -1; // the state that the student looks at
 let votes = {}; // the option that the student has chosen, by the number of the question
@@ -22,44 +19,27 @@ let isOver = false; // until the lecturer takes the class up again
 
 // --- the news ------------------------------------------------------------------------------------
 
-function follow() {
-  const source = new EventSource(`/news?room=${room}&after=${has}&secret=${secret}`);
-  let heardAt = Date.now();
-  const lose = () => {
-    source.close();
-    clearInterval(looks);
-    if (!isOver) trouble("The lecturer's computer does not answer. Until it does, you can step back.");
-    setTimeout(follow, AGAIN_MS * (1 + Math.random())); // not all pages at the same moment
-  };
-  // By the clock: a telephone that was asleep had no timers.
-  const looks = setInterval(() => Date.now() - heardAt > SILENCE_MS && lose(), AGAIN_MS);
-  const on = (kind, act) =>
-    source.addEventListener(kind, (event) => {
-      heardAt = Date.now();
-      act(JSON.parse(event.data));
-    });
-  on("message", learn);
-  on("own", (own) => {
+const HANDLERS = {
+  message: learn,
+  own(own) {
     votes = unsent ? { ...own, [unsent.number]: unsent.option } : own;
     isOver = false;
     trouble("");
     soon();
-  });
-  on("over", () => {
+  },
+  over() {
     isOver = true;
     trouble("The class is over. You can still step back through what was shown.");
-  });
-  on("lecturer", showNotes);
-  on("beat", () => {});
-  source.onerror = lose;
-}
+  },
+  lecturer: showNotes,
+  screen: showNext,
+};
 
 function learn(news) {
-  has += 1;
   const last = states.at(-1) ?? {};
   const wasNow = at === states.length - 1;
   if (news.begin) {
-    [room, has, states, at, unsent] = [news.begin, 1, [], -1, null];
+    [states, at, unsent] = [[], -1, null];
     return;
   }
   if (news.shown) {
@@ -120,17 +100,39 @@ function soon() {
 function draw() {
   const state = states[at];
   find("waiting").hidden = Boolean(state);
-  document.querySelector("nav").hidden = states.length < 2;
+  find("history").hidden = states.length < 2 || Boolean(secret);
   if (!state) return;
   const behind = states.length - 1 - at;
   const isOpen = !behind && !state.result && !state.hasMoved;
-  document.querySelector("main").className = state.hasMoved ? "goes-on" : "";
+  find("stage").classList.toggle("asks", isOpen && Boolean(state.question));
   drawCard(find("card"), state, votes[state.question?.number], isOpen, secret ? null : vote);
+  if (state.shown?.stage) showOn(stage, state.shown.stage);
   if (state.shown) drawCluster(state.shown);
+  find("inspect").hidden = !state.shown;
   find("place").textContent = behind ? `${behind} back` : "latest";
   find("back").disabled = at === 0;
   find("on").disabled = behind === 0;
   find("now").hidden = behind === 0;
+}
+
+const [stage, preview] = ["stage", "preview"].map((id) => {
+  const made = new Stage();
+  made.element.classList.add("bare");
+  made.element.tabIndex = -1;
+  made.element.hidden = true;
+  find(id).append(made.element);
+  return made;
+});
+
+function showOn(target, script) {
+  target.element.hidden = false;
+  target.element.classList.toggle("with-logs", script.layers.includes("logs"));
+  target.show(script);
+}
+
+function showNext({ next }) {
+  find("preview").hidden = !next;
+  if (next) showOn(preview, next);
 }
 
 // What a notebook calls the model: the picture on show, and who wants to know of the next one.
@@ -172,16 +174,23 @@ function go(place) {
   soon();
 }
 
+find("lead").hidden = !secret;
+find("previous").onclick = () => press(secret, "back");
+find("next").onclick = () => press(secret, "next");
 find("back").onclick = () => go(at - 1);
 find("on").onclick = () => go(at + 1);
 find("now").onclick = () => go(states.length - 1);
 addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   if (ctrlKey || metaKey || altKey) return;
-  if (key === "ArrowLeft") go(at - 1);
+  if (secret && ["ArrowLeft", "PageUp"].includes(key)) press(secret, "back");
+  else if (secret && ["ArrowRight", "PageDown"].includes(key)) press(secret, "next");
+  else if (key === "ArrowLeft") go(at - 1);
   else if (key === "ArrowRight") go(at + 1);
   else if (/^[a-z]$/i.test(key)) {
     find("card").querySelectorAll(".options button")[key.toLowerCase().charCodeAt(0) - 97]?.click();
   }
 });
 
-follow();
+follow(secret, HANDLERS, () => {
+  if (!isOver) trouble("The lecturer's computer does not answer. Until it does, you can step back.");
+});

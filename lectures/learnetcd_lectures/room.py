@@ -10,7 +10,7 @@ network, the lecturer counts hands and types the counts.
 
 The room keeps a log of *facts*, a line of JSON each, and all that it knows follows from them:
 
-    {"shown": {"step": 4, "panes": {"ring": "<svg ..."}}}         only the panes that changed
+    {"shown": {"step": 4, "stage": {...}, "panes": {...}}}        only the panes that changed
     {"question": {"number": 1, "text": ..., "options": [...]}}
     {"vote": {"number": 1, "browser": "Yt3...", "option": 1}}
     {"result": {"number": 1, "counts": [4, 19, 2], "right": 1, "why": ...}}
@@ -35,8 +35,10 @@ from typing import Any
 from learnetcd.errors import UserError
 from learnetcd.session.lock import RLock, locked
 from learnetcd.session.session import Session
+from learnetcd.session.stage import Stage
 from learnetcd.session.views import ClusterView, Narration
 from learnetcd.text import read_text
+from learnetcd.widgets.stage_script import script_since
 from learnetcd_lectures.room_picture import picture
 
 MOST_BROWSERS = 5_000
@@ -44,6 +46,9 @@ MOST_BROWSERS = 5_000
 
 MOST_STEPS = 20
 """How many steps are told at once, if the lecturer has gone further."""
+
+MOST_BEATS = 5
+"""How many earlier beats a page gets with the current one, to play them in order."""
 
 Fact = dict[str, Any]
 
@@ -91,6 +96,12 @@ class Room:
         self.votes: dict[str, dict[int, int]] = {}
         """For each browser the options that it has chosen, by the number of the question."""
         self.notes_text = ""
+        self.screen: dict[str, Any] = {"kind": "stage"}
+        """What the projector page shows, and the next picture: only for the lecturer's pages."""
+        self.on_key: Callable[[str], object] = lambda key: None
+        """Called in the server's thread with a key that the lecturer pressed on a page."""
+        self._stage: Stage | None = None
+        self._script: dict[str, Any] = {}
         self._typed: tuple[int, ...] = ()
         self._panes: dict[str, str] = {}
         self._step = 0
@@ -120,6 +131,9 @@ class Room:
         first = min(self._step + 1, view.step)  # after a step back: what led to this step
         first = max(1, first, view.step - MOST_STEPS + 1)
         self._undrawn = (view, run.narration(first, view.step))
+        if self._stage is None or self._stage.session is not run:
+            self._stage = Stage(run)
+        self._script = script_since(self._stage, self._step, MOST_BEATS)
         self.changed()
 
     @locked
@@ -168,6 +182,11 @@ class Room:
         self.notes_text = text
         self.changed()
 
+    def project(self, screen: dict[str, Any]) -> None:
+        """Tell the projector page what to show besides the cluster."""
+        self.screen = screen
+        self.changed()
+
     # -- the students' pages -----------------------------------------------------------------------
 
     @locked
@@ -191,7 +210,7 @@ class Room:
         shown = picture(view, told)
         panes = {name: one for name, one in shown["panes"].items() if self._panes.get(name) != one}
         if panes or view.step != self._step:
-            self._add(shown={**shown, "panes": panes})
+            self._add(shown={**shown, "panes": panes, "stage": self._script})
 
     # -- the log -----------------------------------------------------------------------------------
 

@@ -20,6 +20,7 @@ from secrets import token_urlsafe
 from learnetcd.etcd.api.http import Headers, HttpRequest, HttpResponse
 from learnetcd.etcd.api.responses import PLAIN_TEXT
 from learnetcd.widgets.looks import style_sheet
+from learnetcd.widgets.scripts import script
 
 SAFE: Headers = (
     ("Content-Security-Policy", "default-src 'self'; style-src 'self' 'unsafe-inline'; "
@@ -29,7 +30,9 @@ SAFE: Headers = (
     ("Cache-Control", "no-store"),
 )  # fmt: skip
 
-SCRIPTS_AND_STYLES = ("room.js", "card.js", "cluster.js", "cluster.css")
+SCRIPTS_AND_STYLES = ("room.js", "card.js", "news.js", "projector.js", "cluster.js", "cluster.css")
+STAGE = "/learnetcd/widgets/stage/stage.js"
+"""The path that the pages' imports resolve to. All modules of the stage come as this one file."""
 KINDS = {"html": "text/html", "js": "text/javascript", "css": "text/css"}
 
 COOKIE = re.compile("(?:^|; ?)learnetcd-room=([A-Za-z0-9_-]{22})(?:;|$)")
@@ -45,6 +48,8 @@ def contents(name: str) -> HttpResponse:
 
 def text_of(name: str) -> str:
     """The text of a file: of ours, or of the widget's."""
+    if name == "stage.js":
+        return f"export const {{ Stage }} = {script('stage/stage.js')};"
     if name == "cluster.css":
         return style_sheet()
     package = "learnetcd.widgets" if name == "cluster.js" else "learnetcd_lectures"

@@ -1,6 +1,7 @@
 """The picture of a cluster on a student's page: its members, its logs, and what just happened.
 
-The widget's own script draws it (`learnetcd/widgets/cluster.js`), so it has the form that the
+The page shows the stage, and this picture under Inspect. The widget's script draws it
+ (`learnetcd/widgets/cluster.js`), so it has the form that the
 script takes. Students can only look, so nothing here is a button.
 """
 

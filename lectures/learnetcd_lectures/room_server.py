@@ -7,6 +7,8 @@ r"""The room server: the students' pages, from a thread of its own.
     GET  /news?room=x2Pq&after=7  the room's news after the seventh, now and for as long as it lasts
     PUT  /votes/3                 with the body "1": option B of question 3
     GET  /notes/SECRET            the same page for the lecturer, with notes and counts
+    GET  /stage#SECRET            the projector page
+    PUT  /keys/SECRET             with the body "next": a key of the lecture, from these two pages
 
 News come as *server-sent events*: a response that never ends, with a line `data: {...}` for each.
 A page that loses it asks again, and says what it has.
@@ -50,6 +52,7 @@ from learnetcd_lectures.room import Room
 from learnetcd_lectures.room_files import (
     SAFE,
     SCRIPTS_AND_STYLES,
+    STAGE,
     contents,
     name_of_browser,
     new_cookie,
@@ -72,6 +75,9 @@ BEAT_S = 15
 """How often a page hears from us, also if there are no news."""
 LEAVE_S = 1
 """So long we wait at the end for pages that are slow to hear of it."""
+
+KEYS = {b"next": "pagedown", b"back": "pageup", b"blank": "b", b"address": "Q"}
+"""The only keys of the presenter's screen that a page can press."""
 
 GZIP_HEAD = bytes.fromhex("1f8b08000000000000ff")
 
@@ -106,6 +112,11 @@ def serving(room: Room, host: str = "127.0.0.1", port: int = PORT) -> Iterator[s
 def lecturers_address(room: Room, address: str) -> str:
     """The address of the page with the notes and the counts: only for the lecturer."""
     return f"{address}notes/{room.secret}"
+
+
+def projector_address(room: Room, address: str) -> str:
+    """The address of the projector page, which can lead the lecture: only for the lecturer."""
+    return f"{address}stage#{room.secret}"
 
 
 class RoomServer:
@@ -150,7 +161,8 @@ class RoomServer:
         self._room.draw()
         new = [piece("message", line) for line in self._room.news[len(self._pieces) :]]
         self._pieces += new
-        before, self._for_lecturer = self._for_lecturer, piece("lecturer", self._lecturers_view())
+        before, screen = self._for_lecturer, piece("screen", json.dumps(self._room.screen))
+        self._for_lecturer = piece("lecturer", self._lecturers_view()) + screen
         for page, is_lecturer in list(self._pages.items()):
             if page.unsent > MOST_UNSENT:
                 page.close()  # if the browser is still there, it asks for what it lacks
@@ -216,6 +228,15 @@ class RoomServer:
                 return contents("room.html")
             case "GET", [name] if name in SCRIPTS_AND_STYLES:
                 return contents(name)
+            case "GET", _ if request.path == STAGE:
+                return contents("stage.js")
+            case "GET", ["stage"]:
+                return contents("projector.html")
+            case "PUT", ["keys", secret] if self._is_secret(secret):
+                if request.body not in KEYS:
+                    return refusal(400, "Expected one of the keys next, back, blank and address.")
+                self._room.on_key(KEYS[request.body])
+                return HttpResponse(204, SAFE)
             case "GET", ["news"]:
                 return self._follow(request, browser)
             case "PUT", ["votes", number]:

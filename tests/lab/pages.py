@@ -8,7 +8,8 @@ from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal import pages
 from tests.places import ROOT
 
-PAGE = """<!doctype html><meta name="viewport" content="width=device-width">
+PAGE = """<!doctype html><meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
 <link rel="stylesheet" href="_static/widget.css"><link rel="stylesheet" href="_static/book.css">
 <script defer src="_static/book.js"></script>
 <body data-theme="light" style="margin: 0">{body}"""

@@ -1,16 +1,20 @@
 """A class in real browsers: three telephones answer, lose the server, and look back."""
 
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from learnetcd.session.session import Grain, Session
+from learnetcd_lectures.presenter import Presenter
 from learnetcd_lectures.room import Question, Room
-from learnetcd_lectures.room_server import lecturers_address, serving
+from learnetcd_lectures.room_server import lecturers_address, projector_address, serving
 from tests.lab.conftest import ASKED, TIMEOUT_S, WRONG, free_port, strangers, watch
 from tests.lab.test_lab import photograph
+from tests.lab.test_stage import SMALLEST_TEXT
+from tests.lectures.giving import begun
 
 WHO = Question("Who stands <i>first</i>?", ("S1", "S2 & its timer", "S3"))
 
@@ -48,7 +52,7 @@ def test_three_telephones_follow_a_lecture_through_a_restart(
         room.ask(WHO)
         for one in telephones:
             expect(one.get_by_role("heading", name="Who stands <i>first</i>?")).to_be_visible()
-            expect(one.locator(".pane-ring svg")).to_contain_text("knows no leader")
+            expect(one.locator("#stage .follower")).to_have_count(3)
             assert one.evaluate("document.documentElement.scrollWidth") <= 390
         touched.get_by_role("button", name="S2 & its timer").click()
         dark.get_by_role("button", name="S1").click()
@@ -84,13 +88,67 @@ def test_three_telephones_follow_a_lecture_through_a_restart(
         run.forward(Grain.CHANGE)
         room.show(run)
         for one in telephones:
-            expect(one.locator(".pane-ring svg")).to_contain_text("heartbeat fires")
+            expect(one.locator("#stage .leader .name")).to_have_text("S2")
         photograph(dark, "class goes on")
         typed.keyboard.press("ArrowLeft")
         expect(typed.locator("#place")).to_have_text("1 back")
-        expect(typed.locator(".pane-ring svg")).to_contain_text("candidate")
+        expect(typed.locator("#stage .candidate .name")).to_have_text("S2")
         typed.get_by_role("button", name="Latest").click()
+        typed.get_by_text("Inspect").click()
         expect(typed.locator(".pane-ring svg")).to_contain_text("heartbeat fires")
     assert ASKED
     assert strangers() == []
+    assert WRONG == []
+
+
+@pytest.fixture
+def lecture(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Presenter]:
+    """The lecture `election`, with the presenter's screen running in a thread."""
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    presentation = begun("election")
+    with serving(presentation.room, port=0) as address, ThreadPoolExecutor() as thread:
+        projector = projector_address(presentation.room, address)
+        presenter = Presenter(presentation, address=address, projector=projector)
+        running = thread.submit(presenter.run, headless=True)
+        yield presenter
+        presenter.call_later(presenter.exit)
+        running.result(TIMEOUT_S)
+
+
+def test_a_clicker_leads_a_lecture_on_the_projector(
+    lecture: Presenter, page: Page, telephones: list[Page]
+):
+    phone, notes, _ = telephones
+    room = lecture.presentation.room
+    page.emulate_media(reduced_motion="reduce")
+    page.set_viewport_size({"width": 1920, "height": 1080})
+    page.goto(lecture.projector)
+    expect(page.locator("#slide img")).to_be_visible()
+    assert room.secret not in page.url
+    page.keyboard.press("PageDown")
+    expect(page.get_by_role("heading", name="Who leads?")).to_be_visible()
+    photograph(page, "projector card")
+    for _ in range(2):
+        page.keyboard.press("PageDown")
+    expect(page.locator("#options li")).to_have_text(["AS1", "BS2", "CS3"])
+    phone.goto(lecture.address)
+    phone.get_by_role("button", name="S3").click()
+    expect(page.locator("#answers")).to_have_text("1 answer")
+    assert page.locator("body").evaluate(SMALLEST_TEXT) >= 28
+    assert page.locator(".disc").first.bounding_box()["width"] >= 190
+    photograph(page, "projector question")
+
+    # The lecturer's page leads too. The run plays the answer before the votes are shown.
+    notes.goto(lecturers_address(room, lecture.address))
+    expect(notes.locator("#preview .candidate .name")).to_have_text("S2")
+    photograph(notes, "lecturer")
+    notes.get_by_role("button", name="Next").click()
+    expect(page.locator(".candidate .name")).to_have_text("S2")
+    expect(page.locator("#options .right")).to_have_count(0)
+    page.keyboard.press("PageDown")
+    expect(page.locator("#options li")).to_have_text(["AS10", "✓S20", "CS31"])
+    expect(phone.locator("#card")).to_contain_text("✕ your answer")
+    photograph(page, "projector answer")
+    page.keyboard.press("PageDown")
+    expect(page.locator("#panel")).to_be_hidden()
     assert WRONG == []

@@ -18,6 +18,17 @@ expect.set_options(timeout=20_000)
 
 IDLE = "window.jupyterapp?.shell.currentWidget?.sessionContext?.session?.kernel?.status === 'idle'"
 
+SLOW_COMPUTER = """
+const timeout = AbortSignal.timeout.bind(AbortSignal);
+AbortSignal.timeout = (ms) => {
+  if (ms !== 2000) return timeout(ms);
+  const expired = new AbortController();
+  queueMicrotask(() => expired.abort());
+  return expired.signal;
+};
+"""
+"""As if no widget were loaded within the two seconds that anywidget allows."""
+
 
 def run_cell(page: Page, number: int) -> None:
     page.evaluate(
@@ -37,9 +48,18 @@ def photograph(page: Page, name: str) -> None:
 def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped(
     lab: str, page: Page
 ):
+    page.add_init_script(SLOW_COMPUTER)
     page.goto(lab)
     page.wait_for_function(IDLE)
     run_cell(page, 0)
+    stage = page.locator(".le-stage").first
+    stage.get_by_role("button", name="Next", exact=True).click()
+    expect(stage.get_by_role("button", name="S2, candidate, term 1")).to_be_visible()
+    photograph(page, "stage in a notebook")
+    page.keyboard.press("ArrowLeft")  # the notebook does not take it for one of its own
+    expect(stage.get_by_role("button", name="S2, follower, term 0")).to_be_visible()
+
+    stage.get_by_role("button", name="Inspect").click()
     cluster = page.locator(".learnetcd").first
     ring, said = cluster.locator(".pane-ring svg"), cluster.locator("[aria-live]")
     expect(ring).to_contain_text("knows no leader")
@@ -79,6 +99,7 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
 
     # Real members: a cell asks one of them, and waits until somebody steps.
     run_cell(page, 2)
+    page.locator(".le-stage").nth(1).get_by_role("button", name="Inspect").click()
     live = page.locator(".learnetcd").nth(1)
     expect(live.locator(".notice")).to_contain_text("Real members, at http://127.0.0.1:")
     run_cell(page, 3)
@@ -99,9 +120,9 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
     # The same cell again: other members, at the same ports, for the first ones were ended.
     run_cell(page, 2)
     expect(page.locator(".jp-Cell").nth(2)).to_contain_text("[5]:")
-    expect(page.locator(".learnetcd").nth(1).locator(".notice")).to_contain_text("Real members")
+    expect(page.locator(".le-stage").nth(1).get_by_role("alert")).to_contain_text("Real members")
 
-    assert WRONG == []
+    assert set(WRONG) <= {"[anywidget] Failed to initialize model."}
     assert strangers() == []
 
 
@@ -168,6 +189,8 @@ def test_the_same_widget_goes_along_a_run_in_a_file_without_a_kernel(
     page.set_viewport_size({"width": width, "height": 1400})
     page.goto(book_page)
     page.get_by_text("Step through first-leader here").click()
+    for name in ("Next", "Next", "Back", "Back", "Inspect"):
+        page.locator(".le-stage").get_by_role("button", name=name, exact=True).click()
     cluster = page.locator(".learnetcd")
     here, said = cluster.locator(".pane-head .here"), cluster.locator("[aria-live]")
     expect(here).to_have_text("step 0 of 25")
@@ -272,6 +295,7 @@ def test_who_listens_is_told_all_in_the_book_and_stops_at_what_can_be_done(
 ):
     page.goto(book_page)
     page.get_by_text("Step through first-leader here").click()
+    page.get_by_role("button", name="Inspect").click()
     page.locator(".learnetcd").focus()
     for _ in range(4):  # with the next one the leader dies
         page.keyboard.press("n")

@@ -26,7 +26,8 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     work = [work_here(id_, exercise_by_id(id_)[1]) for id_ in ("3.2", "3.3")]
     bodies = {
         "index.html": "".join([frames.fold("first-leader"), *work]),
-        "scene.html": frames.fold("first-leader", is_open=True),
+        "scene.html": frames.stage("first-leader"),
+        "start.html": frames.stage("first-leader", "Crash the leader"),
         "run.html": LINKED,
     }
     write_pages(folder, bodies, has_python=True)
@@ -57,13 +58,26 @@ def test_the_first_picture_of_a_page_is_measured(folder: Path, browser: Browser)
 def test_a_page_that_is_opened_as_a_file_steps_the_recorded_run(folder: Path, page: Page):
     page.goto((folder / "scene.html").as_uri())
     expect(page.locator(".verdict")).to_contain_text("Python could not start: it needs")
-    page.get_by_role("button", name="step", exact=True).click()
-    expect(page.locator("[aria-live]")).to_contain_text("S2 votes for itself")
+    page.get_by_role("button", name="Next", exact=True).click()
+    expect(page.locator(".candidate .name")).to_have_text("S2")
+
+
+def test_the_start_page_plays_an_election_and_invites_a_crash(folder: Path, page: Page):
+    page.clock.install()
+    page.goto((folder / "start.html").as_uri())
+    expect(page.get_by_role("button", name="Pause")).to_be_visible()
+    invitation = page.get_by_role("button", name="Crash the leader")
+    while not invitation.is_visible():
+        page.clock.fast_forward(3000)
+    expect(page.locator(".leader .name")).to_have_text("S2")
+    invitation.click()
+    expect(page.locator(".crashed .name")).to_have_text("S2")
 
 
 def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, page: Page):
     page.goto(f"{site}/index.html")
     page.get_by_text("Step through first-leader here").click()
+    page.get_by_role("button", name="Inspect").click()
     cluster = page.locator(".learnetcd").first
 
     # The recorded run can be stepped at once; then Python takes over, at the same step.
@@ -83,13 +97,14 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
 
     # The reader's code is judged as in the terminal, and is still there at the next visit.
     page.get_by_text("Write exercise 3.3 here").click()
-    editor, verdict = page.locator("textarea"), page.locator("[data-writes] [role=status]")
+    editor, verdict = page.locator("textarea"), page.locator("[data-writes] > [role=status]")
     expect(editor).to_be_visible(timeout=PYTHON_MS)
     stub = editor.input_value()
     check = page.get_by_role("button", name="Check")
     editor.fill(stub.replace("raise NotImplementedError", "return True"))
     check.click()
     expect(verdict).to_contain_text("Not yet: After message", timeout=PYTHON_MS)
+    expect(page.locator("[data-writes] .le-stage .member").first).to_be_visible(timeout=PYTHON_MS)
     chapter, exercise = exercise_by_id("3.3")
     solution = chapter.text(f"{exercise.name}/solution.py")
     editor.fill(solution)
@@ -97,8 +112,8 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     expect(verdict).to_contain_text("Done", timeout=PYTHON_MS)
 
     page.get_by_text("Do exercise 3.2 here").click()
-    expect(page.locator(".learnetcd")).to_have_count(2)
-    expect(page.locator(".learnetcd").last.locator(".pane-head")).to_contain_text("split_vote")
+    expect(page.locator(".le-stage")).to_have_count(2)
+    expect(page.locator(".le-stage").last.locator(".member")).to_have_count(3)
     page.wait_for_timeout(1000)  # the browser writes the files a moment later
     page.reload()
     page.get_by_text("Write exercise 3.3 here").click()
@@ -106,7 +121,11 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
 
     # The link opens the very run, at the same step.
     page.goto(link)
-    expect(page.get_by_role("button", name="S2, down, term 1")).to_be_visible(timeout=PYTHON_MS)
+    crashed = page.get_by_role("button", name="S2, crashed, term 1")
+    expect(crashed).to_be_visible(timeout=PYTHON_MS)
+    crashed.click()
+    page.get_by_role("button", name="Restart S2").click()
+    expect(page.get_by_role("button", name="S2, follower")).to_be_visible(timeout=PYTHON_MS)
     assert WRONG == []
     assert strangers() == []
 
@@ -118,10 +137,10 @@ def test_a_notebook_runs_without_a_server(site: str, page: Page):
     expect(page.get_by_text("Python (Pyodide) | Idle")).to_be_visible(timeout=3 * PYTHON_MS)
     widget.locator(".cm-content").click()
     page.keyboard.press("Shift+Enter")
-    cluster = page.locator(".learnetcd")
+    cluster = page.locator(".le-stage")
     expect(cluster).to_be_visible(timeout=2 * PYTHON_MS)
-    cluster.get_by_role("button", name="next change").click()
-    expect(cluster.locator("[aria-live]")).to_contain_text("is a candidate now", timeout=PYTHON_MS)
+    cluster.get_by_role("button", name="Next", exact=True).click()
+    expect(cluster.get_by_role("status")).to_contain_text("times out", timeout=PYTHON_MS)
     swarm.locator(".cm-content").click()
     page.keyboard.press("Shift+Enter")
     expect(swarm).to_contain_text("0 violations", timeout=PYTHON_MS)

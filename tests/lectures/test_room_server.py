@@ -97,6 +97,16 @@ def test_only_the_lecturer_sees_notes_and_counts_before_the_answer(served: tuple
         assert "lecturer" not in kinds
 
 
+def test_only_a_page_with_the_secret_can_lead_the_lecture(served: tuple[Room, int]):
+    room, port = served
+    pressed: list[str] = []
+    room.on_key = pressed.append
+    assert ask(port, "PUT", "/keys/wrong", "next")[0] == 404
+    assert ask(port, "PUT", f"/keys/{room.secret}", "q")[0] == 400
+    assert ask(port, "PUT", f"/keys/{room.secret}", "next")[0] == 204
+    assert pressed == ["pagedown"]
+
+
 @pytest.mark.parametrize(
     ("path", "body", "headers", "status"),
     [

@@ -2,14 +2,18 @@
 
 import json
 import re
+import subprocess
+import sys
+import zipfile
 from pathlib import Path
 
 import pytest
 
-from learnetcd.simulator.language.library import scene_names
+from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.share import code_of
-from learnetcd_book import in_page, scene_pages, work_in_page
+from learnetcd.widgets.stage_still import CANDIDATE
+from learnetcd_book import in_page, python_runtime, scene_pages, work_in_page
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import folder
@@ -70,6 +74,28 @@ def test_each_scene_says_what_to_watch_for_and_what_one_knows_then():
     pages = scene_pages.pages()
     for name in scene_names():
         assert name in pages["scenes/index.md"]
-        _, watch_for, known = pages[f"scenes/{name}.md"].split("\n\n")[:3]
+        heading, watch_for, stage, following = pages[f"scenes/{name}.md"].split("\n\n")[:4]
         assert re.fullmatch(r"\*\*Watch for this:\*\* .{10,}", watch_for), name
-        assert re.fullmatch(r"\*\*Then you know:\*\* .{10,}\.", known), name
+        assert load_scene(name).claim.removesuffix(".") in heading + following, name
+        assert f'data-run="{name}"' in stage
+    path, picture = scene_pages.thumbnail_file("split")
+    assert f'src="../{path}"' in pages["scenes/index.md"]
+    assert picture.count(f'fill="{CANDIDATE}"') == 3
+
+
+def test_wrong_code_comes_with_its_run_at_the_step_before_the_mistake(here: Path):
+    text = str(asked(exercise="3.3")["text"]).replace("raise NotImplementedError", "return True")
+    reply = asked(exercise="3.3", text=text)
+    code, _, step = str(reply["run"]).partition("@")
+    script = asked(cluster=1, code=code, step=10**9, title="")["shown"]["stage"]
+    assert script["stops"][-1]["step"] == int(step) + 1
+    assert "learnetcd tui" not in str(reply["said"])
+
+
+def test_the_source_for_a_page_needs_only_the_standard_library(tmp_path: Path):
+    python_runtime.pack_source(tmp_path / "source.zip")
+    with zipfile.ZipFile(tmp_path / "source.zip") as source:
+        source.extractall(tmp_path)
+    words = [sys.executable, "-E", "-S", "-c", "from learnetcd_book import in_page, work_in_page"]
+    done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, "")

@@ -1,5 +1,6 @@
 """A cluster in a notebook, without a browser: what is typed, what is told, what is shown."""
 
+import re
 import threading
 import xml.etree.ElementTree as ElementTree
 
@@ -360,8 +361,16 @@ def test_the_page_has_the_colours_of_the_figures_and_asks_nobody_else():
     assert '.learnetcd[data-ground="dark"]{--paper:' in sheet
     assert "http" not in sheet
     assert "@import" not in sheet
-    assert "http" not in str(Cluster._esm)
+    assert re.findall(r"http[^\"]*", str(Cluster._esm)) == ["http://www.w3.org/2000/svg"]  # a name
 
 
 def test_the_bridge_keeps_its_old_name(c: Cluster):
     assert c.seat is c.bridge
+
+
+def test_without_a_kernel_a_run_that_lies_ahead_is_a_strip_of_three_frames(c: Cluster):
+    c.run_until("leader")
+    c.seek(0)
+    root = ElementTree.fromstring(c._repr_mimebundle_()[0]["image/svg+xml"])
+    assert len(root.findall("{http://www.w3.org/2000/svg}g")) == 3
+    assert "becomes the leader" in root[0].text

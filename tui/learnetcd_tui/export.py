@@ -2,8 +2,8 @@
 
     learnetcd export run.recording --as svg --from 1 --to 40 -o election.svg
 
-`learnetcd/session/figures/exports.py` makes all formats but one: the film of the screen is made
-here, since it needs the screen.
+`learnetcd/session/figures/exports.py` makes the still pictures and the logs. The film (`cast`)
+needs the terminal application, and the animated page (`html`) needs the browser's stage.
 """
 
 from __future__ import annotations
@@ -15,15 +15,16 @@ from pathlib import Path
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.session.figures.exports import FORMS, Wish, export, span_of
 from learnetcd.session.session import Session
+from learnetcd.widgets.stage_page import stage_page
 
-CAST = "cast"
+CAST, HTML = "cast", "html"
 
 
 def run(args: argparse.Namespace) -> int:
     """Export the run, and print the result or write it to a file."""
     wish = Wish(args.form, args.picture, args.first, args.last, args.of, args.axis)
-    if wish.form not in (*FORMS, CAST):
-        raise unknown_name("format", wish.form, (*FORMS, CAST))
+    if wish.form not in (*FORMS, CAST, HTML):
+        raise unknown_name("format", wish.form, (*FORMS, CAST, HTML))
     if args.output is not None and Path(args.output).exists():
         raise UserError(f"{args.output} is there already. Give another name, or remove it first.")
     session = Session.load(args.recording)
@@ -49,6 +50,11 @@ def show(made: str, form: str) -> None:
 
 def made_of(session: Session, wish: Wish, *, light: bool = False) -> str:
     """The content of the export."""
+    if wish.form == HTML:
+        if wish.picture:
+            raise UserError("An html export is the animated stage: it takes no --picture.")
+        span_of(session, wish)  # rejects steps that the run does not have
+        return stage_page(session, wish.first, wish.last, light=light)
     if wish.form != CAST:
         return export(session, wish)
     from learnetcd_tui.film import film  # the screen takes a fifth of a second to import

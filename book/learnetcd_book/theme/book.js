@@ -11,7 +11,7 @@ function recorded(run) {
   let frame, shown;
   let pulses = 0;
 
-  const show = (next, { running = false, opened = "", refused = false } = {}) => {
+  const show = (next, { running = false, opened = "", refused = false, step = next.step } = {}) => {
     const isAhead = !frame || next.step >= frame.step;
     frame = next;
     const body = (name) => {
@@ -19,9 +19,11 @@ function recorded(run) {
       return run.pieces[name][(running ? frame.running[name] : undefined) ?? frame.bodies[name]];
     };
     const panes = run.panes.map((pane) => ({ ...pane, body: body(pane.name) }));
-    const { title, step } = frame;
+    const { title } = frame;
+    const number = run.stage.stops.findIndex((stop) => stop.step >= step);
+    const stage = { ...run.stage, number: number < 0 ? run.stage.stops.length - 1 : number };
     const sentence = refused ? run.needs : isAhead ? frame.said : frame.where;
-    shown = { title, step, said: sentence, running, opened, panes, live: false, keys: run.keys, greyed: run.greyed };
+    shown = { stage, title, step, said: sentence, running, opened, panes, live: false, keys: run.keys, greyed: run.greyed };
     for (const listener of listeners) listener();
   };
 
@@ -50,9 +52,11 @@ function recorded(run) {
     get: () => shown,
     on: (_, listener) => listeners.add(listener),
     off: (_, listener) => listeners.delete(listener),
-    send({ key, target, pulse }) {
+    send({ key, target, pulse, stage }) {
       const [kind, step] = target?.split(" ") ?? [];
-      if (pulse) {
+      if (stage) {
+        if (stage.do === "seek") show(at(stage.step), { step: stage.step });
+      } else if (pulse) {
         pulses = (pulses + 1) % PULSES_A_STEP;
         if (pulses === 0) show(after(steps, frame.step), { running: !isAtEnd() });
       } else if (kind === "step") show(at(Number(step)));
@@ -91,8 +95,16 @@ async function unfold(details) {
   widget.render({ model, el: details });
 }
 
+// An open stage is loaded when the reader scrolls near it.
+const nearby = new IntersectionObserver((entries) => {
+  for (const { target } of entries.filter((entry) => entry.isIntersecting)) {
+    nearby.unobserve(target);
+    unfold(target);
+  }
+}, { rootMargin: "300px" });
+
 for (const details of document.querySelectorAll("details.frames")) {
-  if (details.open) unfold(details);
+  if (details.open) nearby.observe(details);
   else details.addEventListener("toggle", async () => {
     await unfold(details);
     details.scrollIntoView({ block: "start" });

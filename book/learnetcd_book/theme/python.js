@@ -76,8 +76,8 @@ function alive(first, request, told = () => {}) {
     if (!reply) return; // nothing new
     const { code } = reply;
     shown = reply.shown;
-    const { tries, title } = request();
-    request = () => ({ tries, title, code, step: shown.step });
+    const { tries, title, opening } = request();
+    request = () => ({ tries, title, opening, code, step: shown.step });
     tell();
     told(reply);
   };
@@ -103,7 +103,7 @@ const STARTS = "Python starts in this page. This takes some seconds.";
 
 // A stepper that Python answers: of a recorded run, of the run in the page's address, or of an exercise.
 async function live(details) {
-  const { run: name, tries } = details.dataset;
+  const { run: name, tries, shared, title = "A shared run" } = details.dataset;
   const link = Object.assign(document.createElement("a"), { textContent: "A link to this run, as it stands" });
   const verdict = Object.assign(document.createElement("p"), { className: "verdict", role: "status" });
   const told = ({ code, judged, shown }) => {
@@ -115,11 +115,12 @@ async function live(details) {
   else if (name) {
     const run = await load(name);
     const first = recorded(run);
-    model = alive(first, () => ({ code: run.code, title: name, step: first.get("shown").step }), told);
+    const opening = run.stage.stops[0].step;
+    model = alive(first, () => ({ code: run.code, title: name, opening, step: first.get("shown").step }), told);
   } else {
-    const [code, step] = decodeURIComponent(location.hash.slice(1)).split("@");
+    const [code, step] = (shared ?? decodeURIComponent(location.hash.slice(1))).split("@");
     if (!code) return saying("This address has no share code after its #.");
-    model = alive(saying(STARTS), () => ({ code, title: "A shared run", step: Number(step ?? LAST) }), told);
+    model = alive(saying(STARTS), () => ({ code, title, step: Number(step ?? LAST) }), told);
   }
   details.querySelector("summary").after(verdict); // above the cluster, where it is seen at each step
   model.started.then(

@@ -24,13 +24,20 @@ async function writeHere(details) {
   const reply = element("div", { role: "status" }, element("p", {}, "Python starts in this page. This takes some seconds."));
   details.append(reply);
   const editor = element("textarea", { spellcheck: false, wrap: "off", ariaLabel: `Your code for exercise ${exercise}` });
+  const failure = element("div");
   const take = ({ text }) => {
     editor.value = text;
     editor.rows = Math.min(40, text.split("\n").length + 2);
   };
-  const say = ({ done, said, printed }) => {
+  const say = ({ done, said, printed, run }) => {
     reply.replaceChildren(withLinks(done === undefined ? said : `${done ? "Done" : "Not yet"}: ${said}`));
     if (printed) reply.append(element("pre", {}, printed));
+    failure.replaceChildren();
+    if (!run) return;
+    const stage = element("details", { className: "frames stage", open: true }, element("summary", {}, "The run"));
+    Object.assign(stage.dataset, { shared: run, title: "The next step is where your code goes wrong" });
+    failure.append(stage);
+    unfold(stage);
   };
   const button = (name, act) => {
     const made = element("button", { type: "button" }, name);
@@ -50,7 +57,7 @@ async function writeHere(details) {
   const check = async () => say(await ask({ exercise, text: editor.value }, LONGEST_MS));
   const hint = async () => say(await ask({ exercise, wants: "hint" }));
   const reset = async () => take(await ask({ exercise, wants: "reset" }));
-  details.append(editor, button("Check", check), button("Hint", hint), button("Begin again", reset), reply);
+  details.append(editor, button("Check", check), button("Hint", hint), button("Begin again", reset), reply, failure);
   editor.addEventListener("keydown", (event) => {
     if (event.key !== "Enter") return;
     const line = editor.value.slice(0, editor.selectionStart).split("\n").at(-1);

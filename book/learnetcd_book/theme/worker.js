@@ -19,7 +19,12 @@ let last = started;
 addEventListener("message", ({ data: { id, request } }) => {
   last = last.then(async () => {
     const page = await started;
-    postMessage({ id, reply: page.reply(JSON.stringify(request)) });
+    try {
+      postMessage({ id, reply: page.reply(JSON.stringify(request)) });
+    } catch ({ message }) {
+      // The page must not wait forever, and later requests must still be served.
+      postMessage({ id, reply: JSON.stringify({ error: `Python failed: ${message.trim().split("\n").at(-1)}` }) });
+    }
   });
 });
 started.then(() => postMessage({ ready: true }), (error) => postMessage({ failed: String(error) }));

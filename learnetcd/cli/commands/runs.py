@@ -38,7 +38,7 @@ def add_export_options(parser: ArgumentParser) -> None:
         dest="form",
         default="svg",
         metavar="FORM",
-        help="svg, text, dot, cast (asciinema) or shiviz (default: svg)",
+        help="svg, html (animated), text, dot, cast (asciinema) or shiviz (default: svg)",
     )
     parser.add_argument(
         "--picture",
@@ -61,7 +61,7 @@ def add_export_options(parser: ArgumentParser) -> None:
         help="space-time: logical (one row for each step) or real (by the clock); default: logical",
     )
     parser.add_argument(
-        "--light", action="store_true", help="cast: dark text on a light background"
+        "--light", action="store_true", help="cast, html: dark text on a light background"
     )
     parser.add_argument("-o", dest="output", metavar="FILE", help="write to FILE, not to stdout")
 
@@ -114,6 +114,7 @@ vector clocks (ShiViz). The same run gives the same bytes.
 """,
         examples="""\
   learnetcd export run.recording --from 1 --to 40 -o election.svg
+  learnetcd export run.recording --as html -o run.html    the animated stage, for slides
   learnetcd export run.recording --as text   the same as text
   learnetcd export run.recording --picture causes --of "leads term 2" -o why.svg
   learnetcd export run.recording --picture operations --of x    is it linearizable?

@@ -103,9 +103,10 @@ class _Outline:
 class Stage:
     """A session, seen as beats."""
 
-    def __init__(self, session: ReadableSession) -> None:
-        """Show any session: simulated, live or attached."""
+    def __init__(self, session: ReadableSession, opening: int = 0) -> None:
+        """Show any session. In a plain recording, the steps up to `opening` only set the scene."""
         self.session = session
+        self._opening = opening
         self._outline: _Outline | None = None
 
     @staticmethod
@@ -225,7 +226,11 @@ class Stage:
     def _update(self, session: Session) -> tuple[_Outline, World]:
         history = session.history
         if self._outline is None or self._outline.history is not history:
-            opening = history.timeline.step if session.is_live else 0
+            opening = (
+                history.timeline.step
+                if session.is_live
+                else min(self._opening, history.timeline.length)
+            )
             if history.beginning.acts:
                 opening = begin(history.timeline.setup, history.beginning).timeline.length
             self._outline = _Outline(history, opening)

@@ -97,7 +97,7 @@ def page(browser: Browser, site: Path, path: str = SCENE, visits: int = 2) -> It
             tab = student.new_page()
             began = time.monotonic()
             tab.goto(f"{address}/{path}", wait_until="commit")
-            tab.locator(".learnetcd svg").first.wait_for()
+            tab.locator(".le-stage .member").first.wait_for()
             yield figure(f"Visit {number}: a run is seen", began, sent, MOST_SECONDS_TO_SEE)
             tab.locator(ALIVE).first.wait_for()
             yield figure("... the cluster answers all keys", began, sent, MOST_SECONDS_TO_RUN)

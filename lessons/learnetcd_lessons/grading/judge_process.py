@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import signal
 import sys
 import tempfile
@@ -25,6 +26,7 @@ from types import ModuleType
 
 from learnetcd.errors import UserError
 from learnetcd.session import student_code
+from learnetcd.session.session import Session
 from learnetcd.session.student_code.divergence import Divergence, first_divergence
 from learnetcd.session.student_code.subprocess_run import leave, limit, run_apart
 from learnetcd_lessons.checks import clients
@@ -144,6 +146,17 @@ def recording_beside(exercise: Code, path: Path) -> Path:
     """The file for the run of a mistake: `3_grant_vote.recording`, `raft-storms.recording`."""
     name = f"{path.stem}-{exercise.name}" if isinstance(exercise, OwnMember) else path.stem
     return path.with_name(f"{name}.recording")
+
+
+def failing_run(exercise: Code, path: Path, result: ExerciseResult) -> Session | None:
+    """The run that a result offers to watch, at the step before the first wrong decision."""
+    file = recording_beside(exercise, path)
+    offer = re.search(rf"{re.escape(file.name)}(?: --step (\d+))?$", result.sentence)
+    if offer is None or not file.is_file():
+        return None
+    session = Session.load(file)
+    session.seek(min(int(offer[1] or 0), session.view().length))
+    return session
 
 
 def verdict_on_fall(exercise: Code, fall: Fall, path: Path) -> ExerciseResult:

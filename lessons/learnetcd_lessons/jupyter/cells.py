@@ -40,6 +40,7 @@ from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading.judge_process import failing_run
 from learnetcd_lessons.grading.judging import judge_exercise, judge_run, with_reasons
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter.rule_comparison import strip
@@ -69,6 +70,21 @@ class Said:
         words = f"<p>{html.escape(self.text).replace(chr(10), '<br>')}</p>"
         picture = self.figure.svg if self.figure else ""
         return {"text/html": words + picture, "text/plain": repr(self)}
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Failure(Said):
+    """The result of a failed exercise, with the run in which the code went wrong."""
+
+    run: Session | None = None
+
+    def _ipython_display_(self) -> None:
+        """The explanation, and below it the stage, in place of the command that opens the run."""
+        from IPython.display import display
+
+        assert self.run is not None
+        explanation = Said(self.text.partition("\nWatch it:")[0])
+        display(explanation, shown(self.run))  # type: ignore[no-untyped-call]
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,6 +117,8 @@ class Lesson:
         self.notebook = Notebook(self.chapter, self.here)
         self.solved = set[str]()
         """The exercises that were solved in this notebook, by their names."""
+        self.failing_run: Session | None = None
+        """The run in which the code that was checked last went wrong."""
 
     # -- looking ----------------------------------------------------------------------------------
 
@@ -188,6 +206,8 @@ class Lesson:
                 return Said(f"This exercise has a file: learnetcd lesson check {id_}")
             case Code() if callable(mine):
                 verdict = self.check_code(exercise, cell_of(mine))
+                if self.failing_run is not None:
+                    return Failure(f"Not yet: {verdict.sentence}", run=self.failing_run)
             case _:
                 return Said(f"Give the function: lesson.check({name!r}, {name})")
         if verdict.passed:
@@ -200,15 +220,21 @@ class Lesson:
             with TemporaryDirectory() as name:
                 path = Path(name) / self.chapter.file_of(exercise)
                 path.write_text(text, encoding="utf-8")
-                return judge_exercise(self.chapter, exercise, path)
+                return self.judge_file(exercise, path)
         id_ = self.chapter.id_of(exercise)
         path, stub = folder.path_of(self.here, id_), folder.stub(self.chapter, exercise)
         if text.strip() != folder.without_heading(stub).strip():  # an untouched cell is no work
             folder.write(path, text)
-        verdict = judge_exercise(self.chapter, exercise, path)
+        verdict = self.judge_file(exercise, path)
         progress = Progress.read(self.here)
         progress.note(id_, verdict)
         progress.save()
+        return verdict
+
+    def judge_file(self, exercise: Code, path: Path) -> ExerciseResult:
+        """Judge a file, and keep the run of its mistake, if it has one."""
+        verdict = judge_exercise(self.chapter, exercise, path)
+        self.failing_run = failing_run(exercise, path, verdict)
         return verdict
 
     def hint(self, name: str) -> Said:

@@ -1,0 +1,102 @@
+// The layout: where the members, the client, the logs and the meters are, for a given size.
+// The picture is laid out for its actual size and is never shrunk, so text keeps its 13 px.
+//
+//     wide:  | cluster | logs   |        narrow:  | cluster |
+//            |         | meters |                 | logs    |
+//                                                 | meters  |
+
+export const CLIENT = 0;
+
+/** Below this width, the logs and the meters go under the cluster. */
+export const NARROW = 600;
+
+const MARGIN = 14;
+const HEADER = 22;
+const METER = 82;
+
+/**
+ * @param {number} width
+ * @param {number} height
+ * @param {number[]} ids The members.
+ * @param {string[]} layers
+ */
+export function layOut(width, height, ids, layers) {
+  const hasLogs = layers.includes("logs");
+  const hasPanel = hasLogs || layers.includes("votes");
+  const isNarrow = width < NARROW && height > 0.8 * width;
+  const tallest = isNarrow ? 32 : 56;
+  const row = isNarrow ? tallest : Math.min(tallest, (height - HEADER - METER - MARGIN - 8) / ids.length);
+  const logsHeight = hasLogs ? HEADER + row * ids.length + 6 : 0;
+
+  const side = Math.min(hasLogs ? 420 : 340, Math.max(width * 0.38, 220));
+  const below = logsHeight + METER + (hasLogs ? 0 : 20);
+  const cluster = {
+    width: hasPanel && !isNarrow ? width - side : width,
+    height: hasPanel && isNarrow ? height - below : height,
+  };
+  const panel = isNarrow
+    ? { left: MARGIN, top: cluster.height, width: width - 2 * MARGIN }
+    : { left: cluster.width + 4, top: hasLogs ? MARGIN : 0, width: side - MARGIN - 4 };
+  const columns = Math.max(2, Math.min(5, Math.floor((panel.width - 32) / 76)));
+
+  const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;
+  const radius = isCrowded ? 37 : 45;
+  const centers = ring(ids.length, cluster.width, cluster.height, radius + 20);
+  const corner = { x: isNarrow ? 60 : 72, y: 40, width: isNarrow ? 108 : 124, height: 62 };
+  const isTaken = centers.some(({ x, y }) => touches(corner, { x, y: y - 6 }, radius + 16));
+  const client =
+    isTaken && ids.length > 3 ? { ...corner, x: cluster.width / 2, y: cluster.height / 2 + 8 } : corner;
+  const points = new Map(ids.map((id, index) => [id, centers[index]]));
+  return {
+    width,
+    height,
+    ids,
+    hasLogs,
+    hasPanel,
+    hasClient: layers.includes("client"),
+    cluster,
+    radius,
+    /** The radius of a member with its timer. */
+    reach: radius + 12,
+    client,
+    /** The center of a member or of the client. @type {(id: number) => Point} */
+    at: (id) => points.get(id) ?? client,
+    logs: { ...panel, top: panel.top + HEADER, row, columns, column: (panel.width - 32) / columns },
+    meters: { ...panel, top: panel.top + logsHeight, height: height - panel.top - logsHeight - 4 },
+  };
+}
+
+/**
+ * The corners of a polygon that fills an area, clockwise from the top.
+ * @type {(count: number, width: number, height: number, margin: number) => Point[]}
+ */
+function ring(count, width, height, margin) {
+  const across = Math.min(
+    width - 2 * margin,
+    (height - 2 * margin) * (count > 3 || height < 300 ? 2.1 : 1.5),
+  );
+  if (count <= 2) {
+    const offsets = count === 1 ? [0] : [-0.5, 0.5];
+    return offsets.map((offset) => ({ x: width / 2 + offset * across, y: height * 0.56 }));
+  }
+  const angles = Array.from({ length: count }, (_, index) => (2 * Math.PI * index) / count);
+  const down = Math.min(height - 2 * margin - 8, across * 1.05);
+  const right = Math.max(...angles.map(Math.sin));
+  const bottom = Math.max(...angles.map((angle) => 1 - Math.cos(angle)));
+  return angles.map((angle) => ({
+    x: width / 2 + (across / 2) * (Math.sin(angle) / right),
+    y: (height - down) / 2 + down * ((1 - Math.cos(angle)) / bottom),
+  }));
+}
+
+/** @type {(one: Box, other: Box) => boolean} */
+export const overlap = (one, other) =>
+  Math.abs(one.x - other.x) < (one.width + other.width) / 2 &&
+  Math.abs(one.y - other.y) < (one.height + other.height) / 2;
+
+/** @type {(box: Box, center: Point, radius: number) => boolean} */
+export const touches = (box, center, radius) =>
+  Math.hypot(
+    Math.max(0, Math.abs(box.x - center.x) - box.width / 2),
+    Math.max(0, Math.abs(box.y - center.y) - box.height / 2),
+  ) < radius;

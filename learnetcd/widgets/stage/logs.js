@@ -1,0 +1,98 @@
+// The logs: one row of tiles for each member. An outlined tile is in memory, a filled one is on disk,
+// and one with a check mark is committed. A new tile flies in from its member.
+
+import { find, frameOf, LAND_MS, progress } from "./schedule.js";
+import { between, cross, fitted, mix, place, rectangle, shape, text } from "./shapes.js";
+
+const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
+
+/** @type {(moment: Moment) => Shape[]} */
+export function logs(moment) {
+  const { beat, layout } = moment;
+  const { left, top, row, column, columns } = layout.logs;
+  const first = Math.max(1, beat.after.first_index, beat.after.last_index - columns + 1);
+  const indexes = Array.from({ length: columns }, (_, offset) => first + offset);
+  /** @param {number} index */
+  const x = (index) => left + 32 + (index - first + 0.5) * column;
+  const rows = layout.ids.map((id, number) => {
+    const y = top + (number + 0.5) * row;
+    const member = find(frameOf(moment, id), id);
+    const look = !member?.up ? "row down" : member.role === "leader" ? "row leads" : "row";
+    return shape("g", { key: id, class: look }, [
+      shape("g", { class: "owner", transform: place({ x: left + 14, y }) }, [
+        rectangle(30, 22, 11),
+        text(0, 0, fitted(member?.name ?? "", 30), "strong"),
+      ]),
+      ...indexes.flatMap((index) =>
+        cell(moment, id, index, { x: x(index), y, width: column - 6, height: row - 6 }),
+      ),
+    ]);
+  });
+  return [
+    text(left + 14, top - 11, "log", "dim"),
+    ...indexes.map((index) => text(x(index), top - 11, String(index), "dim")),
+    ...rows,
+  ];
+}
+
+/** One index of one log. @type {(moment: Moment, id: number, index: number, box: Box) => Shape[]} */
+function cell(moment, id, index, box) {
+  const { beat, layout, schedule, time } = moment;
+  const [before, after] = [beat.ready, beat.after].map((frame) =>
+    find(frame, id)?.log.find((one) => one.index === index),
+  );
+  const isCompacted = index <= (find(frameOf(moment, id), id)?.snapshot_index ?? 0);
+  const slot = shape("g", { key: `slot ${index}`, class: "slot", transform: place(box) }, [
+    rectangle(box.width, box.height, 6, isCompacted ? "compacted" : undefined),
+    isCompacted && !after && text(0, 0, "snapshot", "dim"),
+  ]);
+  if (before && before.term === after?.term) {
+    return [slot, tile(moment, id, time >= schedule.changes(id) ? after : before, box, 1, 1)];
+  }
+  const landed = progress(time, schedule.receives(id), LAND_MS);
+  const shapes = [slot];
+  if (before && landed < 1) {
+    const dropped = { ...before, conflicts: before.conflicts || (landed > 0 && !isCompacted) };
+    shapes.push(tile(moment, id, dropped, { ...box, y: box.y + 16 * landed }, 1, 1 - landed));
+  }
+  if (after && landed > 0) {
+    const flying = { ...box, ...between(layout.at(id), box, landed) };
+    shapes.push(tile(moment, id, after, flying, mix(0.6, 1, landed), Math.min(1, 4 * landed)));
+  }
+  return shapes;
+}
+
+/** @type {(moment: Moment, id: number, entry: Tile, box: Box, scale: number, opacity: number) => Shape} */
+function tile({ beat, button }, id, entry, box, scale, opacity) {
+  const { width, height } = box;
+  const owner = find(beat.after, id)?.name;
+  const label = `entry ${entry.index} at ${owner}: ${entry.text}, term ${entry.term}, ${STATES[entry.state]}`;
+  const attributes = {
+    key: `${entry.index} ${entry.term}`,
+    class: `tile ${entry.state}${entry.conflicts ? " conflicts" : ""}`,
+    transform: place(box, scale),
+    opacity,
+    ...button(`entry ${id} ${entry.index}`, label),
+  };
+  // The band that shows the term is at the bottom of a tall tile, and at the left of a flat one.
+  const hasTwoLines = height >= 38;
+  const band = hasTwoLines
+    ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
+    : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
+  const room = width - (hasTwoLines ? 6 : 20);
+  const corner = { x: width / 2 - 4, y: 4 - height / 2 };
+  return shape("g", attributes, [
+    shape("title", {}, label),
+    rectangle(width, height, 6, "face"),
+    text(hasTwoLines ? 0 : 8, hasTwoLines ? -8 : 0, fitted(entry.text, room), "code"),
+    shape("g", { class: `band band-${entry.term % 4}`, transform: place(band) }, [
+      rectangle(band.width, band.height, 4),
+      text(0, 0, hasTwoLines ? `term ${entry.term}` : String(entry.term)),
+    ]),
+    (entry.state === "committed" || entry.conflicts) &&
+      shape("g", { class: "badge", transform: place(corner) }, [
+        shape("circle", { r: 8 }),
+        entry.conflicts ? cross({ x: 0, y: 0 }, 3) : shape("path", { class: "check", d: "M-4,0L-1,3L4,-3" }),
+      ]),
+  ]);
+}

@@ -1,0 +1,175 @@
+// Members, the links between them, and the client. Each color has a second sign: a leader wears a
+// crown, a crashed member is hollow and crossed, a cut link has a gap.
+
+import { CLIENT } from "./layout.js";
+import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
+import { between, cross, fitted, line, mix, place, rectangle, shape, text, toward } from "./shapes.js";
+
+const CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z";
+
+/** @type {(moment: Moment) => Shape[]} */
+export const members = (moment) =>
+  moment.layout.ids.flatMap((id) => {
+    const member = find(frameOf(moment, id), id);
+    return member ? [disc(moment, member)] : [];
+  });
+
+/** @type {(member: Member) => string} */
+const roleOf = (member) => (!member.up ? "crashed" : member.paused ? "paused" : member.role);
+
+/** @type {(moment: Moment, member: Member) => Shape} */
+function disc(moment, member) {
+  const { beat, layout, schedule, time } = moment;
+  const { radius } = layout;
+  const role = roleOf(member);
+  const before = find(beat.ready, member.id);
+  const change = progress(time, schedule.changes(member.id), 2 * CHANGE_MS);
+  const isNew = before !== undefined && roleOf(before) !== role;
+  const voted = member.up && member.voted_for !== 0 && member.voted_for !== member.id;
+  const isElecting = frameOf(moment, member.voted_for).meters.some(
+    (meter) => meter.kind === "votes" && meter.owner === member.voted_for,
+  );
+  const vote = `voted for ${nameOf(beat.after, member.voted_for)}`;
+  const label = `${member.name}, ${role}, term ${member.term}${voted ? `, ${vote}` : ""}`;
+  const attributes = {
+    key: member.id,
+    class: `member ${role}${radius < 44 ? " small" : ""}`,
+    transform: place(layout.at(member.id), isNew ? 1 + 0.12 * Math.sin(Math.PI * change) : 1),
+    ...moment.button(`member ${member.id}`, label),
+  };
+  const spacing = radius * 0.4;
+  return shape("g", attributes, [
+    shape("circle", { class: "halo", r: radius + 13 }),
+    timer(moment, member),
+    shape("circle", { class: "disc", r: radius }),
+    text(0, -spacing, fitted(member.name, radius * 1.1), "name"),
+    text(0, 3, role === "pre-candidate" ? "pre-vote" : role, "role"),
+    text(0, spacing + 3, `term ${member.term}`, "term"),
+    member.up &&
+      member.role === "leader" &&
+      shape("path", {
+        class: "crown",
+        d: CROWN,
+        transform: place({ x: 0, y: 3 - radius }, isNew ? change : 1),
+      }),
+    !member.up &&
+      shape("g", { class: "badge", transform: place({ x: radius * 0.72, y: -radius * 0.72 }) }, [
+        shape("circle", { r: 13 }),
+        cross({ x: 0, y: 0 }, 5),
+      ]),
+    voted && isElecting
+      ? tag(fitted(vote, 112), radius + 8, "vote")
+      : member.timer_ms !== null && tag(`${member.timer_ms} ms`, radius + 8, "milliseconds"),
+  ]);
+}
+
+/** @type {(words: string, y: number, look: string) => Shape} */
+const tag = (words, y, look) =>
+  shape("g", { key: look, class: `tag ${look}`, transform: place({ x: 0, y }) }, [
+    rectangle(words.length * 7 + 12, 22, 11),
+    text(0, 0, words),
+  ]);
+
+/** The election timer: it drains while the member waits, and a message from the leader refills it.
+ * @type {(moment: Moment, member: Member) => Shape | undefined} */
+function timer({ beat, layout, schedule, time, longestTimeout }, member) {
+  if (member.timer === null) return undefined;
+  const [before, ready, after] = [beat.before, beat.ready, beat.after].map(
+    (frame) => (find(frame, member.id)?.timer_ms ?? member.timer_ms ?? 0) / longestTimeout,
+  );
+  const left =
+    time < schedule.ready
+      ? mix(before, ready, time / schedule.ready)
+      : mix(ready, after, progress(time, schedule.receives(member.id), 2 * CHANGE_MS));
+  const r = layout.radius + 7;
+  return shape("g", { key: "timer", class: left < 0.2 ? "timer low" : "timer" }, [
+    shape("circle", { class: "track", r }),
+    left > 0.002 &&
+      shape("circle", {
+        class: "arc",
+        r,
+        pathLength: 1,
+        "stroke-dasharray": `${left.toFixed(4)} 1`,
+        transform: "rotate(-90)",
+      }),
+  ]);
+}
+
+/** The sides of a network partition, each on a tint of its own. @type {(moment: Moment) => Shape[]} */
+export function sides({ beat, layout, schedule, time }) {
+  const { groups } = time >= schedule.ready ? beat.after : beat.ready;
+  return groups.map((group, index) => {
+    const corners = layout.ids.filter((id) => group.includes(id)).map(layout.at);
+    const d = `M${corners.map(({ x, y }) => `${x},${y}`).join("L")}Z`;
+    return shape("path", { class: `side side-${index % 3}`, d, "stroke-width": 2 * layout.reach + 14 });
+  });
+}
+
+/** @type {(moment: Moment) => Shape[]} */
+export function links(moment) {
+  const { beat, layout, schedule, time } = moment;
+  const frame = time >= schedule.ready ? beat.after : beat.ready;
+  return frame.links.map(({ a, b, a_to_b, b_to_a }) => {
+    const from = toward(layout.at(a), layout.at(b), layout.reach + 3);
+    const to = toward(layout.at(b), layout.at(a), layout.reach + 3);
+    const middle = between(from, to, 0.5);
+    const isCut = !a_to_b || !b_to_a;
+    const isIdle = !find(frame, a)?.up || !find(frame, b)?.up;
+    const label = `link between ${nameOf(frame, a)} and ${nameOf(frame, b)}${isCut ? ", cut" : ""}`;
+    const look = `link${isCut ? " cut" : ""}${isIdle ? " idle" : ""}`;
+    const parts = isCut
+      ? [line(from, toward(middle, from, 16)), line(to, toward(middle, to, 16)), cross(middle, 6)]
+      : [line(from, to)];
+    // A link that is cut in one direction has an arrow in the direction that still works.
+    const [start, end] = a_to_b ? [from, to] : [to, from];
+    return shape("g", { key: `${a} ${b}`, class: look, ...moment.button(`link ${a} ${b}`, label) }, [
+      line(from, to, "grip"),
+      ...parts,
+      a_to_b !== b_to_a && arrow(toward(end, start, 10), end),
+    ]);
+  });
+}
+
+/** An arrowhead that points at `goal`. @type {(at: Point, goal: Point) => Shape} */
+export function arrow(at, goal) {
+  const degrees = (Math.atan2(goal.y - at.y, goal.x - at.x) * 180) / Math.PI;
+  return shape("path", {
+    class: "arrow",
+    d: "M0,-6L10,0L0,6Z",
+    transform: `${place(at)} rotate(${degrees})`,
+  });
+}
+
+/** The client, with its latest request and a line to each member that it talks to.
+ * @type {(moment: Moment) => Shape[]} */
+export function client(moment) {
+  const { beat, layout, schedule, time } = moment;
+  const { clients } = time >= schedule.ready ? beat.after : beat.ready;
+  const latest = clients.at(-1);
+  const isKnown = time >= schedule.changes(CLIENT);
+  const shown = isKnown ? latest : beat.ready.clients.find((one) => one.id === latest?.id);
+  const state = latest ? (shown?.state ?? "waiting") : "idle";
+  const status = {
+    idle: "",
+    waiting: "waiting…",
+    watching: shown?.response || "watching…",
+    ok: `✓ ${shown?.response}`,
+    failed: `✕ ${shown?.response}`,
+    unknown: `? ${shown?.response}`,
+  }[state];
+  const { width, height } = layout.client;
+  const rows = latest ? [-18, 0, 18] : [0];
+  const attributes = latest && moment.button(`client ${latest.id}`, `client, ${latest.request}, ${status}`);
+  return [
+    ...[...new Set(clients.map((one) => one.member))]
+      .filter((id) => layout.ids.includes(id))
+      .map((id) => line(layout.client, toward(layout.at(id), layout.client, layout.reach), "wire")),
+    shape("g", { key: "client", class: `client ${state}`, transform: place(layout.client), ...attributes }, [
+      latest && shape("title", {}, `${latest.request}: ${status}`),
+      rectangle(width, height, 10),
+      text(0, rows[0], "client", "strong"),
+      latest && text(0, rows[1], fitted(latest.request, width - 4), "code"),
+      latest && text(0, rows[2], fitted(status, width), "status"),
+    ]),
+  ];
+}

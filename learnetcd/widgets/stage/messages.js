@@ -1,0 +1,166 @@
+// Messages: they travel along their links during a beat, and rest on them between beats.
+
+import { CLIENT, overlap, touches } from "./layout.js";
+import { arrow } from "./members.js";
+import { nameOf, progress } from "./schedule.js";
+import {
+  between,
+  CHARACTER,
+  cross,
+  distance,
+  fitted,
+  place,
+  rectangle,
+  shape,
+  text,
+  toward,
+} from "./shapes.js";
+
+const DOT = 12;
+/** The gap that the arrows of two messages need. */
+const ARROWS = 24;
+/** How many places along a link are tried. */
+const ALONG = 13;
+
+/** @type {(moment: Moment) => Shape[]} */
+export function messages(moment) {
+  const { beat, layout, schedule, time } = moment;
+  const [before, after] = [beat.ready, beat.after].map((frame) => restingPlaces(frame, layout));
+  const moving = new Set(beat.flights.map((flight) => flight.message.id));
+  const resting = (time >= schedule.ready ? beat.after : beat.ready).messages.flatMap((message) => {
+    const box = after.get(message.id) ?? before.get(message.id);
+    return box && !moving.has(message.id) ? [token(moment, message, box, 1, false)] : [];
+  });
+  const flying = schedule.flights.flatMap(({ message, from, until, fate, start, end }) => {
+    const origin = before.get(message.id);
+    if ((time < from && !origin) || (time >= until && fate !== "travels")) return [];
+    const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
+    const source = origin ?? between(sender, receiver, start);
+    const goal =
+      after.get(message.id) ?? between(sender, receiver, fate === "lost" ? Math.min(end, 0.6) : end);
+    // A lost message stops, is crossed out, and fades.
+    const stop = fate === "lost" ? from + (until - from) / 2 : until;
+    const part = progress(time, from, stop - from);
+    const size = (part < 0.5 ? origin : after.get(message.id)) ?? sizeOf(message);
+    const opacity = fate === "lost" ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;
+    const box = { ...size, ...between(source, goal, part) };
+    return [token(moment, message, box, opacity, fate === "lost" && time >= stop)];
+  });
+  return [...resting, ...flying];
+}
+
+/** @type {(message: Message) => string} */
+function labelOf({ kind, label, held }) {
+  const words = { ballot: `${label}: yes`, "crossed-ballot": `${label}: no` }[kind] ?? label;
+  return fitted(held ? `‖ ${words}`.trim() : words, 96);
+}
+
+/** @type {(message: Message) => {width: number, height: number}} */
+function sizeOf(message) {
+  const { length } = labelOf(message);
+  return length ? { width: Math.max(32, length * CHARACTER + 16), height: 28 } : { width: DOT, height: DOT };
+}
+
+/** @type {(moment: Moment, message: Message, box: Box, opacity: number, isLost: boolean) => Shape} */
+function token({ beat, layout, button }, message, box, opacity, isLost) {
+  const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
+  const length = distance(sender, receiver) || 1;
+  const heading = { x: (receiver.x - sender.x) / length, y: (receiver.y - sender.y) / length };
+  const edge = Math.min(box.width / 2 / Math.abs(heading.x), box.height / 2 / Math.abs(heading.y));
+  const origin = { x: 0, y: 0 };
+  const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
+  const isPeer = message.sender !== CLIENT && message.receiver !== CLIENT;
+  const attributes = {
+    key: message.id,
+    class: `message ${message.kind}${isLost ? " lost" : ""}${box.height === DOT ? " dot" : ""}`,
+    transform: place(box),
+    opacity,
+    ...(isPeer && button(`message ${message.id}`, `${message.kind.replace("-", " ")} ${route}`)),
+  };
+  return shape("g", attributes, [
+    shape("circle", { class: "grip", r: 16 }),
+    arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
+    rectangle(box.width, box.height, message.kind === "entry" ? 5 : box.height / 2),
+    box.height > DOT && text(0, 0, labelOf(message)),
+    isLost && cross(origin, 14),
+  ]);
+}
+
+/** @type {WeakMap<Frame, {layout: Layout, places: Map<string, Box>}>} */
+const known = new WeakMap();
+
+/**
+ * Where each message of a frame rests: at the free place that is nearest to its position on its link.
+ * A message for which there is no room becomes a dot.
+ * @type {(frame: Frame, layout: Layout) => Map<string, Box>}
+ */
+function restingPlaces(frame, layout) {
+  const cached = known.get(frame);
+  if (cached?.layout === layout) return cached.places;
+  /** @type {Map<string, Box>} */
+  const places = new Map();
+  /** @type {Box[]} */
+  const taken = [];
+  const fixed = [
+    ...(layout.hasClient ? [layout.client] : []),
+    ...frame.links
+      .filter((link) => !link.a_to_b || !link.b_to_a)
+      .map(({ a, b }) => ({ ...between(layout.at(a), layout.at(b), 0.5), width: 16, height: 16 })),
+    // The crown is above a member, and its vote is below.
+    ...layout.ids.flatMap((id) => {
+      const { x, y } = layout.at(id);
+      return [
+        { x, y: y - layout.radius - 10, width: 40, height: 22 },
+        { x, y: y + layout.radius + 8, width: 98, height: 22 },
+      ];
+    }),
+  ];
+  /** @type {(box: Box, gap: number) => boolean} */
+  const isFree = (box, gap) =>
+    box.x - box.width / 2 > 0 &&
+    box.x + box.width / 2 < layout.cluster.width &&
+    box.y + box.height / 2 < layout.cluster.height &&
+    box.y - box.height / 2 > 0 &&
+    !layout.ids.some((id) => touches(box, layout.at(id), layout.reach + 3)) &&
+    !fixed.some((other) => overlap(box, other)) &&
+    !taken.some((other) =>
+      overlap({ ...box, width: box.width + 2 * gap, height: box.height + 2 * gap }, other),
+    );
+  /** @type {Map<string, Box>} */
+  const dots = new Map();
+  for (const message of frame.messages.toSorted((one, other) => sizeOf(other).height - sizeOf(one).height)) {
+    const points = candidates(layout.at(message.sender), layout.at(message.receiver), message.position);
+    /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
+    const search = (size, gap, count) =>
+      points
+        .slice(0, count)
+        .map((point) => ({ ...point, ...size }))
+        .find((box) => isFree(box, gap));
+    // Heartbeats that travel the same way share one dot.
+    const way = labelOf(message) ? message.id : `${message.sender} ${message.receiver}`;
+    const dot = { width: DOT, height: DOT };
+    const box = dots.get(way) ??
+      search(sizeOf(message), ARROWS, ALONG) ??
+      search(sizeOf(message), 3) ??
+      search(dot, 3) ?? { ...points[0], ...dot };
+    dots.set(way, box);
+    places.set(message.id, box);
+    taken.push(box);
+  }
+  known.set(frame, { layout, places });
+  return places;
+}
+
+/** Points on and beside a link, best first. @type {(from: Point, to: Point, position: number) => Point[]} */
+function candidates(from, to, position) {
+  const length = distance(from, to) || 1;
+  const wanted = 0.5 + (position - 0.5) * 0.6;
+  const parts = Array.from({ length: ALONG }, (_, index) => 0.23 + 0.045 * index);
+  parts.sort((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted));
+  return [0, 16, -16, 32, -32, 46, -46].flatMap((aside) =>
+    parts.map((part) => {
+      const { x, y } = between(from, to, part);
+      return { x: x - (aside * (to.y - from.y)) / length, y: y + (aside * (to.x - from.x)) / length };
+    }),
+  );
+}

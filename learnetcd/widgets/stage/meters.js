@@ -1,0 +1,105 @@
+// Meters: one slot for each member, and a mark at the majority. Votes and acknowledgements fill the
+// same meter, because an election and a commit need the same majority.
+
+import { frameOf, LAND_MS, nameOf, progress, sameMeter } from "./schedule.js";
+import { between, fitted, line, place, rectangle, shape, text } from "./shapes.js";
+
+const FULL = 78;
+const COMPACT = 52;
+/** With less room than `COMPACT`, the count is beside the slots instead of above them. */
+const ROW = 25;
+
+/** @type {(moment: Moment) => Shape[]} */
+export function meters(moment) {
+  const { beat, layout, schedule, time } = moment;
+  /** @type {(frame: Frame) => Meter[]} */
+  const current = (frame) =>
+    frame.meters.filter(
+      (meter) =>
+        (layout.hasLogs || meter.kind === "votes") &&
+        // A new leader has not counted the entries that were committed before its term.
+        !(meter.reached && meter.yes.length < meter.needed) &&
+        frame === (time >= schedule.receives(meter.owner) ? beat.after : beat.ready),
+    );
+  const all = [...current(beat.after), ...current(beat.ready)].sort((one, other) => one.owner - other.owner);
+  const { top, height } = layout.meters;
+  const shown = all.slice(0, Math.max(1, Math.floor(height / ROW)));
+  const pitch = Math.min(FULL + 26, height / shown.length);
+  const first = top + (height - pitch * shown.length) / 2;
+  if (all.length === 0 && !layout.hasLogs) return [unused(moment, top + (height - FULL) / 2)];
+  return shown.map((meter, number) => draw(moment, meter, first + pitch * number, pitch));
+}
+
+/** Before an election, the empty meter shows what a candidate will need. @type {(moment: Moment, top: number) => Shape} */
+function unused(moment, top) {
+  const slots = frameOf(moment, 0).members.filter((member) => member.role !== "learner").length;
+  const needed = Math.floor(slots / 2) + 1;
+  const words = `A leader needs ${needed} of ${slots} votes`;
+  /** @type {Meter} */
+  const meter = {
+    kind: "votes",
+    owner: 0,
+    slots,
+    needed,
+    yes: [],
+    no: [],
+    reached: false,
+    text: words,
+    index: 0,
+  };
+  return draw(moment, meter, top, FULL);
+}
+
+/** @type {(moment: Moment, meter: Meter, top: number, room: number) => Shape} */
+function draw(moment, meter, top, room) {
+  const { beat, layout, schedule, time } = moment;
+  const { left, width } = layout.meters;
+  const before = sameMeter(beat.ready, meter);
+  const isFull = room >= FULL - 1;
+  const isRow = room < COMPACT;
+  const size = room > FULL + 20 ? 44 : isFull ? 32 : Math.min(26, room - 5);
+  const beside = isRow ? Math.min(170, width - 10 - 28 * meter.slots) : 0;
+  const pitch = Math.min(size * 1.6, (width - beside - 10) / meter.slots);
+  const y = top + room / 2 + (isRow ? 0 : isFull ? 2 : 10);
+  const start = left + beside + (width - beside - pitch * meter.slots - 10) / 2;
+  /** @param {number} slot */
+  const at = (slot) => ({ x: start + (slot + 0.5) * pitch + (slot < meter.needed ? 0 : 10), y });
+
+  /** How far a member's vote has come on its way from the owner to its slot. @param {number} id */
+  const landed = (id) =>
+    before && [...before.yes, ...before.no].includes(id)
+      ? 1
+      : progress(time, schedule.receives(meter.owner), LAND_MS);
+  /** @type {(id: number, slot: number, look: string) => Shape | false} */
+  const chip = (id, slot, look) =>
+    landed(id) > 0 &&
+    shape(
+      "g",
+      { key: id, class: look, transform: place(between(layout.at(meter.owner), at(slot), landed(id))) },
+      [
+        rectangle(pitch - 5, size, 7),
+        text(0, 0, fitted(nameOf(beat.after, id), pitch - 5), "strong"),
+        look === "no" && line({ x: 6 - pitch / 2, y: size / 2 - 4 }, { x: pitch / 2 - 6, y: 4 - size / 2 }),
+      ],
+    );
+  const counted = [...meter.yes, ...meter.no].every((id) => landed(id) === 1) ? meter : (before ?? meter);
+  const owner = meter.owner && meter.kind === "votes" ? `${nameOf(beat.after, meter.owner)} has ` : "";
+  const words = owner + counted.text;
+  const subject = owner
+    ? `Votes for ${nameOf(beat.after, meter.owner)}`
+    : `${meter.text.split(" is on ")[0]} copies`;
+  const mark = start + meter.needed * pitch + 5;
+  const look = `meter ${meter.owner ? meter.kind : "unused"}${counted.reached ? " reached" : ""}`;
+  return shape("g", { key: `${meter.kind} ${meter.owner}`, class: look }, [
+    isRow
+      ? text(left + beside / 2, y, fitted(subject, beside * 1.1), "count small")
+      : text(left + width / 2, y - size / 2 - 15, fitted(words, width * 1.1), "count"),
+    ...Array.from({ length: meter.slots }, (_, slot) =>
+      shape("g", { class: "empty", transform: place(at(slot)) }, [rectangle(pitch - 7, size - 2, 7)]),
+    ),
+    line({ x: mark, y: y - size / 2 - 3 }, { x: mark, y: y + size / 2 + 4 }, "mark"),
+    isFull && text(mark, y + size / 2 + 13, "majority", "dim"),
+    ...meter.yes.map((id, slot) => chip(id, slot, "yes")),
+    ...meter.no.map((id, slot) => chip(id, meter.slots - 1 - slot, "no")),
+  ]);
+}

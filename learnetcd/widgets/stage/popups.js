@@ -1,0 +1,124 @@
+// Popups: menus, explanations and questions. They lie over the picture, so they never move anything.
+
+import { find, nameOf } from "./schedule.js";
+import { button, html } from "./shapes.js";
+
+/**
+ * The menu of a member, a link or a message; nothing for a thing that can only be asked about.
+ * @param {string} target `member 2`, `link 1 3` or `message 1-2-7-0`.
+ * @param {Frame} frame
+ * @param {(command: Command) => void} send
+ * @returns {HTMLElement[]}
+ */
+export function menu(target, frame, send) {
+  const [kind, first, second] = target.split(" ");
+  /** @type {(label: string, action: string) => HTMLElement} */
+  const item = (label, action) => button(label, () => send({ do: action, target }));
+  const member = kind === "member" && find(frame, Number(first));
+  if (member) {
+    const why = item(`Why is it ${member.up ? `a ${member.role}` : "down"}?`, "why");
+    if (!member.up) return [item(`Restart ${member.name}`, "restart"), why];
+    const field = html("input", { value: "x=1", ariaLabel: "Key and value", spellcheck: false });
+    const write = () => send({ do: "put", target, words: field.value });
+    field.onkeydown = (event) => event.key === "Enter" && write();
+    return [
+      item(`Crash ${member.name}`, "crash"),
+      ...(member.timer === null ? [] : [item("Time out now", "time_out")]),
+      html("div", { className: "write" }, button("Write", write), field),
+      why,
+    ];
+  }
+  const link = kind === "link" && frame.links.find(({ a, b }) => a === Number(first) && b === Number(second));
+  if (link) {
+    const verb = link.a_to_b && link.b_to_a ? "Cut" : "Heal";
+    const isPartitioned = frame.links.some((one) => one !== link && !(one.a_to_b && one.b_to_a));
+    return [
+      item(`${verb} the link ${nameOf(frame, link.a)}–${nameOf(frame, link.b)}`, "toggle"),
+      ...(isPartitioned ? [item("Heal all links", "heal")] : []),
+    ];
+  }
+  const message = kind === "message" && frame.messages.find((one) => one.id === first);
+  if (message) {
+    const content = html("code", {}, message.detail);
+    return [content, item("Drop it", "drop"), item(message.held ? "Release it" : "Delay it", "hold")];
+  }
+  return [];
+}
+
+/** @type {(answer: NonNullable<Script["answer"]>) => HTMLElement[]} */
+export const explanation = ({ title, lines }) => [
+  html("strong", {}, title),
+  ...lines.map(([sign, sentence, citation]) =>
+    html("p", {}, `${{ "+": "✓ ", "-": "✕ " }[sign] ?? ""}${sentence} `, html("cite", {}, citation)),
+  ),
+];
+
+/** @type {(question: NonNullable<Script["question"]>, choose: (option: number) => void) => HTMLElement[]} */
+export const prediction = ({ text, options, verdict }, choose) => [
+  html("strong", {}, text),
+  ...(verdict
+    ? [html("p", {}, verdict)]
+    : options.map((option, index) => button(option, () => choose(index)))),
+];
+
+export class Popup {
+  element = html("div", { hidden: true, role: "dialog", tabIndex: -1 });
+  /** @type {Element | null} */
+  #opener = null;
+
+  constructor() {
+    this.element.onkeydown = (event) => {
+      const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+      if (!step) return;
+      const items = [...this.element.querySelectorAll("button")];
+      const current = items.indexOf(/** @type {HTMLButtonElement} */ (document.activeElement));
+      items.at((current + step) % items.length)?.focus();
+      event.preventDefault();
+      event.stopPropagation();
+    };
+  }
+
+  get isOpen() {
+    return !this.element.hidden;
+  }
+
+  /**
+   * @param {string} label
+   * @param {HTMLElement[]} content
+   * @param {Element} [beside] With it the popup is a menu next to this element; without it, a card.
+   */
+  open(label, content, beside) {
+    const { element } = this;
+    if (!element.contains(document.activeElement)) this.#opener = beside ?? document.activeElement;
+    const closer = Object.assign(
+      button("✕", () => this.close(), "close"),
+      { ariaLabel: "Close" },
+    );
+    element.replaceChildren(...content, ...(beside ? [] : [closer]));
+    Object.assign(element, {
+      hidden: false,
+      ariaLabel: label,
+      className: beside ? "popup menu" : "popup note",
+    });
+    element.removeAttribute("style");
+    if (beside && element.parentElement) {
+      const [area, thing] = [element.parentElement, beside].map((one) => one.getBoundingClientRect());
+      const left = thing.left + thing.width / 2 + Math.min(thing.width, thing.height, 120) / 2 - area.left;
+      const top = thing.top + thing.height / 2 - element.offsetHeight / 2 - area.top;
+      element.style.left = `${Math.max(4, Math.min(left, area.width - element.offsetWidth - 4))}px`;
+      element.style.top = `${Math.max(4, Math.min(top, area.height - element.offsetHeight - 4))}px`;
+    }
+    if (!element.closest(".le-stage")?.contains(document.activeElement)) return;
+    ((beside && element.querySelector("button")) || element).focus({ preventScroll: true });
+  }
+
+  close() {
+    const hadFocus = this.element.contains(document.activeElement);
+    this.element.hidden = true;
+    if (!hadFocus) return;
+    // A message that was dropped is gone, and the keyboard must stay on the stage.
+    const isLasting = this.#opener?.isConnected && !this.#opener.matches(".message");
+    const next = isLasting ? this.#opener : this.element.closest(".le-stage");
+    /** @type {HTMLElement | null} */ (next)?.focus({ preventScroll: true });
+  }
+}

@@ -1,0 +1,62 @@
+// The scrubber: a slider over the beats, with words at the important ones.
+
+import { html } from "./shapes.js";
+
+export class Scrubber {
+  #slider = html("input", { type: "range", min: "0", ariaLabel: "Position in the run" });
+  #labels = html("div", { className: "labels", ariaHidden: "true" });
+  #count = html("span", { className: "position" });
+  element = html("div", { className: "scrubber" }, html("div", {}, this.#labels, this.#slider), this.#count);
+  #observer = new ResizeObserver(() => this.#thin());
+
+  /** @param {(number: number) => void} seek */
+  constructor(seek) {
+    this.#slider.oninput = () => seek(this.#slider.valueAsNumber);
+    this.#observer.observe(this.#labels);
+  }
+
+  /**
+   * Only the beats that have been seen get their words: a later one would give away what happens.
+   * @param {Script} script
+   * @param {number} number The current beat.
+   * @param {number} seen The furthest beat that has been shown.
+   */
+  show({ stops, is_live }, number, seen) {
+    const last = stops.length - 1;
+    /** @param {number} index */
+    const percent = (index) => `${(100 * index) / (last || 1)}%`;
+    this.#slider.max = String(last);
+    this.#slider.value = String(number);
+    this.#slider.disabled = last === 0 || is_live;
+    this.#count.textContent = `${number + 1} of ${last + 1}`;
+    this.#slider.ariaValueText = this.#count.textContent;
+    this.element.style.setProperty("--done", percent(number));
+    const marked = stops.flatMap(({ label }, index) => (label ? [{ label, index }] : []));
+    const marks = marked.slice(-40).map(({ label, index }) => {
+      const mark = html("span", {}, html("span", {}, index <= seen ? label : ""));
+      mark.style.setProperty("--at", percent(index));
+      mark.dataset.distance = String(Math.abs(index - number));
+      return mark;
+    });
+    this.#labels.replaceChildren(...marks);
+    this.#thin();
+  }
+
+  /** Hide the words that would overlap; those nearest to the current beat stay. */
+  #thin() {
+    /** @type {DOMRect[]} */
+    const taken = [];
+    const marks = /** @type {HTMLElement[]} */ ([...this.#labels.children]);
+    marks.sort((one, other) => Number(one.dataset.distance) - Number(other.dataset.distance));
+    for (const mark of marks) {
+      const box = mark.children[0].getBoundingClientRect();
+      const isCovered = taken.some((other) => box.left < other.right + 10 && other.left < box.right + 10);
+      mark.classList.toggle("covered", isCovered);
+      if (!isCovered && box.width) taken.push(box);
+    }
+  }
+
+  close() {
+    this.#observer.disconnect();
+  }
+}

@@ -1,0 +1,108 @@
+// Shapes: SVG elements as plain values, and `patch`, which makes the document match them.
+// Text is always set as text, so a key or a value of the user can never become markup.
+
+const SVG = "http://www.w3.org/2000/svg";
+
+/**
+ * @param {string} tag
+ * @param {Shape["attributes"]} attributes `key` identifies the element from one picture to the next.
+ * @param {(Shape | false | undefined)[] | string} children
+ * @returns {Shape}
+ */
+export function shape(tag, attributes, children = []) {
+  return { tag, attributes, children: Array.isArray(children) ? children.filter((one) => !!one) : children };
+}
+
+/** Text, centered on a point. @type {(x: number, y: number, words: string, look?: string) => Shape} */
+export const text = (x, y, words, look) => shape("text", { x, y, class: look }, words);
+
+/** A rectangle, centered on the origin. @type {(width: number, height: number, rx: number, look?: string) => Shape} */
+export const rectangle = (width, height, rx, look) =>
+  shape("rect", { x: -width / 2, y: -height / 2, width, height, rx, class: look });
+
+/** @type {(from: Point, to: Point, look?: string) => Shape} */
+export const line = (from, to, look) =>
+  shape("line", { x1: from.x, y1: from.y, x2: to.x, y2: to.y, class: look });
+
+/** @type {(at: Point, size: number) => Shape} */
+export const cross = ({ x, y }, size) =>
+  shape("path", {
+    class: "cross",
+    d: `M${x - size},${y - size}l${2 * size},${2 * size}m0,${-2 * size}l${-2 * size},${2 * size}`,
+  });
+
+/** @type {(at: Point, scale?: number) => string} */
+export const place = ({ x, y }, scale = 1) => `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${scale})`;
+
+/** The width of one character at 13 px, with room for wide fonts. */
+export const CHARACTER = 8;
+
+/** @type {(words: string, width: number) => string} */
+export function fitted(words, width) {
+  const characters = [...words];
+  const most = Math.max(2, Math.floor(width / CHARACTER));
+  return characters.length <= most ? words : `${characters.slice(0, most - 1).join("")}…`;
+}
+
+/** @type {(from: number, to: number, part: number) => number} */
+export const mix = (from, to, part) => from + (to - from) * part;
+
+/** @type {(from: Point, to: Point, part: number) => Point} */
+export const between = (from, to, part) => ({ x: mix(from.x, to.x, part), y: mix(from.y, to.y, part) });
+
+/** @type {(from: Point, to: Point) => number} */
+export const distance = (from, to) => Math.hypot(to.x - from.x, to.y - from.y);
+
+/** The point at a distance from `from`, toward `to`. @type {(from: Point, to: Point, length: number) => Point} */
+export const toward = (from, to, length) => between(from, to, length / (distance(from, to) || 1));
+
+/**
+ * Update the children of an element. An element that keeps its key keeps its focus and its hover.
+ * @param {Element} parent
+ * @param {Shape[]} shapes
+ */
+export function patch(parent, shapes) {
+  const keys = shapes.map((one, index) => `${one.tag} ${one.attributes.key ?? index}`);
+  /** @type {Map<string, Element>} */
+  const kept = new Map();
+  for (const child of [...parent.children]) {
+    const key = drawn.get(child)?.key ?? "";
+    if (keys.includes(key) && !kept.has(key)) kept.set(key, child);
+    else child.remove();
+  }
+  shapes.forEach(({ tag, attributes, children }, index) => {
+    const element = kept.get(keys[index]) ?? document.createElementNS(SVG, tag);
+    kept.delete(keys[index]);
+    const before = drawn.get(element)?.attributes ?? {};
+    for (const name of Object.keys({ ...before, ...attributes })) {
+      if (name === "key" || before[name] === attributes[name]) continue;
+      if (attributes[name] === undefined) element.removeAttribute(name);
+      else element.setAttribute(name, String(attributes[name]));
+    }
+    drawn.set(element, { key: keys[index], attributes });
+    if (typeof children !== "string") patch(element, children);
+    else if (element.textContent !== children) element.textContent = children;
+    if (parent.children[index] !== element) parent.insertBefore(element, parent.children[index] ?? null);
+  });
+}
+
+/** @type {WeakMap<Element, {key: string, attributes: Shape["attributes"]}>} */
+const drawn = new WeakMap();
+
+/**
+ * An HTML element.
+ * @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag
+ * @param {Record<string, unknown>} properties
+ * @param {(Node | string)[]} children
+ * @returns {HTMLElementTagNameMap[Tag]}
+ */
+export function html(tag, properties = {}, ...children) {
+  const element = Object.assign(document.createElement(tag), properties);
+  element.append(...children);
+  return element;
+}
+
+/** @type {(label: string, onclick: () => void, className?: string) => HTMLButtonElement} */
+export const button = (label, onclick, className = "") =>
+  html("button", { type: "button", className, onclick }, label);

@@ -1,0 +1,331 @@
+// The stage: one picture, one sentence, one obvious button.
+//
+//     const stage = new Stage({ send });     without `send`, it plays a recording
+//     parent.append(stage.element);
+//     stage.show(script);
+//
+// The stage moves through the beats that it has without waiting for Python, and tells Python where it is.
+
+import { NARROW } from "./layout.js";
+import { Picture, prefersStillness } from "./picture.js";
+import { explanation, menu, Popup, prediction } from "./popups.js";
+import { Scrubber } from "./scrubber.js";
+import { button, html } from "./shapes.js";
+
+/** While playing, the time to read a caption. */
+const READING_MS = 700;
+const READING_MS_PER_WORD = 90;
+/** After a longer jump, only the last beat is played. */
+const MOST_BEHIND = 6;
+
+export class Stage {
+  /** @type {Script | undefined} */
+  script;
+  /** The current beat, as an index into the script's stops. */
+  number = 0;
+  /** @type {Beat | undefined} */
+  beat;
+  isPlaying = false;
+  /** The furthest beat that has been shown. */
+  #seen = 0;
+  /** How many beats remain to be played until the stage has caught up with Python. */
+  #behind = 0;
+  /** Play stops at the end of the recorded run. If it was started there, the cluster keeps running. */
+  #stopsAtEnd = true;
+  #timer = 0;
+  #send;
+  #onRest;
+
+  #picture = new Picture();
+  #popup = new Popup();
+  #scrubber = new Scrubber((number) => this.#press(() => this.seek(number)));
+  #title = html("strong", { className: "heading" });
+  #hint = html("span", { className: "hint" });
+  #caption = html("p", { ariaHidden: "true" });
+  #spoken = html("p", { className: "spoken", role: "status" });
+  #notice = html("p", { className: "banner", role: "alert" });
+  #why = button("Why?", () => this.#explain(), "plain");
+  #back = button("Back", () => this.#press(() => this.back()), "back");
+  #next = button("Next", () => this.#press(() => this.next()), "next");
+  #play = button("Play", () => this.toggle(), "play");
+  #invitation = button(
+    "",
+    () => {
+      this.#invitation.textContent = "";
+      this.element.focus({ preventScroll: true });
+      this.toggle();
+    },
+    "invitation",
+  );
+  #header = html("div", { className: "top" }, this.#title, this.#hint);
+  element = html(
+    "div",
+    { className: "le-stage", tabIndex: 0, role: "group" },
+    this.#header,
+    html(
+      "div",
+      { className: "scene" },
+      this.#picture.element,
+      this.#notice,
+      this.#invitation,
+      this.#popup.element,
+    ),
+    html("div", { className: "sentence" }, this.#caption, this.#why, this.#spoken),
+    html("div", { className: "controls" }, this.#back, this.#next, this.#play, this.#scrubber.element),
+  );
+  #observer = new ResizeObserver(([{ contentRect }]) =>
+    // In the next frame, because this changes the size that is being observed.
+    requestAnimationFrame(
+      () => contentRect.width && this.element.classList.toggle("narrow", contentRect.width < NARROW),
+    ),
+  );
+
+  /** @param {{send?: (command: Command) => void, inspect?: () => void, onRest?: () => void}} host */
+  constructor({ send, inspect, onRest } = {}) {
+    this.#onRest = onRest;
+    this.#send = send;
+    if (inspect) this.#header.append(button("Inspect", () => this.#press(inspect), "plain"));
+    if (document.fullscreenEnabled) {
+      const toggle = () =>
+        document.fullscreenElement ? document.exitFullscreen() : this.element.requestFullscreen();
+      this.#header.append(button("Full screen", toggle, "plain enlarge"));
+    }
+    this.element.dataset.lmSuppressShortcuts = "true"; // JupyterLab's own keys are off in here
+    this.element.addEventListener("keydown", (event) => this.#onKey(event));
+    this.#picture.element.onclick = ({ target }) => this.#select(/** @type {Element} */ (target));
+    this.#observer.observe(this.element);
+  }
+
+  /** Take a new script, and go to its current beat. @param {Script} script */
+  show(script) {
+    const [old, shown] = [this.script, this.beat];
+    const beat = script.beats[script.number - script.first];
+    const isSame = JSON.stringify(beat) === JSON.stringify(this.#beatAt(this.number + this.#behind));
+    this.script = script;
+    this.#title.textContent = this.#title.title = this.element.ariaLabel = script.title;
+    this.#hint.textContent = script.interactive ? "Click a member, a link or a message" : "";
+    this.element.style.setProperty("--members", String(beat.after.members.length));
+    this.element.classList.toggle("asks", script.question?.verdict === "");
+    if (old?.title !== script.title) this.#picture.longestTimeout = 1;
+    this.#picture.layers = script.layers;
+    this.#picture.isInteractive = Boolean(script.interactive);
+    if (isSame) {
+      this.number = script.number - this.#behind;
+      this.#picture.draw();
+      this.#update();
+      if (!this.#picture.isMoving && !this.#behind) this.#settle();
+    } else {
+      // If Python has gone a few beats ahead, they are played in order.
+      const isAhead = shown !== undefined && beat.last > shown.last && old?.title === script.title;
+      const from = isAhead ? script.stops.findIndex(({ step }) => step > shown.last) : script.number;
+      const canFollow = script.number - from <= MOST_BEHIND && this.#beatAt(from) && !prefersStillness();
+      this.#seen = canFollow ? from : script.number;
+      this.#invitation.hidden = true;
+      if (old?.question) this.#popup.close();
+      this.#enter(this.#seen, isAhead, script.number - this.#seen);
+    }
+    if (script.notice && script.interactive) this.pause();
+    this.notify(script.notice ?? "");
+    if (script.answer) this.#popup.open("Explanation", explanation(script.answer));
+    else if (old?.question && !script.question) this.#popup.close();
+  }
+
+  /** Show a sentence over the picture. A violated invariant is always shown. @param {string} notice */
+  notify(notice) {
+    const violation = this.beat?.after.violation ?? "";
+    const words = [violation, notice].filter(Boolean).join(" ");
+    if (this.#notice.textContent !== words) this.#notice.textContent = words;
+    this.#notice.classList.toggle("violation", Boolean(violation));
+  }
+
+  next() {
+    const { script, beat, number } = this;
+    if (!script || !beat) return;
+    const isComplete = beat.last === script.stops[number].step; // Inspect can stop within a beat
+    if (this.#beatAt(number + 1) && (isComplete || !script.interactive)) {
+      this.#enter(number + 1, true);
+      this.#report(number + 1);
+    } else if (script.interactive) this.#send?.({ do: "next" });
+  }
+
+  back() {
+    const left = this.beat;
+    if (!left || !this.#canGoBack) return;
+    this.seek(this.number - 1);
+    const { beat } = this;
+    if (beat && beat !== left)
+      this.#picture.play(left, { backward: true, onEnd: () => this.#picture.show(beat) });
+  }
+
+  /** @param {number} number */
+  seek(number) {
+    if (this.#beatAt(number)) this.#enter(number, false);
+    this.#report(number);
+  }
+
+  toggle() {
+    if (this.isPlaying) return this.pause();
+    this.#popup.close();
+    this.isPlaying = true;
+    this.#stopsAtEnd = !this.#isAtEnd || !this.script?.interactive;
+    if (this.#isAtEnd && this.#stopsAtEnd) this.seek(0);
+    else this.next();
+    this.#update();
+  }
+
+  /**
+   * Start playing after the first caption, unless the user prefers reduced motion.
+   * @param {string} invitation With it, playing stops before the first crash and offers this button.
+   */
+  autoplay(invitation = "") {
+    this.#invitation.textContent = invitation;
+    if (prefersStillness()) return;
+    this.isPlaying = true;
+    this.#update();
+    this.#settle();
+  }
+
+  pause() {
+    if (!this.#behind) clearTimeout(this.#timer);
+    this.isPlaying = false;
+    this.#update();
+  }
+
+  close() {
+    clearTimeout(this.#timer);
+    for (const part of [this.#picture, this.#scrubber]) part.close();
+    this.#observer.disconnect();
+  }
+
+  get #isAtEnd() {
+    return this.number + 1 >= (this.script?.stops.length ?? 0);
+  }
+
+  get #canGoBack() {
+    return this.number > 0 && !this.script?.is_live;
+  }
+
+  /** @param {number} number */
+  #beatAt(number) {
+    return this.script?.beats[number - this.script.first];
+  }
+
+  /** @param {number} number */
+  #report(number) {
+    this.#send?.({ do: "seek", step: this.script?.stops[number].step });
+  }
+
+  /** @type {(number: number, isAnimated: boolean, behind?: number) => void} */
+  #enter(number, isAnimated, behind = 0) {
+    const beat = this.#beatAt(number);
+    if (!beat) return;
+    clearTimeout(this.#timer);
+    [this.number, this.beat, this.#behind] = [number, beat, behind];
+    this.#seen = Math.max(this.#seen, number);
+    this.#invitation.hidden = true;
+    this.#spoken.textContent = beat.caption;
+    this.#caption.className = "past";
+    const onEffect = () => {
+      Object.assign(this.#caption, { textContent: beat.caption, className: "" });
+      this.#update();
+      this.notify(this.script?.notice ?? "");
+    };
+    this.#update();
+    if (isAnimated) return this.#picture.play(beat, { onEffect, onEnd: () => this.#settle() });
+    this.#picture.show(beat);
+    onEffect();
+    this.#settle();
+  }
+
+  /** The picture has come to rest: decide what follows. */
+  #settle() {
+    clearTimeout(this.#timer);
+    const reading = READING_MS + READING_MS_PER_WORD * (this.beat?.caption.split(" ").length ?? 0);
+    if (this.#behind) {
+      this.#timer = setTimeout(() => this.#enter(this.number + 1, true, this.#behind - 1), reading);
+      return;
+    }
+    const question = this.script?.question;
+    const invites = Boolean(this.#invitation.textContent) && this.#beatAt(this.number + 1)?.kind === "crash";
+    this.#invitation.hidden = !invites;
+    if (invites || question || (this.#isAtEnd && this.#stopsAtEnd)) this.pause();
+    if (question)
+      this.#popup.open(
+        "Question",
+        prediction(question, (option) => this.#predict(option)),
+      );
+    if (this.isPlaying) this.#timer = setTimeout(() => this.next(), reading);
+    this.#onRest?.();
+  }
+
+  #update() {
+    if (!this.script) return;
+    const isOver = this.#isAtEnd && !this.script.interactive;
+    // Not `disabled`: a disabled button would lose the keyboard focus.
+    this.#back.ariaDisabled = String(!this.#canGoBack);
+    this.#next.ariaDisabled = String(isOver);
+    this.#why.hidden = !this.beat?.why;
+    this.#play.textContent = this.#play.dataset.icon = this.isPlaying ? "Pause" : isOver ? "Again" : "Play";
+    const isPending = this.#caption.className === "past" && this.#seen === this.number;
+    this.#scrubber.show(this.script, this.number, this.#seen - Number(isPending));
+  }
+
+  /** Any control stops the playing and closes what is open. @param {() => void} action */
+  #press(action) {
+    this.pause();
+    this.#popup.close();
+    action();
+  }
+
+  #explain() {
+    const { beat } = this;
+    if (!beat) return;
+    this.pause();
+    this.#popup.open(
+      "Explanation",
+      explanation({ title: beat.caption, lines: [["", beat.why, beat.citation]] }),
+    );
+  }
+
+  /** @param {number} option */
+  #predict(option) {
+    this.#press(() => this.#send?.({ do: "predict", words: String.fromCharCode(65 + option) }));
+  }
+
+  /** A click on the picture. @param {Element} clicked */
+  #select(clicked) {
+    const thing = clicked.closest("[data-target]");
+    const target = thing?.getAttribute("data-target");
+    if (!thing || !target || !this.beat) return this.#popup.close();
+    this.#press(() => this.#behind && this.#enter(this.number + this.#behind, false));
+    const { question } = this.script ?? {};
+    const name = this.beat.after.members.find(({ id }) => target === `member ${id}`)?.name ?? "";
+    if (question && !question.verdict && question.options.includes(name)) {
+      return this.#predict(question.options.indexOf(name));
+    }
+    const items = menu(target, this.beat.after, (command) => this.#press(() => this.#send?.(command)));
+    if (items.length) this.#popup.open(thing.ariaLabel ?? "", items, thing);
+    else if (!target.startsWith("message")) this.#send?.({ do: "why", target });
+  }
+
+  /** @param {KeyboardEvent} event */
+  #onKey(event) {
+    const target = /** @type {Element} */ (event.target);
+    const { key } = event;
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (target.matches(".write input") && key !== "Escape") return event.stopPropagation();
+    const isPress = key === " " || key === "Enter";
+    if (isPress && target.matches("button")) return event.stopPropagation(); // the browser clicks it
+    if (isPress && target.matches("[data-target]")) this.#select(target);
+    else if (key === " ") this.toggle();
+    else if (key === "Escape" && this.#popup.isOpen) this.#popup.close();
+    else if (["ArrowRight", "PageDown", ".", "n"].includes(key)) this.#press(() => this.next());
+    else if (["ArrowLeft", "PageUp", ","].includes(key)) this.#press(() => this.back());
+    else if (key === "Home") this.#press(() => this.seek(0));
+    else if (key === "End") this.#press(() => this.seek((this.script?.stops.length ?? 1) - 1));
+    else if (key === "?") this.#explain();
+    else return;
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}

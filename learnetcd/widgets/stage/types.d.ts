@@ -1,0 +1,168 @@
+// The JSON form of `learnetcd/session/stage/model.py`, which documents each field, and the types
+// that the modules of this folder share.
+
+interface Tile {
+  index: number;
+  term: number;
+  text: string;
+  state: "memory" | "disk" | "committed";
+  conflicts: boolean;
+}
+
+interface Meter {
+  kind: "votes" | "commit";
+  owner: number;
+  slots: number;
+  needed: number;
+  yes: number[];
+  no: number[];
+  reached: boolean;
+  text: string;
+  index: number;
+}
+
+interface Member {
+  id: number;
+  name: string;
+  role: string;
+  term: number;
+  up: boolean;
+  paused: boolean;
+  voted_for: number;
+  timer: number | null;
+  timer_ms: number | null;
+  log: Tile[];
+  snapshot_index: number;
+}
+
+interface Link {
+  a: number;
+  b: number;
+  a_to_b: boolean;
+  b_to_a: boolean;
+}
+
+interface Message {
+  id: string;
+  kind: string;
+  sender: number;
+  receiver: number;
+  label: string;
+  detail: string;
+  position: number;
+  held: boolean;
+}
+
+interface StageClient {
+  id: number;
+  member: number;
+  request: string;
+  state: "waiting" | "ok" | "failed" | "unknown" | "watching";
+  response: string;
+}
+
+interface Frame {
+  step: number;
+  members: Member[];
+  links: Link[];
+  groups: number[][];
+  messages: Message[];
+  clients: StageClient[];
+  meters: Meter[];
+  first_index: number;
+  last_index: number;
+  violation: string;
+}
+
+interface Flight {
+  message: Message;
+  departs: number;
+  arrives: number;
+  start: number;
+  end: number;
+  fate: "arrives" | "lost" | "travels";
+}
+
+interface Beat {
+  first: number;
+  last: number;
+  kind: string;
+  caption: string;
+  why: string;
+  citation: string;
+  before: Frame;
+  ready: Frame;
+  after: Frame;
+  flights: Flight[];
+}
+
+/** What `learnetcd/widgets/stage_script.py` sends: a run, or the part of it around one beat. */
+interface Script {
+  title: string;
+  layers: string[];
+  stops: { step: number; label: string }[];
+  /** The current beat, as an index into `stops`. */
+  number: number;
+  /** The number of `beats[0]`. */
+  first: number;
+  beats: Beat[];
+  /** Live members cannot go back. */
+  is_live: boolean;
+  /** Whether Python is there to continue the run and to change it. */
+  interactive?: boolean;
+  notice?: string;
+  answer?: { title: string; lines: [sign: string, sentence: string, citation: string][] } | null;
+  question?: { text: string; options: string[]; verdict: string } | null;
+}
+
+/** A request to Python; `learnetcd/widgets/stage_bridge.py` lists them. */
+interface Command {
+  do: string;
+  target?: string;
+  words?: string;
+  step?: number;
+}
+
+interface Point {
+  x: number;
+  y: number;
+}
+
+/** A rectangle, by its center. */
+interface Box extends Point {
+  width: number;
+  height: number;
+}
+
+interface Shape {
+  tag: string;
+  attributes: Record<string, string | number | undefined>;
+  children: Shape[] | string;
+}
+
+type Layout = ReturnType<typeof import("./layout.js").layOut>;
+type Schedule = ReturnType<typeof import("./schedule.js").schedule>;
+
+/** One instant of a beat: everything that the drawing functions need. */
+interface Moment {
+  beat: Beat;
+  layout: Layout;
+  schedule: Schedule;
+  /** Milliseconds since the beat began. */
+  time: number;
+  /** A full ring. All timers share it, so they drain at one speed and the shortest arc fires first. */
+  longestTimeout: number;
+  /** The attributes that make a shape a button, if the picture is interactive. */
+  button(target: string, label: string): Shape["attributes"];
+}
+
+/** The part of anywidget's model that the widget uses. */
+interface Model {
+  // biome-ignore lint/suspicious/noExplicitAny: the value depends on the name
+  get(name: string): any;
+  on(event: string, listener: () => void): void;
+  off(event: string, listener: () => void): void;
+  send(message: object): void;
+  // biome-ignore lint/suspicious/noExplicitAny: a model of Jupyter, which has no types here
+  widget_manager?: { get_model(id: string): Promise<any> };
+}

@@ -1,0 +1,98 @@
+// The widget: the stage, and the detailed view "Inspect" (`../cluster.js`) on the same run.
+// It is an anywidget module. The book runs it too, with a model of its own.
+
+import inspector from "../cluster.js";
+import { button, html } from "./shapes.js";
+import { Stage } from "./stage.js";
+
+const PATIENCE_MS = 3000;
+const SILENT = "Python is not responding. It may be busy; if the kernel was restarted, run this cell again.";
+
+/** @param {{model: Model}} context */
+function initialize({ model }) {
+  void bypassLoadTimeout(model);
+  return inspector.initialize({ model });
+}
+
+/**
+ * anywidget 0.11 drops every message from the kernel if this module took more than two seconds to load,
+ * which happens on a slow computer. So the messages go straight to the handler of Jupyter's base model.
+ * @param {Model} model
+ */
+async function bypassLoadTimeout(model) {
+  const widget = await model.widget_manager?.get_model(model.get("_comm_id"));
+  const handle = widget && Object.getPrototypeOf(Object.getPrototypeOf(widget))._handle_comm_msg;
+  if (!handle || !widget.comm) return;
+  widget.comm.on_msg(handle.bind(widget));
+  model.send({ resend: true }); // an update may have been dropped already
+}
+
+/** @param {{model: Model, el: HTMLElement}} context */
+function render({ model, el }) {
+  /** The id of the last command, until Python has responded to it. Earlier responses are out of date. */
+  let awaited = "";
+  let alarm = 0;
+  /** @param {object} message */
+  const send = (message) => {
+    if (!model.get("shown").stage?.interactive) return model.send({ ...message, id: "" });
+    if (!awaited) alarm = setTimeout(() => stage.notify(SILENT), PATIENCE_MS);
+    awaited = Math.random().toString(36).slice(2);
+    model.send({ ...message, id: awaited });
+  };
+
+  /** @type {(() => void) | undefined} */
+  let closeInspector;
+  const details = html("div", { className: "le-inspect", hidden: true });
+  /** @param {boolean} isInspecting */
+  const turn = (isInspecting) => {
+    if (document.fullscreenElement) void document.exitFullscreen();
+    [stage.element.hidden, details.hidden] = [isInspecting, !isInspecting];
+    if (isInspecting) closeInspector ??= inspector.render({ model, el: details });
+    else send({ stage: { do: "show" } });
+    const shown = isInspecting ? details.lastElementChild : stage.element;
+    /** @type {HTMLElement} */ (shown).focus({ preventScroll: true });
+  };
+  const stage = new Stage({ send: (command) => send({ stage: command }), inspect: () => turn(true) });
+  details.append(button("‹ Back to the stage", () => turn(false)));
+  el.append(stage.element, details);
+
+  // The other keys of the terminal work here too. One that needs a prompt or a list opens Inspect.
+  stage.element.addEventListener("keydown", (event) => {
+    const { key, ctrlKey, metaKey, altKey, defaultPrevented } = event;
+    if (defaultPrevented || ctrlKey || metaKey || altKey || key.length > 1) return;
+    if (
+      !model.get("shown").keys.includes(key) ||
+      /** @type {Element} */ (event.target).matches("input, .popup button")
+    )
+      return;
+    event.preventDefault();
+    send({ key });
+  });
+
+  let responded = "";
+  const show = () => {
+    const { stage: script, responds_to: id = "", prompts } = model.get("shown");
+    const isResponse = id !== responded;
+    responded = id;
+    clearTimeout(alarm);
+    if (awaited && isResponse && id !== awaited) {
+      alarm = setTimeout(() => stage.notify(SILENT), PATIENCE_MS);
+      return;
+    }
+    if (awaited && id === awaited && prompts) turn(true);
+    awaited = "";
+    if (script) stage.show(isResponse ? script : { ...script, answer: null });
+    else stage.notify(model.get("shown").said);
+  };
+  model.on("change:shown", show);
+  show();
+  if (el.dataset.invitation) stage.autoplay(el.dataset.invitation);
+  return () => {
+    model.off("change:shown", show);
+    clearTimeout(alarm);
+    stage.close();
+    closeInspector?.();
+  };
+}
+
+export default { initialize, render };

@@ -1,0 +1,106 @@
+"""The stage bridge: executes the commands of the stage in a browser, and gives it its script.
+
+    {"do": "next"}                                        one beat further than the browser knows
+    {"do": "seek", "step": 12}                            the browser has moved to this step
+    {"do": "crash", "target": "member 2"}                 also restart, time_out, put and why
+    {"do": "drop", "target": "message 1-2-7-0"}           also hold
+    {"do": "toggle", "target": "link 1 3"}                cut or heal one link
+    {"do": "predict", "words": "B"}
+
+It shares its controller with the view Inspect, so both show the same run at the same step.
+"""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import Any
+
+from learnetcd.errors import UserError
+from learnetcd.session.controller.acts import predicting
+from learnetcd.session.controller.controller import Controller
+from learnetcd.session.controller.target import Target
+from learnetcd.session.stage import Stage
+from learnetcd.widgets.stage_script import script_of
+
+REACH = 8
+"""The browser gets this many beats on each side, which it can play without waiting for Python."""
+
+ACTIONS = ("crash", "restart", "time_out", "put", "why", "drop", "hold", "heal", "predict")
+"""The commands that are actions of the controller."""
+
+
+class StageBridge:
+    """The stage of a controller's session."""
+
+    def __init__(self, controller: Controller, opening: int = 0) -> None:
+        """Follow a controller, also when it opens another session."""
+        self.controller = controller
+        self._stage = Stage(controller.session, opening)
+        self._has_answer = False
+        session = controller.session
+        self._greeting = "" if session.is_live or session.missing else controller.notice
+        """The first notice of a simulated run says what the title and the caption say."""
+
+    @property
+    def stage(self) -> Stage:
+        """The stage of the current session."""
+        if self._stage.session is not self.controller.session:
+            self._stage = Stage(self.controller.session)
+        return self._stage
+
+    def execute(self, command: dict[str, Any]) -> None:
+        """Execute a command, or leave the reason why it is impossible in the notice."""
+        controller = self.controller
+        controller.stand_still()
+        controller.notice, self._has_answer = "", False
+        try:
+            match command:
+                case {"do": "next"}:
+                    self._next()
+                case {"do": "seek", "step": int(step)}:
+                    controller.do("seek", str(step))
+                case {"do": "toggle", "target": str(target)}:
+                    if not controller.warns("cut"):
+                        self.stage.toggle_link(*map(int, target.split()[1:]))
+                case {"do": str(action)} if action in ACTIONS:
+                    if "target" in command and action != "heal":
+                        controller.choose(self._target(command["target"]))
+                    controller.do(action, command.get("words", ""))
+                    self._has_answer = action == "why" and not controller.was_refused
+        except UserError as error:
+            controller.notice = str(error)
+
+    def script(self) -> dict[str, Any]:
+        """What the stage shows now."""
+        controller = self.controller
+        card, answer = controller.card, controller.answer
+        return script_of(self.stage, REACH) | {
+            "interactive": True,
+            "notice": "" if controller.notice == self._greeting else controller.notice,
+            "answer": asdict(answer) if answer and self._has_answer else None,
+            "question": card
+            and {"text": card.question, "options": card.options, "verdict": card.verdict},
+        }
+
+    def _next(self) -> None:
+        controller = self.controller
+        before = controller.session.view()
+        self.stage.next()
+        controller.look_back(before)
+        controller.ask_again()
+        if controller.is_asking:
+            predicting.ask_next(controller)
+
+    def _target(self, words: str) -> Target:
+        match words.split():
+            case ["message", name]:
+                packet = self.stage.packet(name)
+                return Target("message", link=packet.link, index=packet.number)
+            case ["member", member]:
+                return Target("member", member=int(member))
+            case ["entry", member, index]:
+                return Target("entry", member=int(member), index=int(index))
+            case ["client", request]:
+                return Target("client", index=int(request))
+            case _:
+                raise UserError(f"There is nothing named {words!r} on the stage.")

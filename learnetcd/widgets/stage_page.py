@@ -1,0 +1,59 @@
+"""The stage as one self-contained web page, for slides and for sharing.
+
+    Path("run.html").write_text(stage_page(session), encoding="utf-8")
+
+The page holds the script, the style sheet and the beats, and loads nothing. It fills its window or
+its frame, starts to play by itself, and follows a clicker.
+"""
+
+from __future__ import annotations
+
+import html
+import json
+
+from learnetcd.session.session import Session
+from learnetcd.session.stage import Stage
+from learnetcd.widgets import scripts
+from learnetcd.widgets.stage_script import recorded_script
+
+MAX_BEATS = 300
+
+PAGE = """\
+<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>{title}</title>
+<link rel="icon" href="data:,">
+<style>body {{ margin: 0; }}
+{style}</style>
+<body{theme}>
+<script>
+const stage = new ({stage}).Stage();
+stage.element.classList.add("fills");
+document.body.append(stage.element);
+stage.show({script});
+stage.element.focus({{ focusVisible: false }});
+stage.autoplay();
+</script>
+</body>
+</html>
+"""
+
+
+def stage_page(
+    session: Session, first: int | None = None, last: int | None = None, *, light: bool = False
+) -> str:
+    """The steps `first` to `last` of a run; without `light`, in the colors of the browser."""
+    start = max(0, (first or 0) - 1)
+    script = recorded_script(Stage(session), MAX_BEATS, start, last or session.view().length)
+    if (end := script["stops"][-1]["step"]) < (last or session.view().length):
+        script["notice"] = f"The run is longer: this page ends at step {end}."
+    return PAGE.format(
+        title=html.escape(script["title"]),
+        style=scripts.source_of("stage/stage.css"),
+        theme=' data-theme="light"' if light else "",
+        stage=scripts.script("stage/stage.js"),
+        # User text must not be able to end the script element.
+        script=json.dumps(script, separators=(",", ":")).replace("<", "\\u003c"),
+    )

@@ -1,0 +1,65 @@
+"""The script of a run: the beats that the stage in a browser plays, as JSON values.
+
+    script_of(stage)             every known beat, for a page without Python
+    script_of(stage, reach=8)    the beats around the current one, for a notebook
+
+`stage/types.d.ts` describes the result as `Script`.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from learnetcd.session.stage import Stage, to_json
+
+
+def script_of(stage: Stage, reach: int | None = None) -> dict[str, Any]:
+    """The current beat, and at most `reach` beats on each side of it."""
+    view = stage.view()
+    reach = len(view.stops) if reach is None else reach
+    first = max(0, view.number - reach)
+    beats = list(stage.beats(first, view.number + reach))
+    beats[view.number - first] = view.beat  # the session may be in the middle of this beat
+    has_entries = any(beat.after.last_index for beat in beats)
+    return {
+        "title": view.title,
+        "layers": sorted({*view.layers, *(["logs"] if has_entries else [])}),
+        "stops": to_json(view.stops),
+        "number": view.number,
+        "first": first,
+        "beats": to_json(beats),
+        "is_live": stage.session.is_live,
+    }
+
+
+def script_since(stage: Stage, step: int, most: int) -> dict[str, Any]:
+    """The beats from a step to the current one, and nothing that would give away what follows."""
+    view = stage.view()
+    missed = sum(stop.step > step for stop in view.stops[: view.number])
+    beats = (*stage.beats(view.number - min(missed, most), view.number - 1), view.beat)
+    return {
+        "title": view.title,
+        "layers": view.layers,
+        "stops": [{"step": beat.last, "label": ""} for beat in beats],
+        "number": len(beats) - 1,
+        "first": 0,
+        "beats": to_json(beats),
+        "is_live": False,
+    }
+
+
+def recorded_script(stage: Stage, most: int, first_step: int, last_step: int) -> dict[str, Any]:
+    """At most `most` beats of a run, from one step to another. The session does not move."""
+    session = stage.session
+    here = session.view().step
+    session.seek(first_step)
+    view = stage.view()
+    count = min(most, sum(stop.step < last_step for stop in view.stops[view.number :]))
+    script = script_of(stage, count)
+    session.seek(here)
+    return script | {
+        "stops": script["stops"][view.number : view.number + count + 1],
+        "beats": script["beats"][view.number - script["first"] :],
+        "number": 0,
+        "first": 0,
+    }

@@ -1,0 +1,158 @@
+// The projector page: the stage, with a question beside it. A clicker drives the lecture from here.
+
+import { Stage } from "../../learnetcd/widgets/stage/stage.js";
+import { follow, press } from "./news.js";
+
+/** @typedef {{text: string, options: string[]}} Question */
+/** @typedef {{counts: number[], right: number, why: string}} Result */
+/** @typedef {{kind: string, title?: string, points?: string[], address?: string, qr_code?: string}} Screen */
+
+/** @type {Record<string, "next" | "back" | "blank" | "address">} */
+const KEYS = {
+  PageDown: "next",
+  ArrowRight: "next",
+  ArrowDown: "next",
+  " ": "next",
+  ".": "next",
+  PageUp: "back",
+  ArrowLeft: "back",
+  ArrowUp: "back",
+  ",": "back",
+  b: "blank",
+  Q: "address",
+};
+
+// The secret leaves the address bar at once, because the whole class can read it there.
+if (location.hash) sessionStorage.setItem("secret", location.hash.slice(1));
+history.replaceState(null, "", location.pathname);
+const secret = sessionStorage.getItem("secret") ?? "";
+
+/** @param {string} id */
+const find = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+
+/** @type {(tag: string, className: string, ...children: (Node | string)[]) => HTMLElement} */
+function element(tag, className, ...children) {
+  const made = Object.assign(document.createElement(tag), { className });
+  made.append(...children);
+  return made;
+}
+
+/** @type {Screen} */
+let screen = { kind: "stage" };
+/** @type {Question | undefined} */
+let question;
+/** @type {Result | undefined} */
+let result;
+let isOpen = false;
+let isPlaying = false;
+let answers = 0;
+
+const stage = new Stage({
+  onRest() {
+    isPlaying = false;
+    draw();
+  },
+});
+stage.element.classList.add("fills", "bare");
+find("stage").append(stage.element);
+
+/** @param {{shown?: {stage?: Script}, question?: Question, result?: Result}} news */
+function learn(news) {
+  if (news.shown?.stage) {
+    [isOpen, isPlaying] = [false, true];
+    stage.show(news.shown.stage);
+  } else if (news.question) [question, result, isOpen] = [news.question, undefined, true];
+  else if (news.result) [result, isOpen] = [news.result, false];
+  draw();
+}
+
+function draw() {
+  document.body.className = screen.kind;
+  document.body.classList.toggle("asks", isOpen);
+  const isInvitation = screen.kind === "address";
+  find("title").textContent = isInvitation ? "Answer with your phone" : (screen.title ?? "");
+  const points = isInvitation ? [screen.address ?? ""] : (screen.points ?? []);
+  find("points").replaceChildren(...points.map((point) => element("li", "", point)));
+  for (const image of document.images) {
+    image.hidden = !screen.qr_code;
+    if (screen.qr_code && image.src !== screen.qr_code) image.src = screen.qr_code;
+  }
+  if (question) drawQuestion(question, isPlaying ? undefined : result); // the answer is played first
+}
+
+/** @type {(question: Question, result?: Result) => void} */
+function drawQuestion({ text, options }, result) {
+  const total = result?.counts.reduce((sum, count) => sum + count, 0) ?? answers;
+  find("question").textContent = text;
+  const rows = options.map((option, index) => {
+    const isRight = index === result?.right;
+    const row = element(
+      "li",
+      isRight ? "right" : "",
+      element("b", "", isRight ? "✓" : String.fromCharCode(65 + index)),
+    );
+    row.append(element("span", "", option));
+    if (result && total) {
+      row.append(element("strong", "", String(result.counts[index])));
+      row.style.setProperty("--share", `${(100 * result.counts[index]) / total}%`);
+    }
+    return row;
+  });
+  find("options").replaceChildren(...rows);
+  find("why").textContent = result?.why ?? "";
+  find("poll").hidden = Boolean(result);
+  find("answers").textContent = `${total} answer${total === 1 ? "" : "s"}`;
+  find("advice").textContent = !isOpen
+    ? "Voting is closed"
+    : screen.qr_code
+      ? "Scan to vote"
+      : "Raise your hand";
+  // A long question gets smaller type, until it fits.
+  const panel = find("panel");
+  for (let size = 1; size > 0.5; size -= 0.05) {
+    panel.style.fontSize = `${size}em`;
+    if (panel.scrollHeight <= panel.clientHeight) break;
+  }
+}
+
+/** @param {string} words */
+function trouble(words) {
+  find("trouble").textContent = words;
+}
+
+let isOver = false;
+follow(
+  secret,
+  {
+    message: learn,
+    own() {
+      isOver = false;
+      trouble(
+        secret ? "" : "This page only follows the lecture. To lead it, press J in the lecture's terminal.",
+      );
+    },
+    over() {
+      isOver = true;
+      trouble("The class is over.");
+    },
+    /** @param {Screen} data */
+    screen(data) {
+      screen = data;
+      draw();
+    },
+    /** @param {{counts: number[]}} data */
+    lecturer({ counts }) {
+      answers = counts.reduce((sum, count) => sum + count, 0);
+      draw();
+    },
+  },
+  () => isOver || trouble("The lecture is not responding. Run `learnetcd class` again to resume it."),
+);
+
+addEventListener("keydown", (event) => {
+  if (event.ctrlKey || event.metaKey || event.altKey) return;
+  if (event.key === "f") void document.documentElement.requestFullscreen();
+  if (!Object.hasOwn(KEYS, event.key)) return;
+  event.preventDefault();
+  press(secret, KEYS[event.key]);
+});

@@ -1,0 +1,63 @@
+"""The widget on a bare page, connected to a real cluster in this process instead of a kernel."""
+
+import json
+
+from playwright.sync_api import Locator, Page, expect
+
+from learnetcd.session.session import Session
+from learnetcd.widgets import scripts
+from learnetcd.widgets.browser_bridge import BrowserBridge
+from learnetcd.widgets.looks import style_sheet
+
+CONNECT = """
+const listeners = new Set();
+window.model = {
+  get: () => window.shown,
+  on: (_, listener) => listeners.add(listener),
+  off() {},
+  async send(message) {
+    if (window.isKernelDead) return;
+    window.unanswered += 1;
+    window.shown = JSON.parse(await window.kernel(message));
+    window.unanswered -= 1;
+    for (const listener of listeners) listener();
+  },
+};
+window.unanswered = 0;
+widget.render({ model, el: document.body });
+"""
+
+
+class StagePage:
+    """A page that shows a session."""
+
+    def __init__(self, page: Page, session: Session, theme: str = "light") -> None:
+        self.page, self.session, self.bridge = page, session, BrowserBridge(session)
+        page.expose_function("kernel", self._respond)
+        page.set_content(f'<!doctype html><body style="margin: 0" data-theme="{theme}">')
+        page.add_style_tag(content=style_sheet())
+        page.evaluate("shown => { window.shown = JSON.parse(shown) }", self._shown())
+        widget = f"const widget = {scripts.script('stage/widget.js')}.default;"
+        page.add_script_tag(content=widget + CONNECT)
+        self.stage = page.locator(".le-stage")
+        self.caption = self.stage.get_by_role("status")
+        expect(self.stage.locator(".member").first).to_be_visible()
+
+    def button(self, name: str) -> Locator:
+        return self.stage.get_by_role("button", name=name, exact=True)
+
+    def press(self, *names: str) -> None:
+        """Press buttons, and wait for Python's response to each."""
+        for name in names:
+            self.button(name).click()
+            self.wait()
+
+    def wait(self) -> None:
+        self.page.wait_for_function("window.unanswered === 0")
+
+    def _respond(self, message: dict[str, object]) -> str:
+        self.bridge.hear(message)
+        return self._shown()
+
+    def _shown(self) -> str:
+        return json.dumps(self.bridge.shown())

@@ -1,0 +1,97 @@
+"""The Python side of the stage in a browser: its commands, its scripts, and the exported page."""
+
+import json
+import re
+from typing import Any
+
+import pytest
+
+from learnetcd.cli import main
+from learnetcd.session.session import Session
+from learnetcd.session.stage import Stage
+from learnetcd.widgets import scripts
+from learnetcd.widgets.browser_bridge import BrowserBridge
+from learnetcd.widgets.stage_bridge import REACH
+from learnetcd.widgets.stage_script import recorded_script, script_since
+
+
+def command(bridge: BrowserBridge, **fields: object) -> dict[str, Any]:
+    bridge.hear({"stage": fields, "id": "a1"})
+    shown = json.loads(json.dumps(bridge.shown()))
+    assert shown["responds_to"] == "a1"
+    return shown["stage"]
+
+
+def current(script: dict[str, Any]) -> dict[str, Any]:
+    return script["beats"][script["number"] - script["first"]]
+
+
+def test_the_stage_and_inspect_show_the_same_step():
+    bridge = BrowserBridge(Session.open(members=3, profile="paper", seed=7))
+    assert current(command(bridge, do="next"))["last"] == bridge.shown()["step"] > 0
+    bridge.press("e")  # stops within a beat
+    assert current(command(bridge, do="show"))["last"] == bridge.shown()["step"]
+
+
+def test_the_browser_gets_the_beats_around_the_current_one():
+    stage = Stage.open("one-write")
+    step = stage.view().stops[12].step
+    script = command(BrowserBridge(stage.session.full()), do="seek", step=step)
+    assert (script["number"], script["first"]) == (12, 12 - REACH)
+    assert len(script["beats"]) == 2 * REACH + 1
+    assert current(script)["last"] == step
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"do": "drop", "target": "message 1-2-9-0"},
+        {"do": "restart", "target": "member 1"},
+        {"do": "toggle", "target": "link 1 9"},
+        {"do": "seek", "step": 99},
+        {"do": "why", "target": "cloud 9"},
+    ],
+)
+def test_an_impossible_command_leaves_a_notice_and_changes_nothing(fields: dict[str, object]):
+    bridge = BrowserBridge(Session.open(members=3))
+    script = command(bridge, **fields)
+    assert script["notice"]
+    assert script["answer"] is None
+    assert bridge.shown()["step"] == 0
+    assert command(bridge, do="show")["notice"] == ""
+
+
+def test_a_run_from_a_share_code_opens_where_its_scene_does():
+    stage = Stage.open("one-write")
+    session, opening = Session.load(stage.session.full().share_code()), stage.view().stops[0].step
+    session.seek(opening)
+    assert opening > 0
+    assert Stage(session, opening).view().stops == stage.view().stops
+
+
+def test_a_recorded_script_covers_the_wanted_steps_and_leaves_the_session_where_it_was():
+    stage = Stage.open("one-write")
+    before = stage.view()
+    steps = [stop.step for stop in before.stops[3:8]]
+    script = recorded_script(stage, 60, steps[0], steps[-1])
+    assert [beat["last"] for beat in script["beats"]] == steps
+    assert [stop["step"] for stop in script["stops"]] == steps
+    assert len(recorded_script(stage, 2, steps[0], steps[-1])["beats"]) == 3
+    assert stage.view() == before
+
+
+def test_a_class_gets_the_beats_that_it_missed_and_none_of_the_future():
+    stage = Stage.open("first-leader")
+    steps = [stop.step for stop in stage.seek(3).stops]
+    assert [beat["last"] for beat in script_since(stage, steps[1], 5)["beats"]] == steps[2:4]
+    assert [beat["last"] for beat in script_since(stage, steps[3], 5)["beats"]] == steps[3:4]
+
+
+def test_the_joined_script_has_no_module_syntax_left():
+    assert re.findall(r"^(?:import|export)\b.*", scripts.script("stage/widget.js"), re.M) == []
+
+
+@pytest.mark.parametrize("options", [["--picture", "now"], ["--to", "999"]])
+def test_an_html_export_rejects_impossible_options(options: list[str]):
+    code = Stage.open("split").session.full().share_code()
+    assert main(["export", code, "--as", "html", *options]) == 2
