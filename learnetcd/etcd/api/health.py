@@ -38,7 +38,9 @@ def health(call: Call) -> Result:
 def has_alarm(call: Call) -> bool:
     """Whether any member has an alarm that the request does not exclude."""
     excluded = {value for name, value in parse_qsl(call.request.query) if name == "exclude"}
-    return any(one.alarm.name not in excluded for one in call.member.v3.store.alarms)
+    # A client may have raised an alarm whose number has no name.
+    active = {getattr(one.alarm, "name", str(one.alarm)) for one in call.member.v3.store.alarms}
+    return bool(active - excluded)
 
 
 def verdict_of(meters: Meters, answer: Answer) -> HttpResponse:

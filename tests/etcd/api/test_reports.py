@@ -32,6 +32,7 @@ def values(alone: Alone) -> dict[str, str]:
         ([], "", 200),
         (["NOSPACE"], "", 503),
         (["CORRUPT"], "", 503),
+        ([7], "exclude=NOSPACE", 503),
         (["NOSPACE"], "exclude=NOSPACE", 200),
         (["NOSPACE"], "exclude=NOSPACE&serializable=true", 200),
         (["NOSPACE"], "exclude=nospace", 503),
@@ -43,7 +44,8 @@ def values(alone: Alone) -> dict[str, str]:
 )
 def test_an_alarm_makes_a_member_unhealthy_unless_it_is_excluded(alone, alarms, query, status):
     for member, name in enumerate(alarms, 1):
-        alone.member.v3.store.alarm(AlarmRequest(AlarmAction.ACTIVATE, member, AlarmType[name]))
+        kind = AlarmType.__members__.get(name, name)
+        alone.member.v3.store.alarm(AlarmRequest(AlarmAction.ACTIVATE, member, kind))
     response = alone.ask("GET", "/health", query)
     assert response.status == status
     assert json.loads(response.body) == {"health": "true" if status == 200 else "false"}
