@@ -21,7 +21,7 @@ from typing import Self
 from urllib.parse import quote, urlencode, urlsplit
 
 from learnetcd.client.answer import Change, KeyMissing, Node
-from learnetcd.client.failover import Members, Transport
+from learnetcd.client.failover import Members, Transport, require_trio
 from learnetcd.client.http_transport import HttpTransport
 from learnetcd.client.watch import Watch
 from learnetcd.core.store.path import clean
@@ -61,6 +61,7 @@ class Client:
 
     async def __aenter__(self) -> Self:
         """Return the client."""
+        require_trio()
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -121,9 +122,11 @@ class Client:
         condition = {"prevIndex": index, "prevValue": previous}
         return await self._ask("PUT", key, condition, value=value, ttl=ttl_s)
 
-    async def refresh(self, key: str, ttl_s: int, *, previous: str | None = None) -> Change:
+    async def refresh(
+        self, key: str, ttl_s: int, *, previous: str | None = None, index: int | None = None
+    ) -> Change:
         """Let an existing key live this long from now on; watchers get no event."""
-        condition = {"prevExist": True, "prevValue": previous}
+        condition = {"prevExist": True, "prevValue": previous, "prevIndex": index}
         return await self._ask("PUT", key, condition, ttl=ttl_s, refresh=True)
 
     async def delete(

@@ -117,6 +117,7 @@ class Members:
 
         `may_repeat`: whether it does no harm if two members get the request.
         """
+        require_trio()
         give_up_at = trio.current_time() + timeout_s
         while True:
             may_become_better = False
@@ -137,6 +138,16 @@ class Members:
             if trio.current_time() >= give_up_at or not may_become_better:
                 raise trouble
             await trio.sleep(PAUSE_S)
+
+
+def require_trio() -> None:
+    """Raise an error that explains what to do if another event loop runs the caller."""
+    if not trio.lowlevel.in_trio_run():
+        raise RuntimeError(
+            "learnetcd's client needs trio's event loop, but a notebook's `await` and "
+            "`asyncio.run` use asyncio. Start your function with `trio.run(main)` instead of "
+            "`await main()`; that works in a notebook, too."
+        )
 
 
 async def answer_of(url: str, ask_at: Callable[[str], Awaitable[Answer]]) -> Answer:

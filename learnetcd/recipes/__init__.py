@@ -17,8 +17,10 @@ what its recipe guarantees, and what it can't guarantee.
 recipe under the same fault.
 
 A recipe needs only a few methods of a client (`learnetcd.client.any_client`), so it runs on both
-APIs of etcd: `lock.locked(v3.Files(etcd), "db", "me")`.
+APIs of etcd: `queue.put(v3.Files(etcd), "mail", "hello")`. Locks and elections also take a
+`v3.Client` itself, and then share their keys with `etcdctl lock` and `etcdctl elect`.
 
 Pages, in reading order: `discovery`, `pubsub`, `balance`, `coordinate`, `lock`, `queue`,
-`election`; `presence` (a key that its owner keeps alive, which several recipes use).
+`election`; `presence` (a key that its owner keeps alive, which several recipes use); `place`
+(such a key in a v3 queue).
 """

@@ -14,6 +14,8 @@ is cut off from the cluster hears nothing: it goes on leading, together with its
 clock it stops before the key can expire. A clock is no proof, so the leader also sends its term
 with each order, and the receiver refuses an order of an older term, as a storage does (`lock`).
 
+With a `v3.Client`, the election is the queue of keys that `etcdctl elect` uses (`place`).
+
 To know which programs of the group are running, register them and keep a mirror (`discovery`).
 """
 
@@ -22,8 +24,9 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
-from learnetcd.client import AnyClient
+from learnetcd.client import AnyClient, v3
 from learnetcd.recipes.lock import acquire
+from learnetcd.recipes.place import first_in_queue
 from learnetcd.recipes.presence import Presence, only_one
 
 TTL_S = 6
@@ -31,12 +34,16 @@ TTL_S = 6
 
 @asynccontextmanager
 async def leading(
-    client: AnyClient, group: str, name: str, ttl_s: int = TTL_S
+    client: v3.Client | AnyClient, group: str, name: str, ttl_s: int = TTL_S
 ) -> AsyncIterator[Presence]:
     """Wait until this program leads, and lead while the block runs; its `index` is the term.
 
     The block must check `is_sure` before each action that only a leader may take.
     """
+    if isinstance(client, v3.Client):
+        async with first_in_queue(client, group, name, ttl_s) as place:
+            yield place
+        return
     leadership = Presence(client, f"/elections/{group}", only_one(name), ttl_s)
     await acquire(client, leadership)
     async with leadership.beside(leadership.keep):

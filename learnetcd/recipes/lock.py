@@ -20,6 +20,9 @@ than it has seen. The lock keeps the holders apart; the token protects the data 
 storage can't compare tokens, no lock of this kind protects it. (Jepsen showed this for etcd's own
 locks in 2020.)
 
+With a `v3.Client`, the lock is the queue of keys that `etcdctl lock` uses (`place`), and the token
+is the revision at which the holder's key was created.
+
 Source: M. Kleppmann, "How to do distributed locking" (2016), for the fence.
 """
 
@@ -28,8 +31,9 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
-from learnetcd.client import AnyClient, KeyTaken
+from learnetcd.client import AnyClient, KeyTaken, v3
 from learnetcd.recipes.coordinate import until
+from learnetcd.recipes.place import first_in_queue
 from learnetcd.recipes.presence import Presence, only_one
 
 TTL_S = 6
@@ -41,9 +45,13 @@ class TooOld(Exception):
 
 @asynccontextmanager
 async def locked(
-    client: AnyClient, name: str, owner: str, ttl_s: int = TTL_S
+    client: v3.Client | AnyClient, name: str, owner: str, ttl_s: int = TTL_S
 ) -> AsyncIterator[Presence]:
     """Wait for a lock, and hold it while the block runs; its `index` is the fencing token."""
+    if isinstance(client, v3.Client):
+        async with first_in_queue(client, name, owner, ttl_s) as place:
+            yield place
+        return
     lock = Presence(client, f"/locks/{name}", only_one(owner), ttl_s)
     await acquire(client, lock)
     async with lock.beside(lock.keep):

@@ -32,7 +32,17 @@ from contextlib import asynccontextmanager, suppress
 
 import trio
 
-from learnetcd.client import AnyClient, Changed, ClientError, KeyMissing, KeyTaken, Node, Unknown
+from learnetcd.client import (
+    AnyClient,
+    Changed,
+    Client,
+    ClientError,
+    KeyMissing,
+    KeyTaken,
+    Node,
+    Unknown,
+)
+from learnetcd.core.store.errors import COMPARE_FAILED, MESSAGES
 
 BEATS = 3
 """How often a key is refreshed within its time to live. If a member does not answer, the next
@@ -58,6 +68,7 @@ class Presence:
         """The index at which the key was created: higher for each new owner."""
         self._client = client
         self._sure_until = 0.0
+        self._modified_index = 0
 
     @property
     def is_sure(self) -> bool:
@@ -70,7 +81,9 @@ class Presence:
             asked_at = now()
             if node := await self._created():
                 self.index, self._sure_until = node.created_index, asked_at + self.ttl_s
-                return
+                self._modified_index = node.modified_index
+                if self.is_sure:  # else the response took so long that the key may have expired
+                    return
             await trio.sleep(PAUSE_S)
 
     async def _created(self) -> Node | None:
@@ -82,34 +95,66 @@ class Presence:
         except KeyTaken as taken:
             # Our own key may be about to expire, so refresh it before relying on it.
             try:
-                refreshed = self._client.refresh(self.key, self.ttl_s, previous=self.value)
-                return (await refreshed).node
+                return await self._refresh()
             except Changed:
                 raise taken from None
             except (KeyMissing, Unknown):
                 return None
 
+    async def _refresh(self) -> Node:
+        """Restart the TTL; `KeyMissing` or `Changed` if the key is no longer ours."""
+        client, key = self._client, self.key
+        if not isinstance(client, Client):  # on v3, a renewal never shortens a lease
+            return (await client.refresh(key, self.ttl_s, previous=self.value)).node
+        # On v2, the member that receives a refresh sets the deadline. If it froze just then, and
+        # proposed the refresh later, the deadline would move back. The index prevents that.
+        while True:
+            if index := self._modified_index:
+                with suppress(Changed):  # perhaps by a refresh whose response was lost
+                    done = await client.refresh(key, self.ttl_s, previous=self.value, index=index)
+                    self._modified_index = done.node.modified_index
+                    return done.node
+            found = await client.get(key, quorum=True)
+            if found.node.value != self.value:
+                cause = f"[{self.value} != {found.node.value}]"
+                raise Changed(COMPARE_FAILED, MESSAGES[COMPARE_FAILED], cause, found.etcd_index)
+            self._modified_index = found.node.modified_index
+
     async def keep(self) -> None:
         """Refresh the key until it is gone."""
-        next_at = trio.current_time() + self.ttl_s / BEATS
+        left_s = self._sure_until - now()
+        next_at = trio.current_time() + min(self.ttl_s / BEATS, left_s / 2)
         while True:
             await trio.sleep_until(next_at)
             asked_at, next_at = now(), trio.current_time() + self.ttl_s / BEATS
             try:
                 with trio.fail_at(next_at):
-                    await self._client.refresh(self.key, self.ttl_s, previous=self.value)
-            except (KeyMissing, Changed):
+                    is_ours = await self._extend()
+            except (ClientError, trio.TooSlowError):
+                next_at = min(next_at, trio.current_time() + PAUSE_S)
+                continue  # the key still has the rest of its time to live
+            if not is_ours:
                 self._sure_until = 0.0
                 return
-            except (ClientError, trio.TooSlowError):
-                continue  # the key still has the rest of its time to live
             self._sure_until = asked_at + self.ttl_s
+
+    async def _extend(self) -> bool:
+        """Restart the TTL; False if the key is gone."""
+        try:
+            await self._refresh()
+        except (KeyMissing, Changed):
+            return False
+        return True
 
     async def end(self) -> None:
         """Remove the key if it is still ours. If no member answers, it will expire."""
+        self._sure_until = 0.0
         with trio.move_on_after(self.ttl_s) as farewell, suppress(ClientError):
             farewell.shield = True
-            await self._client.delete(self.key, previous=self.value)
+            await self._remove()
+
+    async def _remove(self) -> None:
+        await self._client.delete(self.key, previous=self.value)
 
     @asynccontextmanager
     async def beside(self, keep: Callable[[], Awaitable[None]]) -> AsyncIterator[None]:

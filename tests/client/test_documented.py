@@ -1,5 +1,6 @@
 """The programs of `docs/clients.md` do what the page says."""
 
+import asyncio
 import re
 
 import pytest
@@ -27,3 +28,11 @@ def test_a_program_of_the_page_runs(program, said, tmp_path, capsys):
     finally:
         server.end()
     assert re.fullmatch(said, capsys.readouterr().out)
+
+
+@pytest.mark.parametrize("program", PROGRAMS)
+def test_a_program_that_is_awaited_in_asyncio_is_pointed_to_trio(program):
+    names = {}
+    exec(program.replace("trio.run(main)", "").replace(":2379", ":1"), names)
+    with pytest.raises(RuntimeError, match=r"trio\.run\(main\)"):
+        asyncio.run(names["main"]())

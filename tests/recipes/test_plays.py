@@ -221,3 +221,7 @@ def test_recipes_keep_their_promises_also_when_leaders_and_followers_come_and_go
     verdict = perform(name, False, fault, seed, storm, api)
     assert verdict.kept, verdict
     assert "not done yet" not in verdict.seen
+
+
+def test_a_leader_that_is_elected_again_after_its_pause_is_no_fault():
+    assert perform("election", False, "paused", 4795, storm, "v3").kept

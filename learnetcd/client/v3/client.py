@@ -25,7 +25,7 @@ from collections.abc import Sequence
 from typing import Self, TypeAlias
 
 from learnetcd.client.client import ANSWER_S, TIMEOUT_S, read_urls
-from learnetcd.client.failover import Members, Transport
+from learnetcd.client.failover import Members, Transport, require_trio
 from learnetcd.client.http_transport import HttpTransport
 from learnetcd.client.v3 import requests
 from learnetcd.client.v3.answer import Answer, Pair, Transacted
@@ -73,6 +73,7 @@ class Client:
 
     async def __aenter__(self) -> Self:
         """Return the client."""
+        require_trio()
         return self
 
     async def __aexit__(self, *_: object) -> None:

@@ -346,7 +346,8 @@ async def play_election(runner: DemoRunner, naive: bool) -> PlayResult:
     runner.clear_fault(victim)
     await runner.settle(AFTER_S)
     late = [(old, new) for old, new in pairwise(acts) if new[0] < old[0]]
-    succeeded = any(program is not victim for program in leaders[elected:])
+    # The victim may be its own successor: a new etcd leader gives its lease more time.
+    succeeded = len(leaders) > elected
     has_successor = runner.fault in (None, "leader") or succeeded
     return PlayResult(
         not late and has_successor,

@@ -203,6 +203,8 @@ class SimulatedTransport:
             result: Result = submission(path, body)
             if path == "/v3/lease/keepalive":  # only the leader can answer, so it is asked
                 member = world.member(member).known_leader or member
+                if world.paused(member):
+                    raise NoAnswer("the leader is frozen")
         else:
             path, _, query = path.partition("?")
             named = {name.lower(): value for name, value in headers.items()}

@@ -1,0 +1,106 @@
+"""Places: a program's key in the queue that etcd's own locks and elections use on the v3 API.
+
+    db/7a    created at revision 5    holds the lock `db`
+    db/7b    created at revision 6    watches db/7a, and waits until it is deleted
+    db/7c    created at revision 8    watches db/7b
+
+Each key is named after its owner's lease, and the oldest key wins. `etcdctl lock`, `etcdctl elect`
+and etcd's client libraries follow the same rule, so all of them exclude each other. Waiters are
+served in order, and a release wakes only the next one.
+
+Source: etcd 3.4 clientv3/concurrency (mutex.go, election.go).
+"""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager, closing, suppress
+from typing import Self
+
+import trio
+
+from learnetcd.client import NobodyAnswered, TooLate, Unknown, v3
+from learnetcd.recipes.presence import PAUSE_S, Presence, now
+
+WATCH_S = 3.0
+"""A waiter reads the queue again this often: a frozen member sends no events."""
+
+
+@asynccontextmanager
+async def first_in_queue(
+    etcd: v3.Client, name: str, value: str, ttl_s: int
+) -> AsyncIterator[Place]:
+    """Wait to be first in a queue, and stay there while the block runs."""
+    while True:  # again if the lease expires during the wait
+        place = await Place.granted(etcd, name, value, ttl_s)
+        async with place.beside(place.keep):
+            if await place.wait_to_be_first():
+                yield place
+                return
+
+
+class Place(Presence):
+    """A key in a queue. Its lease is kept alive from before the key exists."""
+
+    def __init__(self, etcd: v3.Client, name: str, value: str, lease: v3.Lease) -> None:
+        """Describe the key of a lease, without creating it."""
+        super().__init__(v3.Files(etcd), f"{name}/{lease.id:x}", value, lease.ttl_s)
+        self.lease = lease
+        self._etcd = etcd
+        self._prefix = f"{name}/"
+
+    @classmethod
+    async def granted(cls, etcd: v3.Client, name: str, value: str, ttl_s: int) -> Self:
+        """Get a lease for a new place."""
+        requested_at = now()
+        place = cls(etcd, name, value, await etcd.grant(ttl_s))
+        place._sure_until = requested_at + place.ttl_s
+        return place
+
+    async def begin(self) -> None:
+        """Create the key, unless an earlier attempt has; `LeaseMissing` if the lease has ended."""
+        create = v3.put(self.key, self.value, lease=self.lease)
+        done = await self._etcd.txn(
+            when=[v3.Key(self.key).version == 0], then=[create], otherwise=[v3.get(self.key)]
+        )
+        self.index = done.revision if done else done.answers[0].pairs[0].create_revision
+
+    async def wait_to_be_first(self) -> bool:
+        """Join the queue, and wait until no key is older; False if this one has expired."""
+        while True:
+            try:
+                if not self.index:
+                    await self.begin()
+                queue = await self._etcd.get(self._prefix, prefix=True, order_by="create_revision")
+            except v3.LeaseMissing:
+                return False
+            except (Unknown, NobodyAnswered):
+                await trio.sleep(PAUSE_S)
+                continue
+            keys = [pair.key for pair in queue]
+            if self.key not in keys:
+                return False
+            if position := keys.index(self.key):
+                await self._wait_for_change(keys[position - 1], queue.revision)
+            elif self.is_sure:
+                return True
+            else:  # after an outage: the next renewal shows whether the lease has survived it
+                await trio.sleep(PAUSE_S)
+
+    async def _wait_for_change(self, key: str, revision: int) -> None:
+        with (
+            closing(self._etcd.watch(key, after=revision)) as changes,
+            trio.move_on_after(WATCH_S),
+            suppress(TooLate, Unknown, NobodyAnswered),
+        ):
+            await anext(changes)
+
+    async def _extend(self) -> bool:
+        try:
+            await self.lease.renew()
+        except v3.LeaseMissing:
+            return False
+        return True
+
+    async def _remove(self) -> None:
+        await self.lease.end()
