@@ -39,6 +39,7 @@ from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Leader
 from learnetcd.errors import UserError
 from learnetcd.etcd.api.api import Api, Elsewhere
+from learnetcd.etcd.api.http import LARGEST_FORM
 from learnetcd.etcd.api.server_info import Facts
 from learnetcd.etcd.disk.files import Files
 from learnetcd.etcd.disk.real_files import RealFiles
@@ -283,6 +284,7 @@ def assemble(
     clients_server.connect_http2 = partial(GrpcConnection, v3_service)
     if settings.enable_grpc_gateway:
         gateway = Gateway(v3_service, clients_server, facts.origins, explaining)
+        clients_server.largest_body = max(LARGEST_FORM, gateway.largest_body)
         # The answer may be a stream, a type that the API does not know.
         api.elsewhere = cast("Elsewhere", gateway.handle)
     peers_server = HttpServer(peers.handle, driver, None, peers_tls)

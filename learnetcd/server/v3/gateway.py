@@ -66,6 +66,7 @@ class Gateway:
         self._server = server
         self._explaining = explaining
         self._origins = origins
+        self.largest_body = int(JSON_IS_LONGER * service.largest_message)
 
     def handle(self, request: HttpRequest, path: str) -> HttpResponse | Stream:
         """Answer a request, or begin a call."""
@@ -80,9 +81,8 @@ class Gateway:
             return responses.refusal(405, "Method Not Allowed")
         if method.path not in self._service.handlers:
             return refusal(unknown(method.path))
-        longest = int(JSON_IS_LONGER * self._service.largest_message)
-        if len(request.body) > longest:
-            return refusal(too_large(len(request.body), longest))
+        if len(request.body) > self.largest_body:
+            return refusal(too_large(len(request.body), self.largest_body))
         headers = sharing(self._origins, request)
         call = JsonCall(self._service, self._server, method, request, headers)
         if REQUEST_HEADER in request.headers and not method.many:

@@ -74,3 +74,8 @@ def test_the_minimum_ttl_follows_the_election_timeout_after_a_restart(start):
         assert call(server.url, "lease/grant", LeaseGrantRequest(1), LeaseGrantResponse).TTL == 8
         call(server.url, "maintenance/defragment", DefragmentRequest(), DefragmentResponse)
         server.end()
+
+
+def test_the_gateway_accepts_a_request_as_large_as_the_setting_allows(start):
+    url = start("--max-request-bytes=10000000").url
+    assert call(url, "kv/put", PutRequest(b"k", b"x" * 9 * MB), PutResponse).header.revision == 2
