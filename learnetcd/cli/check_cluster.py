@@ -77,7 +77,8 @@ def summary(outcome: FaultTestResult) -> str:
         f"{outcome.watched:,} events watched, {outcome.expired:,} keys expired, "
         f"{outcome.keys} others",
         f"v3: {outcome.v3_acknowledged:,} writes acknowledged, {outcome.v3_open_ends} with unknown "
-        f"result, {outcome.v3_watched:,} events watched, {outcome.leases:,} leases held",
+        f"result, {outcome.v3_watched:,} events watched, {outcome.leases:,} leases held, "
+        f"the lock taken {outcome.holds:,} times",
         f"faults: {faults}",
     ]
     if outcome.unknown:
@@ -87,7 +88,8 @@ def summary(outcome: FaultTestResult) -> str:
     if not outcome.findings:
         lines.append(
             "No acknowledged write is lost, no watcher missed an event or got one twice, no key "
-            "expired too early or too late, all stores are equal, and "
+            "expired too early or too late, no two clients held the lock, all stores are equal, "
+            "and "
             f"{outcome.keys - outcome.unknown} of {outcome.keys} histories are linearizable, and "
             "so is that of all v3 keys together."
         )

@@ -18,14 +18,16 @@ from learnetcd.verification.fault_injection.v3 import work
 from learnetcd.verification.fault_injection.v3.checks import findings
 from learnetcd.verification.fault_injection.v3.clients import V3Client
 from learnetcd.verification.fault_injection.v3.history import (
+    Hold,
     LeaseLife,
     Renewal,
     V3Answer,
     V3History,
 )
+from learnetcd.verification.fault_injection.v3.lock_holders import overlaps
 from learnetcd.verification.fault_injection.v3.one_machine import carry_out, changed_something
 from learnetcd.verification.fault_injection.v3.watchers import follow
-from tests.processes import Process
+from tests.processes import OURS, Process
 
 ALL = get("", prefix=True)
 SWAP = TxnRequest(
@@ -227,3 +229,53 @@ def test_a_server_that_forgets_acknowledged_writes_is_noticed(tmp_path):
     finally:
         server.kill()
     assert any("acknowledged, and lost" in one for one in found)
+
+
+# --- locks --------------------------------------------------------------------------------------
+
+
+def test_holds_that_overlap_are_noticed():
+    history = V3History(holds=[Hold("k2", 2.0, 5.0), Hold("k1", 1.0, 2.0), Hold("k3", 5.5, 6.0)])
+    assert list(findings(history)) == []
+    history.holds += [Hold("k1", 2.5, 3.0), Hold("k3", 4.0, 4.5)]
+    assert [one.startswith("two clients held the lock: k2") for one in findings(history)] == [
+        True,
+        True,
+    ]
+
+
+IMPATIENT = """
+import sys
+from learnetcd.verification.mutation.mutant import Edit, Mutant
+from learnetcd.verification.mutation.patching import patch
+
+edit = Edit("server.v3.lock_waiters", "while ahead := predecessor(driver, place):", "while False:")
+patch(Mutant("", "", "", "", (edit,)))
+
+from learnetcd.cli import main
+sys.exit(main(["serve", *sys.argv[1:]]))
+"""
+
+
+@pytest.mark.parametrize("is_broken", [False, True])
+def test_lock_holders_find_a_server_that_admits_two_of_them(tmp_path, is_broken):
+    history = ClientHistory()
+
+    def is_enough() -> bool:
+        if is_broken:
+            return any(overlaps(history.v3.holds))
+        return len({hold.client for hold in history.v3.holds}) >= 2 and len(history.v3.holds) >= 5
+
+    async def take_turns(url: str) -> None:
+        async with trio.open_nursery() as nursery:
+            for number, kind in enumerate(work.LOCK_HOLDERS):
+                nursery.start_soon(kind(f"k{number}", [url], history, Random(number)).run)
+            assert await until(is_enough)
+            history.is_closed = True
+
+    server = Process((sys.executable, "-c", IMPATIENT) if is_broken else OURS, tmp_path / "data")
+    try:
+        trio.run(take_turns, server.wait_until_it_serves().url)
+    finally:
+        server.kill()
+    assert any("two clients held the lock" in one for one in findings(history.v3)) == is_broken

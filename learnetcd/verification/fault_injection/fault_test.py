@@ -104,6 +104,8 @@ class FaultTestResult:
     findings: tuple[str, ...] = ()
     wrong: tuple[Judged, ...] = ()
     """Histories that are not linearizable."""
+    holds: int = 0
+    """How often a client held the lock."""
 
     def count(self, trial: Trial, history: ClientHistory) -> None:
         """Copy the numbers of the history."""
@@ -119,6 +121,7 @@ class FaultTestResult:
         self.v3_open_ends = history.v3.open_ends
         self.v3_watched = sum(map(len, history.v3.watched.values()))
         self.leases = len(history.v3.leases)
+        self.holds = len(history.v3.holds)
 
 
 Show = Callable[[str], None]
@@ -205,6 +208,9 @@ class FaultTest:
                 nursery.start_soon(V3Client(*self._who(f"v{number}")).run)
             for number in range(1, work.LEASE_CLIENTS + 1):
                 nursery.start_soon(LeaseClient(*self._who(f"l{number}")).run)
+            if not self.history.v3.has_etcds:  # a frozen etcd 3.4 is known to admit two holders
+                for number, kind in enumerate(work.LOCK_HOLDERS, 1):
+                    nursery.start_soon(kind(*self._who(f"k{number}")).run)
             while not self._is_over(trio.current_time() - began, seconds, enough):
                 await faults.break_and_mend(self.trial, faults.kill_the_leader)
                 await faults.break_and_mend(self.trial, self.trial.next_fault())

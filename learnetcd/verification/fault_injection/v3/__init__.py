@@ -8,6 +8,6 @@ The revisions give one order for all keys. So this judge needs no search, unlike
 keys: if the answers fit this order, and the order fits the times of the requests, then the history
 is linearizable, with all its transactions.
 
-Pages, in reading order: `one_machine`, `history`, `clients`, `lease_clients`, `watchers`,
-`lease_times`, `checks`, `work`.
+Pages, in reading order: `one_machine`, `history`, `clients`, `lease_clients`, `lock_holders`,
+`watchers`, `lease_times`, `checks`, `work`.
 """

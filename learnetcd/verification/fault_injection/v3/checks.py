@@ -17,6 +17,7 @@ from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRe
 from learnetcd.verification.fault_injection.index_order import backwards, shared
 from learnetcd.verification.fault_injection.v3.history import V3Answer, V3History
 from learnetcd.verification.fault_injection.v3.lease_times import broken_leases
+from learnetcd.verification.fault_injection.v3.lock_holders import LOCK, overlaps
 from learnetcd.verification.fault_injection.v3.one_machine import Keys, carry_out, put
 from learnetcd.verification.fault_injection.v3.watchers import EVERYTHING
 
@@ -28,13 +29,14 @@ def findings(history: V3History) -> Iterator[str]:
     yield from replay(changes, past)
     for prefix, seen in history.watched.items():
         yield from missed(prefix, seen, changes)
-    yield from doubled(changes)
+    yield from doubled([one for one in changes if not one.pair.key.startswith(f"{LOCK}/")])
     yield from vanished(history, changes, past)
     yield from shared(history.heard)
     yield from backwards(history.heard)
     for one in history.heard:
         yield from misanswered(one, past)
     yield from broken_leases(history, changes)
+    yield from overlaps(history.holds)
 
 
 def replay(changes: Sequence[Change], past: list[Keys]) -> Iterator[str]:

@@ -48,6 +48,15 @@ class LeaseLife:
 
 
 @dataclass(slots=True)
+class Hold:
+    """A period in which a client was sure that it held the lock."""
+
+    client: str
+    began: float
+    until: float
+
+
+@dataclass(slots=True)
 class V3History:
     """All that clients and watchers saw."""
 
@@ -67,6 +76,8 @@ class V3History:
     """The events of each watcher, in its order, by the prefix that it watches."""
     first_seen: dict[int, float] = field(default_factory=dict)
     """By revision: when the first watcher saw it."""
+    holds: list[Hold] = field(default_factory=list)
+    """Who held the lock, and when."""
 
     def answered(self, answer: V3Answer) -> None:
         """Note an answer."""

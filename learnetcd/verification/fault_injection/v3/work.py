@@ -11,10 +11,12 @@ from learnetcd.server.http.client import HttpClient
 from learnetcd.verification.fault_injection.members import TIMEOUT_S, PromiseBroken, until
 from learnetcd.verification.fault_injection.v3.clients import KEYS, V3Client
 from learnetcd.verification.fault_injection.v3.history import V3Answer
+from learnetcd.verification.fault_injection.v3.lock_holders import LockHolder, ServiceLockHolder
 from learnetcd.verification.fault_injection.v3.watchers import EVERYTHING
 
 CLIENTS = 3
 LEASE_CLIENTS = 2
+LOCK_HOLDERS = (LockHolder, ServiceLockHolder, ServiceLockHolder)
 WATCHED = (EVERYTHING, *KEYS)
 """Each watcher follows the keys that begin so."""
 SETTLE_S = 0.5
