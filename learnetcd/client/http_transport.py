@@ -26,6 +26,7 @@ from learnetcd.server.http.client import (
     NoAnswer,
     NotAsked,
     NotBelieved,
+    StreamedBody,
 )
 
 PROBE_S = 2.0
@@ -42,7 +43,7 @@ class HttpTransport(HttpClient):
         method: str,
         path: str,
         headers: Mapping[str, str] | None = None,
-        body: bytes = b"",
+        body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> HttpResponse:
         """Send a request and read the whole answer."""
@@ -55,7 +56,7 @@ class HttpTransport(HttpClient):
         method: str,
         path: str,
         headers: Mapping[str, str],
-        body: bytes = b"",
+        body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> tuple[HttpResponse, ClientConnection]:
         """Send a request whose answer may never end."""

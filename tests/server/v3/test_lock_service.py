@@ -18,7 +18,7 @@ from learnetcd.core.wire.rpcpb.kv import PutRequest, RequestOp, TxnRequest, TxnR
 from learnetcd.core.wire.rpcpb.lease import LeaseRevokeRequest, LeaseRevokeResponse
 from learnetcd.core.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequest, UnlockResponse
 from tests.conformance.clusters import wait_until
-from tests.processes import OURS, Process
+from tests.processes import OPENER, OURS, TIMEOUT_S, Process
 from tests.server.v3.json_calls import Pending, call, grant, queue, wait_for_queue
 
 
@@ -36,6 +36,10 @@ def hold(url, name):
 
 
 def test_abandoned_calls_leave_the_queue_however_early_they_are_abandoned(url):
+    def metrics():
+        with OPENER.open(f"{url}/metrics", timeout=TIMEOUT_S) as response:
+            return response.read().decode()
+
     holder = hold(url, b"many")
     with ExitStack() as waiting:
         for _ in range(20):
@@ -44,6 +48,9 @@ def test_abandoned_calls_leave_the_queue_however_early_they_are_abandoned(url):
         for lease in [grant(url) for _ in range(20)]:
             Pending(url, "lock/lock", LockRequest(b"many", lease)).close()
     assert [kv.key for kv in wait_for_queue(url, b"many", 1)] == [holder]
+    wait_until(
+        lambda: "\netcd_debugging_mvcc_watcher_total 0\n" in metrics(), "none waits", metrics
+    )
 
 
 def test_an_abandoned_call_leaves_its_key_to_a_later_call_with_the_same_lease(url):
