@@ -237,7 +237,7 @@ class Presenter(Application):
     def foot(self) -> str:
         """The last line of a slide: what is typed, a notice, or how many have answered."""
         if self.prompt.key is COUNTS:
-            return f"{COUNTS.asks} → {self.prompt.typed}▏"
+            return f"{COUNTS.asks} → {self.prompt.editor.with_cursor}"
         notice = self.controller.notice
         if self.projector and self.presentation.place == 0:
             notice = notice or OFFER

@@ -11,9 +11,11 @@ from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
 from learnetcd.simulator.language.scene_index import TERMS
+from learnetcd_tui.app import Application
 from learnetcd_tui.line_editor import LineEditor
 from learnetcd_tui.narrate import narrate
 from learnetcd_tui.overlays.picking import Picking
+from tests.tui.looks import play
 
 
 def narrated(*lines: str) -> str:
@@ -59,6 +61,11 @@ def test_a_line_has_the_editing_keys_of_a_shell(keys: str, line: str):
 )
 def test_a_prompt_misreads_nothing(line: str, message: str):
     assert message in narrated(line)
+
+
+def test_the_prompt_shows_its_cursor():
+    application = Application(Controller(Session.open()))
+    assert "x=2▏1" in play(application, "P", "x", "equals_sign", "1", "left", "2", size=(80, 24))
 
 
 def test_a_put_takes_a_comment_and_conditions():

@@ -169,6 +169,7 @@ class Shell(App[int]):
     def draw(self) -> None:
         """Make a picture and let every pane show it."""
         gaze, asking = self.gaze, self.prompt
+        typed = asking.editor.with_cursor
         if self.is_on_stage and (gaze.jumping or gaze.focus not in STAGE_FOCUS):
             self.is_peeking, self.player.is_playing = True, False
             self.controller.notice = self.controller.notice or "Esc returns to the stage."
@@ -184,7 +185,7 @@ class Shell(App[int]):
             jumping=gaze.jumping,
             scroll=dict(gaze.scroll),
             overlay=self.overlay,
-            prompt=(asking.key.label, asking.typed, asking.key.asks) if asking.key else None,
+            prompt=(asking.key.label, typed, asking.key.asks) if asking.key else None,
             guide=self.guide,
             stage=stage,
         )
