@@ -59,8 +59,10 @@ class V3Database:
     @property
     def is_behind(self) -> bool:
         """Whether the v3 store has changes that only the log has on disk."""
-        applied_index = self._driver.member.v3.store.consistent_index
-        return self._has_unswept or applied_index > self._storage.v3_index
+        store = self._driver.member.v3.store
+        # A sweep alone is committed only at its end: each commit would rewrite the same pages.
+        has_swept = self._has_unswept and not store.keys.is_compacting
+        return has_swept or store.consistent_index > self._storage.v3_index
 
     def picture(self) -> Snapshot:
         """Both stores as they are now."""

@@ -16,10 +16,10 @@ from __future__ import annotations
 import gc
 from itertools import count
 
-THRESHOLDS = 10_000, 10, 1
-"""Collect after 10,000 new objects instead of 700, and fully after about 200,000."""
-MANY_SURVIVORS = 100_000
-FREEZES_BEFORE_THAW = 100
+THRESHOLDS = 10_000, 3, 1
+"""Collect after 10,000 new objects instead of 700, and fully after about 100,000."""
+MANY_SURVIVORS = 50_000
+FREEZES_BEFORE_THAW = 200
 OLDEST_GENERATION = 2
 
 _freezes = count(1)

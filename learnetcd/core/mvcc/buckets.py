@@ -36,7 +36,7 @@ from typing import NamedTuple
 
 from learnetcd.core.mvcc.accounts import Accounts
 from learnetcd.core.mvcc.alarms import in_order
-from learnetcd.core.mvcc.hash_kv import stored
+from learnetcd.core.mvcc.hash_kv import stored, stored_key
 from learnetcd.core.mvcc.key_space import NEVER_COMPACTED, KeySpace
 from learnetcd.core.mvcc.leases import SHORTEST_TTL
 from learnetcd.core.mvcc.mvcc import Mvcc
@@ -79,7 +79,7 @@ def changes(store: Mvcc, since: Mvcc | None = None) -> list[BucketWrite]:
         if record is None:
             gone = before.records.get(revision)
             assert gone is not None
-            writes.append(BucketWrite(KEY, stored(gone)[0], None))
+            writes.append(BucketWrite(KEY, stored_key(gone), None))
         else:
             writes.append(BucketWrite(KEY, *stored(record)))
     for lease_id, lease in store.leases.by_id.changes_since(since.leases.by_id):

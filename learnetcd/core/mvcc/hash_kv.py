@@ -43,6 +43,10 @@ def hash_kv(keys: KeySpace, revision: int = 0) -> HashKVResponse:
 
 def stored(record: Record) -> tuple[bytes, bytes]:
     """A record as etcd's file has it, in the bucket `key`."""
-    if record.is_tombstone:
-        return record.revision.stored() + TOMBSTONE, KeyValue(record.kv.key).encode()
-    return record.revision.stored(), record.kv.encode()
+    kv = KeyValue(record.kv.key) if record.is_tombstone else record.kv
+    return stored_key(record), kv.encode()
+
+
+def stored_key(record: Record) -> bytes:
+    """The key of a record in that bucket."""
+    return record.revision.stored() + (TOMBSTONE if record.is_tombstone else b"")

@@ -20,7 +20,6 @@ from __future__ import annotations
 import math
 from collections import deque
 from dataclasses import replace
-from functools import partial
 from typing import assert_never
 
 import trio
@@ -234,8 +233,11 @@ class WatchStream:
         parts = [response]
         if watcher is not None and watcher.request.fragment:
             largest = self.driver.member.config.max_request_bytes + AROUND_REQUEST
-            cut = partial(list, fragments(response, largest))
-            parts = await trio.to_thread.run_sync(cut) if is_large(response) else cut()
+            cut = fragments(response, largest)
+            if is_large(response):
+                parts = await trio.to_thread.run_sync(lambda: list(cut))
+            else:
+                parts = list(cut)
         for part in parts:
             await self._call.send(part)
 
