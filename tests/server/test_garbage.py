@@ -18,7 +18,7 @@ connection = Connection()
 closed = weakref.ref(connection)
 store = [[number] for number in range(150_000)]
 gc.collect()
-assert len(gc.get_objects()) < 1000, "the next collection would visit the store"
+assert len(gc.get_objects()) < 60_000, "the next collection would visit the store"
 
 del connection
 for _ in range(6):

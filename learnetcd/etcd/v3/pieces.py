@@ -110,7 +110,8 @@ def weight(value: object, limit: int) -> int:
     if not isinstance(value, Message):
         return ITEM + len(value) if isinstance(value, bytes | str) else ITEM
     total = ITEM
-    for name in sized_fields(type(value)):
+    kind: type = type(value)
+    for name in sized_fields(kind):
         inner = getattr(value, name)
         if isinstance(inner, bytes | str):
             total += len(inner)
