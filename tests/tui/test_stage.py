@@ -206,3 +206,14 @@ def test_learnetcd_tui_opens_on_the_stage(tmp_path: Path):
         terminal.wait_for("LEADER")
     finally:
         terminal.kill()
+
+
+def test_wide_and_control_characters_in_a_value_keep_the_rows_aligned():
+    stage = Stage.open("one-write")
+    stage.session.full().put(2, "鍵", "値値値値\x1b[31m")
+    view = stage.view()
+    for part in range(10):
+        state = StageState(view, elapsed_s=duration_s(view.beat) * part / 10)
+        lines = draw_network(state, 47, 16)
+        assert {line.width for line in lines} == {47}
+        assert not any("\x1b" in line.text for line in lines)

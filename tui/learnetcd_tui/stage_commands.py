@@ -65,6 +65,8 @@ class StageCommands(Commands):
             self.press_key(player.prepared(key))
             if key.act == "choose_member" and not self.controller.was_refused:
                 player.select(Target("member", member=self.controller.member))
+        elif len(pressed) == 1:
+            self.controller.notice = f"There is no key {pressed!r}. F1 lists all keys."
 
     def click_on_stage(self, target: Target) -> None:
         """Act on the thing that was clicked."""

@@ -201,6 +201,8 @@ def _meters(member: MemberView, members: Sequence[MemberView]) -> Iterator[Meter
     yes = [peer.member for peer in voters if peer.match_index >= entry.index]
     yes += [member.id] if member.durable_index >= entry.index else []
     slots, reached = len(voters) + 1, entry.index <= member.commit_index
+    if reached and len(yes) < member.votes_needed:
+        return  # an earlier leader committed it
     name, count = clip(short_text(entry.text)), f"{len(yes)} of {slots}"
     text = f"{name} is on {count}: committed" if reached else f"{name}: {count} confirmed"
     counted = _owner_first(member.id, yes)
@@ -293,7 +295,8 @@ def client_of_view(view: ClientView, member: int = 0) -> Client:
     """A request that is known only as text."""
     state = CLIENT_STATES.get(view.outcome, "waiting")
     text = view.text.partition(" → ")[0].removeprefix("v3 ")
-    return Client(view.id, member, text, state, "" if state == "waiting" else view.result)
+    response = "OK" if state == "ok" and text.startswith("put ") else view.result
+    return Client(view.id, member, text, state, "" if state == "waiting" else response)
 
 
 def latest_clients(clients: Sequence[Client]) -> tuple[Client, ...]:

@@ -15,6 +15,7 @@ from bisect import bisect_left
 from dataclasses import replace
 from functools import cached_property
 
+from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import History, begin
@@ -277,8 +278,10 @@ def _view_of_servers(session: ReadableSession) -> StageView:
     words = opening_words(frame)
     story = session.narration(max(1, view.step - 20), view.step)
     if events := [event for event in story if event.landmark]:
-        event = events[-1]
-        words = Words("event", shorten(event.text), "", event.text, event.citation, (event.member,))
+        event, text = events[-1], events[-1].text
+        for member in frame.members:
+            text = text.replace(member_name(member.id), member.name)
+        words = Words("event", shorten(text), "", text, event.citation, (event.member,))
     beat, stops = still_beat(frame, words), (Stop(view.step, ""),)
     title, at_end = "Running servers", view.step >= view.length
     return StageView(title, _layers(frame), beat, 0, stops, not session.is_live, at_end)

@@ -21,10 +21,13 @@ from learnetcd.server.secure.credentials import Credentials, credentials_in
 from learnetcd.session.controller.controller import ACTS, Controller
 from learnetcd.session.real.attached import AttachedSession
 from learnetcd.session.session import Grain
+from learnetcd.session.stage import Stage
 from learnetcd.session.views import Mark
+from learnetcd_tui.app import Application
 from tests.certificates import pki
 from tests.ctl.running import run
 from tests.processes import OURS, TIMEOUT_S, Process, environment, free_ports, url_of
+from tests.tui.looks import play
 
 pytestmark = pytest.mark.outside
 
@@ -345,3 +348,15 @@ def test_a_server_that_is_no_etcd_is_one_sentence(body: bytes):
         finally:
             stranger.shutdown()
             thread.join()
+
+
+def test_the_stage_shows_an_attached_server(server: Process):
+    with attached(server.url) as session:
+        server.put("/staged", "1")
+        wait(session, lambda: "put staged=1" in said(session))
+        wait(session, lambda: "staged=1" in str(Stage(session).view().beat.after.members[0].log))
+        application = Application(Controller(session), stage=True)
+        text = play(application, "right", "left", "K", "down", "P", "enter", "space", "escape")
+        assert "LEADER" in text
+        assert "K crash" not in text
+        assert "[staged=1 ✓]" in text

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from itertools import groupby
+from operator import itemgetter
 from typing import NamedTuple
 
 from learnetcd.text import printable
@@ -59,18 +61,20 @@ class Grid:
 
     def put(self, x: int, y: int, text: str, style: str = "", target: Target | None = None) -> int:
         """Write text, and return the column after it."""
-        for character in printable(text):
-            width = width_of(character)
-            if width and x >= 0 and x + width <= self.width and 0 <= y < self.height:
-                row = self._rows[y]
-                if not row[x].text:  # never leave half of a wide character
-                    row[x - 1] = BLANK
-                if x + width < self.width and not row[x + width].text:
-                    row[x + width] = BLANK
-                cells = [Cell(character, style, target), Cell("", style, target)]
-                row[x : x + width] = cells[:width]
-            x += width
-        return x
+        cells = _cells(text, style, target)
+        first, end = max(0, x), min(self.width, x + len(cells))
+        if 0 <= y < self.height and first < end:
+            row = self._rows[y]
+            if not row[first].text:  # never leave half of a wide character
+                row[first - 1] = BLANK
+            if end < self.width and not row[end].text:
+                row[end] = BLANK
+            row[first:end] = cells[first - x : end - x]
+            if not row[first].text:
+                row[first] = BLANK
+            if end - x < len(cells) and not cells[end - x].text:
+                row[end - 1] = BLANK
+        return x + len(cells)
 
     def line(self, start: Point, end: Point, style: str, target: Target | None = None) -> None:
         """Draw a straight line: with box characters if it is level or upright, else with dots."""
@@ -78,13 +82,7 @@ class Grid:
         if int(y0) == int(y1):
             self.put(int(min(x0, x1)), int(y0), "─" * int(abs(x1 - x0)), style, target)
             return
-        count = int(max(2 * abs(x1 - x0), 4 * abs(y1 - y0)))
-        cells: dict[tuple[int, int], int] = {}
-        for at in range(count + 1):
-            x, y = x0 + (x1 - x0) * at / count, y0 + (y1 - y0) * at / count
-            dot = DOTS[int(x * 2) % 2][int(y * 4) % 4]
-            cells[int(x), int(y)] = cells.get((int(x), int(y)), 0) | dot
-        for (column, row), dots in cells.items():
+        for (column, row), dots in _dots(start, end).items():
             if 0 <= column < self.width and 0 <= row < self.height:
                 glyph = "│" if int(x0) == int(x1) else chr(BRAILLE + dots)
                 self._rows[row][column] = Cell(glyph, style, target)
@@ -94,7 +92,7 @@ class Grid:
         lines = []
         for row in self._rows:
             line = Line()
-            for (style, target), cells in groupby(row, key=lambda cell: cell[1:]):
+            for (style, target), cells in groupby(row, key=itemgetter(1, 2)):
                 line.add("".join([cell.text for cell in cells]), style, target)
             lines.append(line)
         return lines
@@ -110,3 +108,25 @@ def centered(text: str, width: int, fill: str = " ") -> str:
     text = clipped(text, width)
     spare = width - width_of(text)
     return fill * (spare // 2) + text + fill * (spare - spare // 2)
+
+
+@lru_cache(maxsize=2048)
+def _cells(text: str, style: str, target: Target | None) -> tuple[Cell, ...]:
+    return tuple(
+        Cell(part, style, target)
+        for character in printable(text)
+        for part in (character, "")[: width_of(character)]
+    )
+
+
+@lru_cache(maxsize=256)
+def _dots(start: Point, end: Point) -> dict[tuple[int, int], int]:
+    """The braille dots of a line, by cell."""
+    (x0, y0), (x1, y1) = start, end
+    count = max(1, int(max(2 * abs(x1 - x0), 4 * abs(y1 - y0))))
+    cells: dict[tuple[int, int], int] = {}
+    for at in range(count + 1):
+        x, y = x0 + (x1 - x0) * at / count, y0 + (y1 - y0) * at / count
+        cell = int(x), int(y)
+        cells[cell] = cells.get(cell, 0) | DOTS[int(x * 2) % 2][int(y * 4) % 4]
+    return cells

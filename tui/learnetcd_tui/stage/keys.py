@@ -7,6 +7,8 @@ from learnetcd_tui.stage.state import StageState
 
 Offer = tuple[str, str, str]
 
+NEXT: Offer = ("right", "→", "next")
+HELP: Offer = ("f1", "F1", "help")
 WHY: Offer = ("question_mark", "?", "why")
 
 ESSENTIAL = (
@@ -29,15 +31,18 @@ def footer_keys(state: StageState, member: int) -> list[Offer]:
     frame = state.view.beat.after
     down = [one for one in frame.members if not one.up]
     is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)
+    back = ("v", "v", "past") if state.is_live else ("left", "←", "back")
+    if state.is_read_only:
+        return [back, HELP] if state.is_live else [NEXT, back, ("v", "v", "present"), HELP]
     return [
-        ("right", "→", "next"),
-        ("left", "←", "back"),
+        NEXT,
+        back,
         ("space", "space", "pause" if state.is_playing else "play"),
         ("P", "P", "put"),
         ("U", "U", "restart") if down else ("K", "K", f"crash {clipped(frame.name(member), 6)}"),
         ("H", "H", "heal") if is_cut else ("C", "C", "partition"),
         WHY,
-        ("f1", "F1", "help"),
+        HELP,
     ]
 
 

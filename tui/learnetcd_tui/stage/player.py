@@ -73,7 +73,9 @@ class Player:
         if self.follows_leader and not is_guided:
             self.controller.member = self._default_member().id
         hint = "" if is_guided else self._hint(view)
-        return self.animated(StageState(view, hint=hint, hides_future=is_guided))
+        session = self.controller.session
+        state = StageState(view, hint=hint, hides_future=is_guided, is_live=session.is_live)
+        return self.animated(replace(state, is_read_only=not isinstance(session, Session)))
 
     def animated(self, state: StageState) -> StageState:
         """The same state at the current instant."""

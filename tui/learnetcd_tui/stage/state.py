@@ -36,6 +36,10 @@ class StageState:
     """The next step of the tour, or another suggestion."""
     hides_future: bool = False
     """In a lesson or a lecture, nothing may reveal how the run continues."""
+    is_live: bool = False
+    """Real members cannot go back."""
+    is_read_only: bool = False
+    """Attached servers can only be watched."""
 
     @property
     def flight_time(self) -> float | None:
