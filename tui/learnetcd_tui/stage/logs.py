@@ -12,7 +12,7 @@ x=1 is on 2 of 3: committed
 from __future__ import annotations
 
 from learnetcd.session.stage import Frame, Member, Meter, Tile
-from learnetcd_tui.canvas import Line, Target, fit, wrap
+from learnetcd_tui.canvas import Line, Target, fit, width_of, wrap
 from learnetcd_tui.stage.grid import centered, clipped
 from learnetcd_tui.stage.state import StageState
 
@@ -99,7 +99,11 @@ def _meter(meter: Meter, frame: Frame, width: int, room: int) -> list[Line]:
             line.add("┃", "strong").add(gap)
     owner = frame.name(meter.owner)
     heading = Line(f"{owner} counts {'votes' if is_vote else 'copies'}", "strong")
-    result = Line(clipped(meter.text, width), "committed" if meter.reached else "")
+    count = f"{len(meter.yes)} of {meter.slots}"
+    brief = f"{count}: {'elected' if is_vote else 'committed'}" if meter.reached else count
+    result = Line(
+        meter.text if width_of(meter.text) <= width else brief, "committed" if meter.reached else ""
+    )
     majority = Line(" " * max(0, mark - 4)).add("majority", "dim")
     layouts = [[line], [heading, line], [heading, line, result], [heading, majority, line, result]]
     rows = layouts[max(0, min(room, len(layouts)) - 1)]

@@ -50,17 +50,27 @@ def draw_network(state: StageState, width: int, height: int) -> list[Line]:
     if client and client.member in boxes and CLIENT in boxes and client.member != CLIENT:
         grid.line(boxes[CLIENT].center, boxes[client.member].center, "rule")
     _draw_links(grid, frame, boxes)
-    for point, message, is_lost in _messages(state, boxes, grid):
-        text, style = ("✕ lost", "wall") if is_lost else _chip(message, boxes)
-        target = None if is_lost else Target("flight", name=message.id)
-        style = "focus" if target and target == state.selected else style
-        grid.put(round(point[0] - width_of(text) / 2), int(point[1]), text, style, target)
+    messages = list(_messages(state, boxes, grid))
+    for point, message, is_lost in messages:
+        _draw_message(grid, state, boxes, point, message, is_lost=is_lost)
     for member in frame.members:
         is_selected = state.selected == Target("member", member=member.id)
         draw_member(grid, boxes[member.id], member, frame, is_selected)
     if CLIENT in boxes:
         draw_client(grid, boxes[CLIENT], client)
+    for point, message, is_lost in messages:  # the client's link may be shorter than a label
+        if CLIENT in (message.sender, message.receiver):
+            _draw_message(grid, state, boxes, point, message, is_lost=is_lost)
     return grid.lines()
+
+
+def _draw_message(
+    grid: Grid, state: StageState, boxes: Boxes, point: Point, message: Message, *, is_lost: bool
+) -> None:
+    text, style = ("✕ lost", "wall") if is_lost else _chip(message, boxes)
+    target = None if is_lost else Target("flight", name=message.id)
+    style = "focus" if target and target == state.selected else style
+    grid.put(round(point[0] - width_of(text) / 2), int(point[1]), text, style, target)
 
 
 def _draw_links(grid: Grid, frame: Frame, boxes: Boxes) -> None:
