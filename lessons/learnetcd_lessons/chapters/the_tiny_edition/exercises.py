@@ -57,8 +57,8 @@ PLANTED_BUG = Extension(
     title="Find the planted bug",
     task="""\
 A colleague has added three optimizations to Raft. Two are safe, and one can lose an
-acknowledged write. Decide which one it is, then run the check to see what the harness finds.
-Remove or repair the unsafe one, and keep the other two.
+acknowledged write. Note your suspect in the comment, and run the check to see what the harness
+finds. Then remove or repair the unsafe optimization, and keep the other two.
 """,
     hints=Hints(
         question="Two logs have the same length. What do you know about their entries?",

@@ -2,6 +2,8 @@
 
 from learnetcd.tiny.raft import AppendEntriesReply, Entry, HardState, Raft
 
+# My suspect: (name a method here, then run the check)
+
 
 class FastRaft(Raft):
     """Raft with a few optimizations."""
