@@ -6,7 +6,8 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.text import count
-from learnetcd.verification.tiny import editions, harness
+from learnetcd.verification.tiny import editions, harness, stage
+from learnetcd.widgets.stage_page import page_of_beats
 
 
 def run(args: Namespace) -> int:
@@ -14,6 +15,8 @@ def run(args: Namespace) -> int:
     folder: Path = args.folder or editions.FOLDER
     try:
         edition = editions.with_bug(args.bug, folder) if args.bug else editions.load(folder)
+        if args.stage:
+            return show(edition, 1 if args.seed is None else args.seed, args.stage)
         if args.seed is None:
             return search(edition, args.seeds)
         return replay(edition, args.seed)
@@ -39,6 +42,19 @@ def replay(edition: editions.Edition, seed: int) -> int:
     result = harness.run(edition, seed)
     print(*result.steps, result.violation or "No violation.", sep="\n")
     return 1 if result.violation else 0
+
+
+def show(edition: editions.Edition, seed: int, page: Path) -> int:
+    """Write a web page that plays an election, a write and a failover on the stage."""
+    beats = stage.record(edition, seed)
+    try:
+        page.write_text(page_of_beats("The tiny edition", beats), encoding="utf-8")
+    except OSError as error:
+        raise UserError(f"Can't write {page}: {error.strerror}.") from None
+    print(f"Open {page} in a browser.")
+    if beats[-1].after.violation:
+        print(beats[-1].why)
+    return 1 if beats[-1].after.violation else 0
 
 
 def describe(error: Exception, folder: Path) -> str:

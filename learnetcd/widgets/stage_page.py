@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import html
 import json
+from typing import Any
 
 from learnetcd.session.session import Session
-from learnetcd.session.stage import Stage
+from learnetcd.session.stage import Beat, Stage, to_json
 from learnetcd.widgets import scripts
 from learnetcd.widgets.stage_script import recorded_script
 
@@ -49,6 +50,24 @@ def stage_page(
     script = recorded_script(Stage(session), MAX_BEATS, start, last or session.view().length)
     if (end := script["stops"][-1]["step"]) < (last or session.view().length):
         script["notice"] = f"The run is longer: this page ends at step {end}."
+    return _page(script, light=light)
+
+
+def page_of_beats(title: str, beats: list[Beat]) -> str:
+    """A run that has no session behind it, such as one of the tiny edition."""
+    script = {
+        "title": title,
+        "layers": ["timers", "votes", "logs", "disks"],
+        "stops": [{"step": beat.last, "label": beat.label} for beat in beats],
+        "number": 0,
+        "first": 0,
+        "beats": to_json(beats),
+        "is_live": False,
+    }
+    return _page(script, light=False)
+
+
+def _page(script: dict[str, Any], *, light: bool) -> str:
     return PAGE.format(
         title=html.escape(script["title"]),
         style=scripts.source_of("stage/stage.css"),

@@ -145,6 +145,12 @@ def add_tiny_options(parser: ArgumentParser) -> None:
         choices=("second-vote", "old-term-commit", "respond-before-fsync"),
         help="plant a bug in a temporary copy: %(choices)s",
     )
+    parser.add_argument(
+        "--stage",
+        type=Path,
+        metavar="FILE",
+        help="instead, write a web page that animates an election, a write and a failover",
+    )
     seeds = parser.add_mutually_exclusive_group()
     seeds.add_argument(
         "--seeds", type=amount, default=50, metavar="N", help="run the seeds 1 to N (default: 50)"
@@ -365,6 +371,7 @@ each step, and that the clients' history is linearizable. Exit code 1 if a check
   learnetcd check tiny mine                  your copy of the folder
   learnetcd check tiny --bug second-vote     see the harness find a planted bug
   learnetcd check tiny mine --seed 7         every step of one run
+  learnetcd check tiny mine --stage run.html   watch your copy elect a leader
 """,
         work="learnetcd.cli.check_tiny:run",
         add_options=add_tiny_options,
