@@ -1,15 +1,16 @@
-"""The store: the keys, directories and events that clients of etcd see.
+"""The v2 store: the keys, directories and events that etcd clients see.
 
-The store is a tree of files and directories that counts its writes, as in etcd's v2 interface. It
-is the state machine of Raft: every member applies the same commands to its own store, and so all
-stores are equal. This package knows no network, no disk, no clock and no other member.
+As in etcd's v2 API, the store is a tree of files and directories with a counter of writes. It is
+Raft's replicated state machine: every member applies the same commands to its own store, so all
+stores stay identical. This package does not use the network, the disk or a clock, and is unaware of
+other members.
 
     store = Store()
     store.set("/greeting", "hello")      # Event("set", Node("/greeting", "hello", 1, 1), None)
     store.get("/greeting").node.value    # "hello"
     store.delete("/nothing")             # EtcdError: 100: Key not found (/nothing) [1]
 
-Pages, in reading order: `node`, `event`, `errors`, `path`, `trie`, `tree`, `expiry`, `history`,
+Modules, in reading order: `node`, `event`, `errors`, `path`, `trie`, `tree`, `expiry`, `history`,
 `statistics`, `store`, `watch`, `timestamp`, `event_json`, `snapshot_json`.
 """
 

@@ -1,22 +1,22 @@
-"""Errors: why the store refuses a request, in etcd's codes.
+"""Errors: the reasons why a request can fail, with etcd's error codes.
 
     {"errorCode": 100, "message": "Key not found", "cause": "/greeting", "index": 7}
 
-Each code has one message. The cause names the key, or what else was in the way. The index is the
-etcd index at which the store refused. It is 0 for a request that can't be understood, because such
-a request never gets to the store.
+Each code has a fixed message. The cause names the key or condition that made the request fail, and
+the index is the etcd index at the time. For a malformed request the index is 0, because the request
+never reaches the store.
 
-    100 ... 110    the command does not fit the content; decided by the store
-    200 ... 212    the request can't be understood; decided before it becomes a command
-    300            Raft: nothing was wrong with the command, but the cluster gave no answer to it
-    401            the watcher came too late: the history does not reach so far back
+    100 ... 110    the command conflicts with the store's contents; detected by the store
+    200 ... 212    the request is malformed; detected before it becomes a command
+    300            Raft: the command was valid, but the cluster returned no result for it
+    401            the watch starts at an index that is no longer in the event history
 
-An error of the store is an answer like any other: it depends on the content alone, so all members
-that apply the same command get the same error.
+A store error is a result like any other. It depends only on the store's contents, so every member
+that applies the same command gets the same error.
 
-Source: etcd 2.3 error/error.go; the text is that of etcd 3.4.
+Source: etcd 2.3 error/error.go; the messages are those of etcd 3.4.
 
-Left out: codes that etcd still lists and no longer gives (peers and standbys of etcd 0.4).
+Left out: codes that etcd still defines but no longer returns (peers and standbys in etcd 0.4).
 """
 
 from __future__ import annotations
@@ -58,14 +58,14 @@ MESSAGES = {
     RAFT_INTERNAL: "Raft Internal Error",
     EVENT_INDEX_CLEARED: "The event in requested index is outdated and cleared",
 }
-"""The words of each code, as clients of etcd know them."""
+"""The message for each code, exactly as etcd sends it."""
 
 
 class EtcdError(Exception):
-    """An answer that says no."""
+    """An error response."""
 
     def __init__(self, code: int, cause: str, index: int) -> None:
-        """`cause` says what was in the way, `index` is the etcd index at that time."""
+        """`cause` says why the request failed, and `index` is the etcd index at that time."""
         super().__init__(code, cause, index)
         self.code = code
         self.cause = cause
@@ -73,10 +73,10 @@ class EtcdError(Exception):
 
     @property
     def message(self) -> str:
-        """The code in words."""
+        """The message for this error's code."""
         return MESSAGES[self.code]
 
-    # Two errors that say the same are the same, as with every other part of an answer.
+    # Errors compare by value, like every other part of a response.
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, EtcdError) and self.args == other.args

@@ -1,15 +1,15 @@
-"""Events: what one request did to the store.
+"""Events: the effect of one request on the store.
 
     PUT value=b over a     Event("set",    node=<b, modified 5>,     prev_node=<a, modified 4>)
     DELETE                 Event("delete", node=<gone, modified 6>,  prev_node=<b, modified 5>)
     GET                    Event("get",    node=<b, modified 5>,     prev_node=None)
     a deadline passes      Event("expire", node=<gone, modified 7>,  prev_node=<b, modified 5>)
 
-In etcd's v2 interface the answer to a request and the notice to a watcher are the same thing: an
-event. (An observation about a run is something else, and is called a *trace event*.)
+etcd's v2 API uses events both as responses to requests and as notifications to watchers. (They are
+unrelated to *trace events*, which describe what happens during a run.)
 
-A *refresh* gives a key a new deadline and nothing else. A client that renews a lease every second
-should not wake all watchers of the key. So such an event is marked, and watchers never hear of it.
+A *refresh* changes only a key's deadline. A client that renews a lease every second should not wake
+up all of the key's watchers, so refresh events are flagged and never delivered to watchers.
 
 Source: etcd 2.3 store/event.go.
 
@@ -26,38 +26,38 @@ from learnetcd.fast_dataclass import fast_dataclass
 Action = Literal[
     "get", "set", "create", "update", "compareAndSwap", "delete", "compareAndDelete", "expire"
 ]
-"""What was done, in the words of etcd's answers."""
+"""The operation, as named in etcd's responses."""
 
 ACTIONS: tuple[Action, ...] = get_args(Action)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Event:
-    """What was done, and to what."""
+    """An operation and the node that it affected."""
 
     action: Action
 
     node: Node
-    """The node after it was done; without a value if it is gone."""
+    """The node after the operation. It has no value if it was removed."""
 
     prev_node: Node | None = None
-    """The node that a write replaced or removed; None when there was none."""
+    """The node that a write replaced or removed, or None if there was none."""
 
     is_refresh: bool = False
-    """A new deadline and nothing else: watchers are not told."""
+    """Whether this is a TTL refresh, of which watchers are not notified."""
 
     @property
     def created(self) -> bool:
-        """Whether it made a key that was not there: the difference between 201 and 200."""
+        """Whether the operation created a new key, which makes the HTTP status 201, not 200."""
         # etcd 2.3 store/event.go, IsCreated
         return self.action == "create" or (self.action == "set" and self.prev_node is None)
 
     @property
     def is_removal(self) -> bool:
-        """Whether the node is gone."""
+        """Whether the node was removed."""
         return self.action in {"delete", "compareAndDelete", "expire"}
 
     @property
     def removed_directory(self) -> bool:
-        """Whether a directory went away, and with it all that was in it."""
+        """Whether a directory was removed, along with its contents."""
         return self.is_removal and self.node.is_dir

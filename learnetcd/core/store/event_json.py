@@ -1,15 +1,15 @@
-r"""Event JSON: events and errors as etcd writes them.
+r"""Event JSON: events and errors, encoded as etcd encodes them.
 
     {"action":"set","node":{"key":"/x","value":"a\u003cb","modifiedIndex":5,"createdIndex":5}}
 
-Clients and snapshots get the same JSON, and it equals etcd's byte for byte: the order of the names,
-no spaces, no empty fields (no `"dir":false`, no `"ttl":0`), and the way in which Go writes a
-string. Go escapes characters that could end a script in a web page:
+Responses and snapshots use the same JSON, which matches etcd's byte for byte. Fields are in the
+same order, there is no whitespace, empty fields are omitted (no `"dir":false`, no `"ttl":0`), and
+strings are escaped as in Go, which also escapes characters that could end a script in a web page:
 
     <  >  &                  \u003c  \u003e  \u0026
-    U+2028, U+2029           \u2028  \u2029            line ends for JavaScript
-    what is no UTF-8         \ufffd                    once for each byte; here a lone surrogate
-    other control characters \u0000 ... but \n \r \t
+    U+2028, U+2029           \u2028  \u2029            line terminators in JavaScript
+    invalid UTF-8            \ufffd                    one per byte; we hold it as a lone surrogate
+    other control characters \u0000 ... except \n \r \t
 
 Source: etcd 2.3 store/node_extern.go, store/event.go, error/error.go; Go's encoding/json.
 """
@@ -26,7 +26,7 @@ from learnetcd.core.store.node import Node
 
 _SPECIAL = re.compile(r'[\x00-\x1f"\\<>&\u2028\u2029\ud800-\udfff]')
 _AT_ONCE = 1 << 18
-"""Of a longer string so many characters are written at a time, so that other threads can run."""
+"""Long strings are encoded in chunks of this many characters, so that other threads can run."""
 _SHORT = {'"': '\\"', "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t"}
 
 
@@ -34,7 +34,7 @@ _SHORT = {'"': '\\"', "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t"}
 
 
 def string(text: str) -> str:
-    """Write a string."""
+    """Encode a string."""
     if len(text) > _AT_ONCE:
         parts = (text[begin : begin + _AT_ONCE] for begin in range(0, len(text), _AT_ONCE))
         return f'"{"".join([_SPECIAL.sub(_escaped, part) for part in parts])}"'
@@ -49,7 +49,7 @@ def _escaped(match: re.Match[str]) -> str:
 
 
 def fields(named: Iterable[tuple[str, str]]) -> str:
-    """Write an object. Its values are JSON already."""
+    """Encode an object whose values are already JSON."""
     return "{" + ",".join(f'"{name}":{value}' for name, value in named) + "}"
 
 
@@ -57,8 +57,8 @@ def fields(named: Iterable[tuple[str, str]]) -> str:
 
 
 def node(shown: Node) -> str:
-    """Write a node."""
-    parts: list[str] = []  # no pairs for `fields`: this is done for every answer
+    """Encode a node."""
+    parts: list[str] = []  # avoids building pairs for `fields`: this runs for every response
     if shown.key:
         parts.append(f'"key":{string(shown.key)}')
     if shown.value is not None:
@@ -79,14 +79,14 @@ def node(shown: Node) -> str:
 
 
 def event(shown: Event) -> str:
-    """Write an event. Clients are not told that it is a refresh; a snapshot says so too."""
+    """Encode an event. The refresh flag is omitted; only snapshots include it."""
     previous = shown.prev_node
     before = "" if previous is None else f',"prevNode":{node(previous)}'
     return f'{{"action":"{shown.action}","node":{node(shown.node)}{before}}}'
 
 
 def error(refusal: EtcdError) -> str:
-    """Write an error."""
+    """Encode an error."""
     named = [
         ("errorCode", str(refusal.code)),
         ("message", string(refusal.message)),

@@ -1,20 +1,20 @@
-"""Expiry: the deadlines of keys, in order.
+"""Expiry: the deadlines of keys, in sorted order.
 
-No store removes a key by its own clock, because the clocks of members differ, and stores must not.
-So the leader proposes the time by *its* clock as a SYNC entry. When a member applies this entry, it
-removes all keys that were due by then, the earliest first:
+A store never expires a key by its local clock, because members' clocks differ while their stores
+must stay identical. Instead, the leader proposes the time on *its* clock as a SYNC entry. When a
+member applies that entry, it removes every key that was due by then, earliest first:
 
     due      09:57:26  /ttl/short        SYNC 09:57:27 removes /ttl/short, as one write
              10:05:45  /ttl/dir
              10:12:25  /ttl/long
 
-The deadlines are sorted, in many short rows. A change finds its row by bisection and copies only
-that row; the old and the new order share all others, as the tree shares its directories.
+The sorted deadlines are split into many short rows. An update finds its row by binary search and
+copies only that row. The old and new versions share all other rows, just as versions of the tree
+share directories.
 
-Source: etcd 2.3 store/ttl_key_heap.go; etcdserver/server.go, sync, every 500 ms by the leader.
+Source: etcd 2.3 store/ttl_key_heap.go; etcdserver/server.go, sync (every 500 ms, on the leader).
 
-Differs: keys with exactly the same deadline expire in the order of their names. In etcd their order
-is random.
+Differs: keys with exactly the same deadline expire in name order. In etcd their order is random.
 """
 
 from __future__ import annotations
@@ -26,21 +26,21 @@ Due: TypeAlias = tuple[int, str]
 """A deadline in nanoseconds since 1970, and the key that expires then."""
 
 ROW = 128
-"""The longest row: short enough to copy, and long enough that there are not too many."""
+"""The maximum row length. It balances the cost of copying a row against the number of rows."""
 
 
 class Deadlines:
-    """An order of deadlines. `with_due` and `without` make another one."""
+    """An immutable sorted set of deadlines. `with_due` and `without` return new sets."""
 
     __slots__ = ("_rows",)
 
     def __init__(self, rows: tuple[tuple[Due, ...], ...] = ()) -> None:
-        """Begin with none."""
+        """Create a set of deadlines, empty by default."""
         self._rows = rows
-        """Each in order, none empty, each after the one before it."""
+        """Non-empty sorted rows, in ascending order."""
 
     def first(self) -> Due | None:
-        """The next deadline; None if there is none."""
+        """The earliest deadline, or None if the set is empty."""
         return self._rows[0][0] if self._rows else None
 
     def __bool__(self) -> bool:
@@ -50,14 +50,14 @@ class Deadlines:
         return sum(len(row) for row in self._rows)
 
     def with_due(self, due: Due) -> Deadlines:
-        """Make the order that has one more."""
+        """Return a copy with `due` added."""
         place = self._row_of(due)
         row = list(self._rows[place]) if self._rows else []
         insort(row, due)
         return self._with_row(place, row)
 
     def without(self, due: Due) -> Deadlines:
-        """Make the order that lacks one, which must be there."""
+        """Return a copy without `due`, which must be present."""
         place = self._row_of(due)
         row = list(self._rows[place])
         at = bisect_left(row, due)
@@ -66,7 +66,7 @@ class Deadlines:
         return self._with_row(place, row)
 
     def _row_of(self, due: Due) -> int:
-        """The row where it is, or where it would go: the last one that begins no later."""
+        """The index of the row where `due` belongs: the last row that starts at or before it."""
         return max(0, bisect_right(self._rows, due, key=lambda row: row[0]) - 1)
 
     def _with_row(self, place: int, row: list[Due]) -> Deadlines:

@@ -1,20 +1,20 @@
-"""The history: the last thousand events, for watchers that come late.
+"""The event history: the last 1,000 events, for watches that start in the past.
 
-A client that watches a key gets one event, and asks again for the next. It must not miss the events
-between its two requests. So it names the index from which on it wants events, and the store looks
-back:
+A client that watches a key receives one event and then sends a new request for the next. To avoid
+missing events between the two requests, it specifies the index at which to start, and the store
+searches its history:
 
-    events     ... 1041 1042 1043 1044         watch /x from 1042: scan from there, answer 1043
+    events     ... 1041 1042 1043 1044         watch /x from 1042: scan from there, return 1043
                    /y   /y   /x   /z           watch /x from 1045: nothing yet, wait
-                                               watch /x from   40: error 401, it was forgotten
+                                               watch /x from   40: error 401, already discarded
 
-Every write is one event and counts one, so the events are numbered without a gap, and a place is
-found by subtraction.
+Every write produces one event and increments the index by one. Event indexes are therefore
+consecutive, and an event's position can be found by subtraction.
 
-The events lie in full blocks, which are shared when the history is forked, and a last one that is
-still being filled, which is copied.
+Events are stored in blocks. Forking the history shares the full blocks and copies only the last,
+partially filled one.
 
-Source: etcd 2.3 store/event_history.go, store/event_queue.go (a ring of 1000 slots).
+Source: etcd 2.3 store/event_history.go, store/event_queue.go (a ring buffer of 1,000 slots).
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ BLOCK = 50
 class History:
     """The events with etcd indexes from `start_index` to `last_index`.
 
-    Invariants: at most `capacity` of them; each has the index after that of the one before it.
+    Invariants: there are at most `capacity` events, and their indexes are consecutive.
     """
 
     __slots__ = (
@@ -45,16 +45,16 @@ class History:
     )
 
     def __init__(self) -> None:
-        """Begin with none."""
+        """Create an empty history."""
         self.capacity = CAPACITY
         self.start_index = 0
-        """The index of the oldest event; 0 while there is none."""
+        """The index of the oldest event, or 0 if there are no events."""
         self.last_index = 0
-        """The index of the newest event; 0 while there is none."""
+        """The index of the newest event, or 0 if there are no events."""
         self._blocks: tuple[tuple[Event, ...], ...] = ()
         self._last_block: list[Event] = []
         self._first_block_index = 0
-        """The index of the first event in the first block, which may be forgotten already."""
+        """The index of the first block's first event, which may be older than `start_index`."""
 
     def __len__(self) -> int:
         return self.last_index - self.start_index + 1 if self.last_index else 0
@@ -65,7 +65,7 @@ class History:
         )
 
     def add(self, event: Event) -> None:
-        """Add the next event, and forget the oldest if there are too many."""
+        """Append the next event, discarding the oldest if the history is full."""
         index = event.node.modified_index
         if not self.last_index:
             self.start_index = self._first_block_index = index
@@ -79,12 +79,12 @@ class History:
         self._forget()
 
     def limit(self, capacity: int) -> None:
-        """Keep at most so many events from now on."""
+        """Set the maximum number of events to retain."""
         self.capacity = capacity
         self._forget()
 
     def _forget(self) -> None:
-        """Forget the oldest events if there are too many."""
+        """Discard the oldest events until the history is within its capacity."""
         while len(self) > self.capacity:
             self.start_index += 1
             if self.start_index == self._first_block_index + BLOCK:
@@ -92,12 +92,12 @@ class History:
                 self._first_block_index += BLOCK
 
     def event(self, index: int) -> Event:
-        """The event with an index, which must be one that is kept."""
+        """Return the event at `index`, which must still be in the history."""
         block, place = divmod(index - self._first_block_index, BLOCK)
         return self._blocks[block][place] if block < len(self._blocks) else self._last_block[place]
 
     def scan(self, key: str, since_index: int, *, recursive: bool) -> Event | None:
-        """Find the first event from an index on that a watcher of `key` wants; None for not yet."""
+        """Return the first event at or after `since_index` that matches a watch, or None."""
         if since_index < self.start_index:
             cause = f"the requested history has been cleared [{self.start_index}/{since_index}]"
             raise EtcdError(EVENT_INDEX_CLEARED, cause, self.last_index)
@@ -108,7 +108,7 @@ class History:
         return None
 
     def fork(self) -> History:
-        """Copy it: at the price of the last block."""
+        """Return an independent copy. Only the last block needs to be copied."""
         copy = History.__new__(History)
         copy.capacity = self.capacity
         copy.start_index = self.start_index
@@ -120,12 +120,12 @@ class History:
 
 
 def concerns(event: Event, key: str, *, recursive: bool) -> bool:
-    """Whether a watcher of `key` is told of an event when it looks back.
+    """Whether an event in the history matches a watch on `key`.
 
-    etcd 2.3 store/event_history.go, scan. A watcher that was there in time (`watch`) hears less.
-    Looking back, it also gets events of hidden keys. And the removal of a directory `/a` concerns
-    every watched key that begins with its name, whether or not the key was ever there: `/a/b`, but
-    also `/ab`.
+    See etcd 2.3 store/event_history.go, scan. A scan of the history matches more events than a
+    waiting watcher receives (see `watch`). It includes events on hidden keys, and the removal of a
+    directory `/a` matches every watched key with that prefix, whether or not the key ever existed:
+    not only `/a/b`, but also `/ab`.
     """
     happened_at = event.node.key
     if happened_at == key or (recursive and is_below(happened_at, key)):

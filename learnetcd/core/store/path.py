@@ -2,11 +2,11 @@
 
     greeting    /greeting    //greeting/    /x/../greeting        all name the key /greeting
 
-A key names its directories too: `/queue/urgent/7` lies in `/queue/urgent`, which lies in `/queue`,
-which lies in the root, `/`. A part that begins with `_` hides what it names: a list of `/queue`
-does not show `/queue/_lock`, and watchers of `/queue` hear nothing of it.
+A key also names its parent directories: `/queue/urgent/7` is in `/queue/urgent`, which is in
+`/queue`, which is in the root, `/`. A component that begins with `_` is hidden: `/queue/_lock` does
+not appear in a listing of `/queue`, and watchers of `/queue` are not notified when it changes.
 
-Source: etcd 2.3 store/store.go cleans every path in this way (Go's path.Clean after joining "/");
+Source: etcd 2.3 store/store.go normalizes every path this way (Go's path.Clean after joining "/");
 store/watcher_hub.go, isHidden.
 """
 
@@ -17,30 +17,30 @@ from functools import lru_cache
 ROOT = "/"
 
 MOST_NAMES = 200
-"""How deep a key may lie. So plain recursion is enough to walk a tree, or to read one back."""
+"""The maximum depth of a key. The limit makes it safe to walk or load a tree recursively."""
 
 
 LONGEST_REMEMBERED = 512
 
 
 def clean(path: str) -> str:
-    """Write a path in the one form that the store knows: from the root, each name once."""
+    """Normalize a path: make it absolute, resolve `.` and `..`, and drop extra slashes."""
     return _cleaned(path) if len(path) <= LONGEST_REMEMBERED else _cleaned.__wrapped__(path)
 
 
-@lru_cache(maxsize=4096)  # the same few keys, at each member, request after request
+@lru_cache(maxsize=4096)  # every member sees the same few keys in request after request
 def _cleaned(path: str) -> str:
     names: list[str] = []
     for name in path.split("/"):
         if name == "..":
-            del names[-1:]  # above the root is the root
+            del names[-1:]  # the root is its own parent
         elif name not in {"", "."}:
             names.append(name)
     return "/" + "/".join(names)
 
 
 def names_in(key: str) -> list[str]:
-    """The names on the way from the root to a key: `/a/b` is `a`, then `b`."""
+    """Split a key into its components: `/a/b` gives `a` and `b`."""
     return key.split("/")[1:] if key != ROOT else []
 
 
@@ -50,10 +50,10 @@ def child(directory: str, name: str) -> str:
 
 
 def is_below(key: str, directory: str) -> bool:
-    """Whether a key lies in a directory, however deep."""
+    """Whether a key is inside a directory, at any depth."""
     return key != directory and key.startswith(directory if directory == ROOT else f"{directory}/")
 
 
 def is_hidden_from(watched: str, key: str) -> bool:
-    """Whether a name that begins with `_` lies between a watched key and one at or below it."""
+    """Whether any component of `key` below the watched key begins with `_`."""
     return "/_" in key[len(watched) - (watched == ROOT) :]

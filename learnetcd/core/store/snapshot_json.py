@@ -1,28 +1,30 @@
-"""Snapshot JSON: the whole store as etcd keeps it in its snapshots, written and read.
+"""Snapshot JSON: encoding and decoding the whole store in etcd's snapshot format.
 
     {"Root":{"Path":"/", ... "Children":{"1":{"Path":"/1", ... "Children":{ ... }}}},
      "WatcherHub":{"EventHistory":{"Queue":{"Events":[ ... 1000 ... ], "Size":25, "Front":0,
                    "Back":25,"Capacity":1000},"StartIndex":1,"LastIndex":25}},
      "CurrentIndex":25,"Stats":{ ... },"CurrentVersion":2}
 
-The bytes are exactly those that etcd writes. So etcd can start from a snapshot of ours, and a test
-can prove that we read one of etcd's: it must come out the same. Names are sorted. A file has `null`
-for children, a directory has an object. A node without a deadline has Go's zero time.
+The output matches etcd's byte for byte. As a result, etcd can start from one of our snapshots, and
+a test can verify our decoder by checking that an etcd snapshot survives a round trip unchanged.
+Children are sorted by name. `Children` is `null` for a file and an object for a directory. A node
+without a deadline has Go's zero time.
 
-The events lie in a ring of 1000 slots. Every write is one event, so the event with index 1 lies in
-slot 0, that with index 1001 again, and the places of front and back follow from the indexes alone.
+Events are stored in a ring buffer of 1,000 slots. Because every write produces one event, the
+events with indexes 1, 1001 and so on occupy slot 0, and the front and back positions can be
+computed from the indexes alone.
 
-A store may be large. It is written and read in a thread, and meanwhile the member must go on. But
-as long as one call of C code lasts, no other thread runs. So the JSON is written in pieces, a node
-or an event each. Long values are read one by one, and other threads have their turn between them.
+A store can be large, so it is encoded and decoded in a thread while the member keeps running.
+However, no other thread can run during a single call into C code. We therefore encode one node or
+event at a time, and decode long values individually, which lets other threads run in between.
 
-Data from a disk or from another machine may be anything. If it is no store, it is refused with a
-sentence: `SavedStoreRefused`.
+Data from a disk or from another machine cannot be trusted to be well formed. If it is not a valid
+store, decoding raises `SavedStoreRefused` with an explanation.
 
 Source: etcd 2.3 store/store.go, Save and Recovery; the bytes are those of etcd 3.4.
 
-Differs: in the JSON of a snapshot, etcd writes the expiration of a key in the time zone of the
-member. Ours writes UTC; both read any time zone.
+Differs: in a snapshot's JSON, etcd writes a key's expiration in the member's time zone, whereas we
+write UTC. Both can read any time zone.
 """
 
 from __future__ import annotations
@@ -30,7 +32,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
-from typing import Any, cast  # JSON: what a document holds is found out by looking
+from typing import Any, cast  # JSON: a document's types are only known at run time
 
 from learnetcd.core.store import event_json, timestamp
 from learnetcd.core.store.event import ACTIONS, Action, Event
@@ -43,28 +45,28 @@ from learnetcd.core.store.tree import Directory, Item, node_of, nodes_in
 from learnetcd.core.store.trie import HashTrie
 
 VERSION = 2
-"""Of this format. Any other version is refused."""
+"""The format version. Any other version is rejected."""
 
 STRING = re.compile(rb'"(?:[^"\\]++|\\.)*+"?', re.DOTALL)
-"""One without an end is a match, too, and is refused when it is read."""
+"""Matches a JSON string. An unterminated one also matches, and is rejected when it is decoded."""
 LONG = 1 << 16
-"""A string of more bytes is read by itself."""
+"""Strings longer than this many bytes are decoded individually."""
 
 
 class SavedStoreRefused(Exception):
-    """The data is no saved store. The message says what was found."""
+    """The data is not a valid saved store. The message says what was found."""
 
 
 # -- writing ----------------------------------------------------------------------------------
 
 
 def snapshot_json(store: Store) -> bytes:
-    """Write a store."""
+    """Encode a store."""
     return b"".join([piece.encode() for piece in pieces(store)])
 
 
 def pieces(store: Store) -> Iterator[str]:
-    """Write a store in pieces; none is longer than a node or an event."""
+    """Encode a store in pieces, each no larger than one node or event."""
     counters = store.statistics.counters
     yield '{"Root":'
     yield from _written_item(store.root)
@@ -128,7 +130,7 @@ def _written_event(event: Event) -> str:
 
 
 def _slot(etcd_index: int) -> int:
-    """Where in the ring the event with an index lies."""
+    """The ring buffer slot for the event with this index."""
     return (etcd_index - 1) % CAPACITY
 
 
@@ -136,7 +138,7 @@ def _slot(etcd_index: int) -> int:
 
 
 def restored(data: bytes) -> Store:
-    """Read a store back; `SavedStoreRefused` if the data is no store."""
+    """Decode a store. Raises `SavedStoreRefused` if the data is invalid."""
     try:
         document = _read_json(data)
         if document["CurrentVersion"] != VERSION:
@@ -160,19 +162,19 @@ def restored(data: bytes) -> Store:
 
 
 def _read_json(data: bytes) -> Any:  # noqa: ANN401
-    """Read long strings one by one, and then the rest, in which `{"":7}` stands for the eighth."""
+    """Decode long strings one by one, then the rest, with `{"":7}` in place of long string 7."""
     rest: list[bytes] = []
     long: dict[int, str] = {}
     at = 0
     for string in STRING.finditer(data):
         begin, end = string.span()
-        if end - begin > LONG and data[end : end + 1] != b":":  # a name stays where it is
+        if end - begin > LONG and data[end : end + 1] != b":":  # leave object keys in place
             rest += [data[at:begin], b'{"":%d}' % len(long)]
             long[len(long)] = json.loads(str(string[0], "utf-8"))
             at = end
 
     def finished(document: dict[str, Any]) -> Any:  # noqa: ANN401
-        # C code calls this Python code after each object, and here Python may switch threads.
+        # The C decoder calls this hook after each object, which lets Python switch threads.
         return long[document[""]] if "" in document else document
 
     return json.loads(str(b"".join([*rest, data[at:]]), "utf-8"), object_hook=finished)
@@ -196,7 +198,7 @@ def _read_item(document: dict[str, Any], key: str) -> Item:
 
 
 def _read_events(document: dict[str, Any], etcd_index: int) -> list[Event]:
-    """Read the events in their order, from any place in the ring."""
+    """Decode the events in index order, wherever they start in the ring buffer."""
     slots = document["Queue"]["Events"]
     events = [_read_event(slot) for slot in slots if slot is not None]
     events.sort(key=lambda event: event.node.modified_index)

@@ -1,15 +1,15 @@
-"""Statistics: how often each operation of the store succeeded and failed.
+"""Statistics: success and failure counts for each store operation.
 
     GET /v2/stats/store      {"getsSuccess":7,"getsFail":2,"setsSuccess":3, ... "watchers":1}
 
-The counters belong to one member and begin when its data directory is made. A snapshot holds them,
-so they survive a restart. A local read counts only at the member that answers it. So the counters
-differ between members, and are part of no digest.
+Each member has its own counters, which start at zero when its data directory is created. They are
+included in snapshots, so they survive a restart. Because a local read is counted only by the member
+that serves it, the counters differ between members and are excluded from digests.
 
-The counters are not always right. etcd 3.4 counts some refusals as success, because the function
-returns before the error is noted. And a create that finds a file in place of a directory counts as
-a failed set as well. We count as etcd does, so that snapshots are equal; this page lists those
-cases.
+The counters are not always accurate. etcd 3.4 counts some failures as successes, because the
+function returns before the error is recorded. In addition, a create that finds a file where it
+needs a directory is also counted as a failed set. We reproduce these quirks so that our snapshots
+match etcd's, and this module lists them.
 
 Source: etcd 2.3 store/stats.go; the deferred counting in store/store.go.
 """
@@ -34,13 +34,13 @@ PREFIXES: dict[Action, str] = {
     "compareAndSwap": "compareAndSwap",
     "compareAndDelete": "compareAndDelete",
 }
-"""How the counters of an action begin; they end in `Success` or `Fail`."""
+"""The prefix of each action's counter names, which end in `Success` or `Fail`."""
 
 EXPIRED, WATCHERS = "expireCount", "watchers"
 
 DONE: dict[Action, str] = {action: f"{prefix}Success" for action, prefix in PREFIXES.items()}
 DONE["expire"] = EXPIRED
-"""The counter of each action."""
+"""The success counter for each action."""
 
 NAMES = (
     *(f"{prefix}{end}" for prefix in PREFIXES.values() for end in ("Success", "Fail")),
@@ -57,24 +57,24 @@ COUNTED_AS_SUCCESS: set[tuple[Action, int]] = {
     ("compareAndDelete", NOT_A_FILE),
     ("compareAndDelete", COMPARE_FAILED),
 }
-"""Refusals that etcd counts as success."""
+"""Failures that etcd counts as successes."""
 
 
 class Statistics:
-    """The counters, by the names that etcd gives them."""
+    """The counters, keyed by etcd's names for them."""
 
     __slots__ = ("counters",)
 
     def __init__(self) -> None:
-        """Begin at 0."""
+        """Start all counters at 0."""
         self.counters = dict.fromkeys(NAMES, 0)
 
     def succeeded(self, action: Action) -> None:
-        """Count what was done."""
+        """Count a successful operation."""
         self.counters[DONE[action]] += 1
 
     def failed(self, action: Action, error: EtcdError) -> None:
-        """Count what was refused, in the way that etcd does."""
+        """Count a failed operation the way etcd does."""
         if (action, error.code) in COUNTED_AS_SUCCESS:
             self.succeeded(action)
             return
@@ -83,7 +83,7 @@ class Statistics:
             self.counters["setsFail"] += 1
 
     def fork(self) -> Statistics:
-        """Copy them."""
+        """Return an independent copy."""
         copy = Statistics.__new__(Statistics)
         copy.counters = self.counters.copy()
         return copy

@@ -1,32 +1,32 @@
-"""The store: the key space that the cluster agrees on, in the copy of one member.
+"""The store: one member's copy of the key space that the cluster agrees on.
 
-The store is the state machine of the paper (Raft Figure 1). It knows nothing of Raft: it executes
-one command after the other. It is deterministic, so the same commands lead to the same content on
-every member.
+The store is the paper's state machine (Raft Figure 1). It is unaware of Raft and simply executes
+one command after another. Because it is deterministic, the same commands produce the same contents
+on every member.
 
-    command             etcd_index    content                       event
-    (at first)               0        (empty)
+    command             etcd_index    contents                      event
+    (initially)              0        (empty)
     set /x 1                 1        /x=1 (created 1, modified 1)  set, no previous node
     set /x 2                 2        /x=2 (created 2, modified 2)  set, previous /x=1
     update /x 3              3        /x=3 (created 2, modified 3)  update, previous /x=2
-    delete /y                3        the same                      error 100: Key not found
+    delete /y                3        unchanged                     error 100: Key not found
     delete /x                4        (empty)                       delete, previous /x=3
 
-The `etcd_index` counts successful writes. It is not the Raft index: the log also holds commands
-that failed, reads through the log, changes of members and empty entries.
+`etcd_index` counts successful writes. It differs from the Raft index, because the log also contains
+failed commands, quorum reads, membership changes and empty (no-op) entries.
 
-Every write makes a new tree, adds one event to the history, and raises the index by one. A write
-that creates a key also creates the missing directories on the way to it: they get the same index,
-and have no event of their own.
+Every write creates a new tree, appends one event to the history, and increments the index. A write
+that creates a key also creates any missing parent directories, which get the same index and produce
+no events of their own.
 
-The caller passes all times, in nanoseconds since 1970. `expires_ns` is a deadline: it is part of
-the command, and the same on every member. `now_ns` is the clock of the answering member: it only
-decides how many seconds an answer says are left, and the content never depends on it.
+The caller supplies all times, in nanoseconds since the Unix epoch. `expires_ns` is a deadline. It
+is part of the command, so it is the same on every member. `now_ns` is the time on the responding
+member's clock. It determines only the TTL shown in the response and never affects the contents.
 
 Source: etcd 2.3 store/store.go.
 
-Differs: a key below more than 200 directories is refused, so that a recursive walk can't exhaust
-the stack. etcd accepts any depth.
+Differs: a key with more than 200 path components is rejected, so that a recursive walk cannot
+overflow the stack. etcd accepts any depth.
 
 Next page: `watch`.
 """
@@ -69,14 +69,14 @@ from learnetcd.core.store.tree import (
 )
 
 YEAR_2000_NS = 946_684_800_000_000_000
-"""2000-01-01: a deadline before it is taken for none (etcd 2.3 store/store.go, minExpireTime)."""
+"""2000-01-01. Earlier deadlines mean "never" (etcd 2.3 store/store.go, minExpireTime)."""
 
 Request = ParamSpec("Request")
 Method: TypeAlias = "Callable[Concatenate[Store, Request], Event]"
 
 
 def counted(action: Action) -> Callable[[Method[Request]], Method[Request]]:
-    """Let a method of the store be counted in its statistics."""
+    """Decorate a store method so that its successes and failures are counted."""
 
     def count(method: Method[Request]) -> Method[Request]:
         @wraps(method)
@@ -95,29 +95,29 @@ def counted(action: Action) -> Callable[[Method[Request]], Method[Request]]:
 
 
 class Store:
-    """A tree of nodes, the index that counts their writes, and the last events.
+    """A tree of nodes, an index that counts writes, and a history of recent events.
 
-    Invariants: no node was modified after `etcd_index` or before it was created; no two files were
-    modified at the same index; a write that fails changes nothing but the statistics; the deadlines
-    are those of the nodes in the tree; the last event has the index `etcd_index`.
+    Invariants: no node was modified after `etcd_index` or before it was created; no two files have
+    the same modified index; a failed write changes only the statistics; `deadlines` matches the
+    nodes in the tree; the last event has index `etcd_index`.
     """
 
     __slots__ = ("_checksum", "_count", "deadlines", "etcd_index", "history", "root", "statistics")
 
     def __init__(self, namespaces: Iterable[str] = ()) -> None:
-        """Begin empty, except for `namespaces`: directories that no client can change."""
+        """Create a store with no keys except `namespaces`, which are read-only directories."""
         self.etcd_index = 0
-        """How many writes succeeded so far."""
+        """The number of successful writes so far."""
         self.root = empty_directory(Node(ROOT, None, 0, 0, is_dir=True))
-        """The tree. It never changes: a reference to it is a copy of the key space."""
+        """The tree. It is immutable, so a reference to it serves as a copy of the key space."""
         self.deadlines = Deadlines()
         """The deadlines of all keys."""
         self.history = History()
-        """The last 1000 events."""
+        """The last 1,000 events."""
         self.statistics = Statistics()
         self._count = 0
         self._checksum: int | None = None
-        """The sum of all nodes; None until a digest is wanted."""
+        """The sum of all node checksums, or None until a digest is first requested."""
         for name in namespaces:
             node = Node(child(ROOT, name), None, 0, 0, is_dir=True)
             self.root = with_item(self.root, [name], empty_directory(node))
@@ -127,7 +127,7 @@ class Store:
     def of(
         cls, etcd_index: int, root: Directory, events: Iterable[Event], counters: dict[str, int]
     ) -> Store:
-        """Put a store together from its parts, as they were saved."""
+        """Assemble a store from its saved parts."""
         store = cls()
         store.root = root
         for node in store.nodes():
@@ -142,7 +142,7 @@ class Store:
 
     @counted("get")
     def get(self, path: str, *, recursive: bool = False, now_ns: int = 0) -> Event:
-        """Read a file, or list a directory: what is in it, or with `recursive` all below it."""
+        """Read a file, or list a directory's children (with `recursive`, all its descendants)."""
         item = self._found(clean(path))
         return Event("get", listed(item, now_ns, depth=None if recursive else 1))
 
@@ -159,10 +159,10 @@ class Store:
         refresh: bool = False,
         now_ns: int = 0,
     ) -> Event:
-        """Write a file or make a directory; a file that is there is replaced."""
+        """Write a file or create a directory, replacing any existing file."""
         key = clean(path)
-        # etcd 2.3 store/store.go, Set: it replaces the node, so the created index is new as well.
-        # With `refresh`, too: unlike an update, it keeps the value only.
+        # etcd 2.3 store/store.go, Set: the node is replaced, so it gets a new created index. Unlike
+        # an update, this happens even with `refresh`, which preserves only the value.
         there = self._found(key) if refresh else None
         if there is not None:
             value = node_of(there).value or ""
@@ -179,10 +179,10 @@ class Store:
         expires_ns: int | None = None,
         now_ns: int = 0,
     ) -> Event:
-        """Make a file or a directory that must not be there.
+        """Create a file or directory that must not already exist.
 
-        With `in_order`, make it in the directory `path`, named by its index in 20 digits: so the
-        names are in the order of the making.
+        With `in_order`, create it inside the directory `path` and name it after its index, padded
+        to 20 digits, so that names sort in creation order.
         """
         key = clean(path)
         if in_order:
@@ -199,7 +199,7 @@ class Store:
         refresh: bool = False,
         now_ns: int = 0,
     ) -> Event:
-        """Write a file that must be there, or give a directory another deadline."""
+        """Write to an existing file, or change a directory's deadline."""
         item = self._changeable(clean(path))
         if isinstance(item, Directory) and value:
             raise self._refusal(NOT_A_FILE, item.node.key)
@@ -217,9 +217,9 @@ class Store:
         refresh: bool = False,
         now_ns: int = 0,
     ) -> Event:
-        """Write a file if it has this value and was last modified at this index.
+        """Write a file only if its value is `prev_value` and its modified index is `prev_index`.
 
-        A condition that is empty or 0 is not checked.
+        An empty `prev_value` or a `prev_index` of 0 is not checked.
         """
         item = self._changeable(clean(path))
         self._compare(item, prev_value, prev_index)
@@ -229,7 +229,7 @@ class Store:
     def delete(
         self, path: str, *, is_dir: bool = False, recursive: bool = False, now_ns: int = 0
     ) -> Event:
-        """Remove a file; with `is_dir` an empty directory, with `recursive` one with all in it."""
+        """Remove a file, an empty directory (with `is_dir`) or a subtree (with `recursive`)."""
         item = self._changeable(clean(path))
         if isinstance(item, Directory):
             if not (is_dir or recursive):
@@ -242,15 +242,15 @@ class Store:
     def compare_and_delete(
         self, path: str, *, prev_value: str = "", prev_index: int = 0, now_ns: int = 0
     ) -> Event:
-        """Remove a file if it has this value and was last modified at this index."""
+        """Remove a file only if it matches `prev_value` and `prev_index`."""
         item = self._found(clean(path))
         self._compare(item, prev_value, prev_index)
         return self._remove("compareAndDelete", item, now_ns)
 
     def expire_next(self, cutoff_ns: int, *, now_ns: int = 0) -> Event | None:
-        """Remove the node that expires first, if it does so at `cutoff_ns` or before.
+        """Remove the node with the earliest deadline, if that is at or before `cutoff_ns`.
 
-        When the cluster has agreed that it is `cutoff_ns`, call this until it returns None.
+        Once the cluster has agreed that the time is `cutoff_ns`, call this until it returns None.
         """
         due = self.deadlines.first()
         if due is None or due[0] > cutoff_ns:
@@ -260,7 +260,7 @@ class Store:
         self.statistics.succeeded("expire")
         return self._remove("expire", item, now_ns)
 
-    # -- how a write is done ------------------------------------------------------------------
+    # -- helpers for writes -------------------------------------------------------------------
 
     def _put(
         self,
@@ -272,7 +272,7 @@ class Store:
         refresh: bool,
         now_ns: int,
     ) -> Event:
-        """Put a new node at a key, and make the directories on the way to it."""
+        """Put a new node at `key`, creating any missing parent directories."""
         names = names_in(key)
         there, depth = self._reach(names)
         previous = node_of(there) if depth == len(names) else None
@@ -296,7 +296,7 @@ class Store:
     def _check_place(
         self, action: Action, names: list[str], there: Item, previous: Node | None
     ) -> None:
-        """Refuse a place that can't have this node. `there` is the last node on the way to it."""
+        """Raise if a node cannot be put here. `there` is the deepest existing item on the path."""
         if previous is not None and previous.created_index == 0:
             raise self._refusal(ROOT_READ_ONLY, ROOT)
         if len(names) > MOST_NAMES:
@@ -317,13 +317,13 @@ class Store:
         refresh: bool,
         now_ns: int,
     ) -> Event:
-        """Change a node that is there. It keeps its created index."""
+        """Modify an existing node, preserving its created index."""
         old, index = node_of(item), self.etcd_index + 1
         new_value = old.value if refresh or old.is_dir else value
         changed = replace(old, value=new_value, modified_index=index, expires_ns=expires_ns)
         if isinstance(item, Directory):
-            # etcd 2.3 store/node.go, Write: the index of a directory stays, though the event that
-            # tells of its new deadline shows another one.
+            # etcd 2.3 store/node.go, Write: a directory keeps its modified index, even though the
+            # event that reports its new deadline shows a new one.
             node = replace(old, expires_ns=expires_ns)
             item = Directory(node, item.children)
         else:
@@ -334,24 +334,24 @@ class Store:
         return self._record(Event(action, changed.seen_at(now_ns), old.seen_at(now_ns), refresh))
 
     def _remove(self, action: Action, item: Item, now_ns: int) -> Event:
-        """Take a node out, with all that is in it."""
+        """Remove a node and all its descendants."""
         old = node_of(item)
         self.root = without(self.root, names_in(old.key))
         for node in nodes_in(item):
             self._forget(node)
-        # A removal is the last change of the node: it counts as modified, and has no value.
+        # A removal is the node's final change: the event has a new modified index and no value.
         index = self.etcd_index + 1
         node = Node(old.key, None, old.created_index, index, old.is_dir)
         return self._record(Event(action, node, old.seen_at(now_ns)))
 
     def _record(self, event: Event) -> Event:
-        """Count a write, and keep its event."""
+        """Advance the index and add the write's event to the history."""
         self.etcd_index = event.node.modified_index
         self.history.add(event)
         return event
 
     def _keep(self, node: Node) -> None:
-        """A node came into the tree."""
+        """Update the count, checksum and deadlines for a node that was added."""
         self._count += 1
         if self._checksum is not None:
             self._checksum += checksum_of(node)
@@ -359,17 +359,17 @@ class Store:
             self.deadlines = self.deadlines.with_due((node.expires_ns, node.key))
 
     def _forget(self, node: Node) -> None:
-        """A node is gone from the tree."""
+        """Update the count, checksum and deadlines for a node that was removed."""
         self._count -= 1
         if self._checksum is not None:
             self._checksum -= checksum_of(node)
         if node.expires_ns is not None:
             self.deadlines = self.deadlines.without((node.expires_ns, node.key))
 
-    # -- what is there ------------------------------------------------------------------------
+    # -- lookups ------------------------------------------------------------------------------
 
     def _reach(self, names: list[str]) -> tuple[Item, int]:
-        """Follow names from the root: the last item on the way, and how many names led to it."""
+        """Follow a path from the root. Return the deepest existing item and its depth."""
         item: Item = self.root
         for depth, name in enumerate(names):
             below = item.children.get(name) if isinstance(item, Directory) else None
@@ -379,25 +379,25 @@ class Store:
         return item, len(names)
 
     def _found(self, key: str) -> Item:
-        """The item at a key, or an error if there is none."""
+        """Return the item at `key`, or raise if there is none."""
         names = names_in(key)
         item, depth = self._reach(names)
         if depth == len(names):
             return item
         if isinstance(item, Directory):
-            # The cause is the first part that is missing, not the whole key.
+            # The cause is the path up to the first missing component, not the whole key.
             raise self._refusal(KEY_NOT_FOUND, child(item.node.key, names[depth]))
         raise self._refusal(NOT_A_DIRECTORY, item.key)
 
     def _changeable(self, key: str) -> Item:
-        """The item at a key, or an error if there is none that a client may change."""
+        """Return the item at `key`, or raise if it is missing or read-only."""
         item = self._found(key)
-        if node_of(item).created_index == 0:  # the root and the namespaces: older than any write
+        if node_of(item).created_index == 0:  # the root and the namespaces predate all writes
             raise self._refusal(ROOT_READ_ONLY, ROOT)
         return item
 
     def _compare(self, item: Item, prev_value: str, prev_index: int) -> None:
-        """Refuse unless a file is as the client expects it."""
+        """Raise unless the item is a file that meets the client's conditions."""
         node = node_of(item)
         if isinstance(item, Directory):
             raise self._refusal(NOT_A_FILE, node.key)
@@ -412,10 +412,10 @@ class Store:
     def _refusal(self, code: int, cause: str) -> EtcdError:
         return EtcdError(code, cause, self.etcd_index)
 
-    # -- what watches over it -----------------------------------------------------------------
+    # -- inspection and copying ---------------------------------------------------------------
 
     def nodes(self) -> tuple[Node, ...]:
-        """All nodes but the root, each directory before what is in it, else sorted by name."""
+        """All nodes except the root, with parents before children and siblings in name order."""
         _, *nodes = nodes_in(self.root)
         return tuple(nodes)
 
@@ -426,25 +426,25 @@ class Store:
         return f"Store({len(self)} nodes, etcd_index={self.etcd_index})"
 
     def digest(self) -> str:
-        """Name this content: equal for equal content, on every machine.
+        """Return a fingerprint of the contents that is the same on every machine.
 
-        Each node has a checksum of 128 bits, and the digest is made of their sum. A sum does not
-        depend on the order of its parts, so a write updates it by taking the old node's part out
-        and putting the new one's in, and only the first digest goes through all keys: a server that
-        is never asked for one pays nothing. (Bellare and Micciancio, "A New Paradigm for
-        Collision-free Hashing", 1997. 128 bits do for accidents, which is what we look for; to stop
-        a forger, the sum would have to be much longer.)
+        Each node has a 128-bit checksum, and the digest is derived from their sum. Because addition
+        is commutative, a write can update the sum by subtracting the old node's checksum and adding
+        the new one. Only the first call visits every key, and a server that is never asked for a
+        digest pays nothing. (See Bellare and Micciancio, "A New Paradigm for Collision-free
+        Hashing", 1997. 128 bits are enough to detect accidental divergence, which is our goal;
+        resisting forgery would require a much longer sum.)
 
-        The digest leaves out the events: equal content at the same index comes from the same
-        commands, and these made the same events. It leaves out the seconds that are left, and the
-        statistics, too: they differ between healthy members.
+        The digest excludes events, because equal contents at the same index result from the same
+        commands, which produce the same events. It also excludes TTLs and statistics, which differ
+        between healthy members.
         """
         if self._checksum is None:
             self._checksum = sum(map(checksum_of, self.nodes()))
         return digest_of(self.etcd_index, self._checksum)
 
     def fork(self) -> Store:
-        """Copy it, at the same small price for any number of keys: a tree never changes."""
+        """Return a copy. The tree is immutable, so the cost does not grow with the key count."""
         copy = Store.__new__(Store)
         copy.etcd_index = self.etcd_index
         copy.root = self.root
@@ -456,15 +456,15 @@ class Store:
         return copy
 
 
-@lru_cache(maxsize=64)  # the members of a cluster come to the same content, one after the other
+@lru_cache(maxsize=64)  # a cluster's members reach the same contents in quick succession
 def digest_of(etcd_index: int, checksum: int) -> str:
-    """The digest of a store whose nodes have this sum."""
+    """The digest of a store with this index and this sum of node checksums."""
     return blake2b(f"{etcd_index} {checksum % (1 << 128)}".encode(), digest_size=16).hexdigest()
 
 
 def checksum_of(node: Node) -> int:
-    """Sum up one node in 128 bits."""
-    # The length says where the key ends, so that no two nodes give the same text.
+    """Compute a node's 128-bit checksum."""
+    # The length marks where the key ends, so that different nodes never produce the same text.
     text = f"{node.created_index} {node.modified_index} {len(node.key)} {node.key}{node.value}"
     if node.is_dir or node.expires_ns is not None:
         text = f"{node.is_dir} {node.expires_ns} {text}"

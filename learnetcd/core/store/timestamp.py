@@ -1,12 +1,14 @@
-"""Timestamps: how etcd writes a point in time.
+"""Timestamps: formatting and parsing times as etcd does.
 
     1_795_341_945_599_271_630 nanoseconds since 1970      2026-11-22T10:05:45.59927163Z
 
-That is RFC 3339 in UTC, with as many digits of the second as it needs. Between the number and the
-text lies the calendar: every fourth year is a leap year, of every hundredth only each fourth.
+The format is RFC 3339 in UTC, with no trailing zeros in the fractional seconds. Converting between
+the number and the text requires the Gregorian calendar, in which every fourth year is a leap year,
+except for century years that are not divisible by 400.
 
-The standard library has all this in `datetime`, which also has a clock. The pure packages import no
-module with a clock, so that none can be read by accident; and a calendar is half a page.
+The standard library's `datetime` can do all this, but it also gives access to the clock. The pure
+packages never import such a module, so they cannot read the time by accident, and the calendar
+takes only about twenty lines.
 
 Source: RFC 3339 §5.6; Go's time.RFC3339Nano.
 """
@@ -19,7 +21,7 @@ from learnetcd.core.store.node import SECOND_NS
 
 DAY = 86_400
 NEVER = "0001-01-01T00:00:00Z"
-"""Go's zero time: it stands for "no deadline"."""
+"""Go's zero time, which means that there is no deadline."""
 
 _MONTHS = (31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
 _FORM = re.compile(
@@ -29,7 +31,7 @@ _FORM = re.compile(
 
 
 def written(at_ns: int) -> str:
-    """Write a moment, given in nanoseconds since 1970."""
+    """Format a time given in nanoseconds since the Unix epoch."""
     seconds, fraction_ns = divmod(at_ns, SECOND_NS)
     days, second = divmod(seconds, DAY)
     year, month, day = _date(days + _days_before(1970))
@@ -39,7 +41,7 @@ def written(at_ns: int) -> str:
 
 
 def read(text: str) -> int:
-    """Read a time in any zone; a `ValueError` if the text is no time."""
+    """Parse a timestamp in any time zone. Raises `ValueError` if it is invalid."""
     match = _FORM.fullmatch(text)
     if match is None:
         raise ValueError(f"{text!r} is no time")
@@ -60,8 +62,8 @@ def read(text: str) -> int:
 
 
 def _date(days: int) -> tuple[int, int, int]:
-    """The year, month and day that lies so many days after the first day of the year 1."""
-    year = 1 + days * 400 // _days_before(401)  # at most one off
+    """The year, month and day that fall `days` days after January 1 of year 1."""
+    year = 1 + days * 400 // _days_before(401)  # off by at most one
     year += (_days_before(year + 1) <= days) - (_days_before(year) > days)
     days -= _days_before(year)
     month = 1
@@ -72,7 +74,7 @@ def _date(days: int) -> tuple[int, int, int]:
 
 
 def _days_before(year: int) -> int:
-    """How many days lie between the first day of the year 1 and that of another."""
+    """The number of days from January 1 of year 1 to January 1 of `year`."""
     past = year - 1
     return 365 * past + past // 4 - past // 100 + past // 400
 

@@ -1,18 +1,19 @@
-"""The tree: immutable directories that hold files and directories.
+"""The tree: immutable directories that contain files and other directories.
 
-    /                          a write of /a/b makes a new b, a new /a
-      a                        and a new root; all else is shared
-        b = 1                  between the old tree and the new one
+    /                          writing /a/b creates a new b, a new /a
+      a                        and a new root; the old and new trees
+        b = 1                  share everything else
         c = 2
       d = 3
 
-So a reference to a root is a free copy of the whole key space at one moment. A fork of the store
-uses it, a snapshot that is being saved, and the watch hub, which needs the tree before a write.
+A reference to a root is therefore a free point-in-time copy of the whole key space. Forks of the
+store rely on this, as do snapshots that are being saved, and the watch hub, which needs the tree as
+it was before a write.
 
-A file is its `Node`. A directory is its `Node` with its children, in a `HashTrie`: so one directory
-of 10,000 keys is as good as a hundred with a hundred each.
+A file is represented by its `Node`. A directory is a `Node` plus a `HashTrie` of children, so one
+directory of 10,000 keys performs as well as 100 directories of 100 keys.
 
-Source: etcd 2.3 store/node.go; its tree is changed in place, and copied whole for each snapshot.
+Source: etcd 2.3 store/node.go, which modifies its tree in place and copies it for each snapshot.
 """
 
 from __future__ import annotations
@@ -29,11 +30,11 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True, eq=False)
 class Directory:
-    """A directory with what is in it."""
+    """A directory and its children."""
 
     node: Node
     children: HashTrie[Item]
-    """By name: the last part of the key."""
+    """The children, keyed by the last component of their path."""
 
 
 Item: TypeAlias = Node | Directory
@@ -41,17 +42,17 @@ Item: TypeAlias = Node | Directory
 
 
 def empty_directory(node: Node) -> Directory:
-    """Make a directory with nothing in it."""
+    """Create an empty directory."""
     return Directory(node, HashTrie())
 
 
 def node_of(item: Item) -> Node:
-    """What clients see of it, without its children."""
+    """The item's node as clients see it, without any children."""
     return item.node if isinstance(item, Directory) else item
 
 
 def find(root: Directory, key: str) -> Item | None:
-    """Find what is at a key; None if nothing is there."""
+    """Return the item at `key`, or None if there is none."""
     item: Item | None = root
     for name in names_in(key):
         if not isinstance(item, Directory):
@@ -61,7 +62,7 @@ def find(root: Directory, key: str) -> Item | None:
 
 
 def with_item(directory: Directory, names: list[str], item: Item) -> Directory:
-    """Make the tree in which `item` is where the names lead; its directories must be there."""
+    """Return a new tree with `item` at the path `names`. Its parent directories must exist."""
     name, *rest = names
     if rest:
         child = directory.children.get(name)
@@ -71,7 +72,7 @@ def with_item(directory: Directory, names: list[str], item: Item) -> Directory:
 
 
 def without(directory: Directory, names: list[str]) -> Directory:
-    """Make the tree that lacks what is where the names lead."""
+    """Return a new tree without the item at the path `names`."""
     name, *rest = names
     if not rest:
         return Directory(directory.node, directory.children.without(name))
@@ -81,7 +82,7 @@ def without(directory: Directory, names: list[str]) -> Directory:
 
 
 def nodes_in(item: Item) -> Iterator[Node]:
-    """All nodes of a tree, each directory before what is in it, sorted by key."""
+    """Yield every node in a tree, with parents before children and siblings in name order."""
     yield node_of(item)
     if isinstance(item, Directory):
         for _, child in item.children.items():
@@ -89,10 +90,10 @@ def nodes_in(item: Item) -> Iterator[Node]:
 
 
 def listed(item: Item, now_ns: int, *, depth: int | None) -> Node:
-    """What a client is shown: a directory with what is in it, `depth` levels down; None for all.
+    """Return an item as a client sees it, with `depth` levels of children (None for all).
 
-    Differs: a directory is always listed in the order of its keys. etcd sorts only with
-    `sorted=true`, and answers in random order without it.
+    Differs: a directory listing is always sorted by key. etcd sorts it only with `sorted=true`, and
+    otherwise returns the keys in random order.
     """
     node = node_of(item).seen_at(now_ns)
     if not isinstance(item, Directory) or depth == 0:

@@ -1,8 +1,8 @@
-r"""A hash trie: an immutable dictionary, whose changed copy shares nearly all with the old one.
+r"""A hash trie: an immutable dictionary whose versions share most of their structure.
 
-Every frame of time travel, and every snapshot, keeps the whole store as it was. Copying 10,000
-keys for each would cost more than all the rest. So a write leaves the old dictionary as it is and
-makes a new one, which shares with it all but the path to the changed key:
+Every time-travel frame and every snapshot retains the whole store as it was, and copying 10,000
+keys for each would dominate the running time. Instead, a write leaves the old dictionary intact and
+creates a new one that shares everything except the path to the changed key:
 
     before      root                 after      root'
                / | \                           / | \
@@ -10,15 +10,15 @@ makes a new one, which shares with it all but the path to the changed key:
                 / \                             / \
               b1   b2                         b1   b2'       b1 is shared
 
-A key's place is found by its checksum: the last five bits choose one of 32 branches, the five
-before them one of the 32 below, until a leaf is reached. A leaf is a small dict; when it outgrows
-32 keys it becomes a branch. So 10,000 keys lie two branches deep, and a write copies two tuples and
-a dict.
+A key's position is determined by its hash. The lowest five bits select one of 32 branches, the next
+five select one of the 32 below that, and so on down to a leaf. A leaf is a small dict, which is
+split into a branch when it exceeds 32 keys. With 10,000 keys the trie is two branches deep, so a
+write copies two tuples and one dict.
 
 The idea is from Phil Bagwell, "Ideal Hash Trees" (2001).
 
-Left out: his bitmaps, which save the room of empty branches, and growing together again: a store
-that was large once keeps its branches when its keys are gone.
+Left out: Bagwell's bitmaps, which save the space taken by empty branches, and merging. A trie that
+was once large keeps its branches after its keys are deleted.
 """
 
 from __future__ import annotations
@@ -34,27 +34,27 @@ BRANCHES = 1 << BITS
 MASK = BRANCHES - 1
 LEAF_KEYS = 32
 DEEPEST = 6
-"""Six times five bits: then the checksum is used up, and a leaf may be as large as it must."""
+"""Six levels of five bits use up the hash, so a leaf at this depth can grow without limit."""
 
 Leaf: TypeAlias = dict[str, Value]
-# A tree is a leaf, or a branch: a tuple of 32 smaller trees.
+# A tree is either a leaf or a branch, which is a tuple of 32 subtrees.
 Tree: TypeAlias = "dict[str, Value] | tuple[Tree[Value], ...]"
 
 
 class HashTrie(Generic[Value]):
-    """A dictionary from strings to values. `with_item` and `without` make another one."""
+    """An immutable dictionary with string keys. `with_item` and `without` return new ones."""
 
     __slots__ = ("_root", "count")
 
     def __init__(self, root: Tree[Value] | None = None, count: int = 0) -> None:
-        """Begin empty."""
+        """Create a trie, empty by default."""
         self._root: Tree[Value] = {} if root is None else root
         self.count = count
 
     def get(self, key: str) -> Value | None:
-        """Find the value of `key`, or None."""
+        """Return the value of `key`, or None."""
         tree = self._root
-        if isinstance(tree, tuple):  # the few keys of a small directory need no place
+        if isinstance(tree, tuple):  # a small directory is a single leaf and needs no hash
             place = place_of(key)
             while isinstance(tree, tuple):
                 tree = tree[place & MASK]
@@ -62,21 +62,21 @@ class HashTrie(Generic[Value]):
         return tree.get(key)
 
     def with_item(self, key: str, value: Value) -> HashTrie[Value]:
-        """Make the dictionary in which `key` has this value."""
+        """Return a copy in which `key` has this value."""
         count = self.count if self.get(key) is not None else self.count + 1
         return HashTrie(_with_item(self._root, place_of(key), 0, key, value), count)
 
     def without(self, key: str) -> HashTrie[Value]:
-        """Make the dictionary that lacks `key`, which must be there."""
+        """Return a copy without `key`, which must be present."""
         return HashTrie(_without(self._root, place_of(key), key), self.count - 1)
 
     def items(self) -> list[tuple[str, Value]]:
-        """All items, sorted by key: the order does not depend on their places in the trie."""
+        """All items, sorted by key so that the order is independent of the trie's layout."""
         return sorted(_items(self._root), key=lambda item: item[0])
 
 
 def place_of(key: str) -> int:
-    """Say where a key lies: the same on every machine, unlike Python's own hash of a string."""
+    """Hash a key. Unlike Python's built-in `hash`, the result is the same on every machine."""
     return crc32(key.encode("utf-8", "surrogatepass"))
 
 
@@ -90,7 +90,7 @@ def _with_item(tree: Tree[Value], place: int, depth: int, key: str, value: Value
 
 
 def _split(leaf: Leaf[Value], depth: int) -> Tree[Value]:
-    """Turn a full leaf into a branch, each key going where its next five bits say."""
+    """Split a full leaf into a branch, distributing keys by the next five bits of their hash."""
     branch: list[Leaf[Value]] = [{} for _ in range(BRANCHES)]
     for key, value in leaf.items():
         branch[(place_of(key) >> (BITS * depth)) & MASK][key] = value

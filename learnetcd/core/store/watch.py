@@ -1,27 +1,28 @@
-"""The watch hub: the watchers of one member, and which of them hear of an event.
+"""The watch hub: tracks a member's watchers and decides which to notify of each event.
 
-The store is the same on every member, but each member has its own watchers. So the hub is no part
-of the store. It gets every event, and returns a notice for each watcher of it:
+The store is identical on every member, but each member has its own watchers, so the hub is separate
+from the store. It receives every event and returns a notice for each matching watcher:
 
     hub.watch(7, store, "/queue", recursive=True)      nothing yet: watcher 7 waits
     before = store.root
     event = store.set("/queue/job", "mow")
-    hub.notify(event, before)                          [Notice(7, event)]; and 7 is gone
+    hub.notify(event, before)                          [Notice(7, event)]; 7 is removed
 
-Four kinds of event are told to a watcher of a key:
+Four rules determine which of a key's watchers are notified:
 
-    at the key itself                            all watchers of the key
-    below it, no name on the way hidden          the recursive ones
-    above it: its directory is removed           all, if the key was there (so: the tree before)
-    any of these before its since_index          none: it asked for later events
+    an event on the key itself                   all of them
+    below the key, with no hidden component      the recursive ones
+    the removal of an ancestor directory         all, if the key existed (hence `before`)
+    any of these before a watcher's since_index  not that watcher: it asked for later events
 
-A plain watcher gets one event and is forgotten; a *stream* gets every event. A watcher that asks
-for an index in the past gets its event from the history at once, and never waits here.
+An ordinary watcher is removed after its first event, whereas a *stream* receives every event. If
+the history already contains a matching event, the watch returns it immediately and never waits in
+the hub.
 
 Source: etcd 2.3 store/watcher_hub.go, store/watcher.go.
 
-Left out: the channel of 100 events between hub and client, and dropping a watcher whose channel is
-full. The server decides how much it holds for a slow client.
+Left out: the 100-event channel between the hub and the client, and dropping a watcher whose channel
+is full. The server decides how much to buffer for a slow client.
 
 Next page: `core.member.inputs`.
 """
@@ -42,61 +43,61 @@ if TYPE_CHECKING:
 
 @fast_dataclass(frozen=True, slots=True)
 class Watcher:
-    """A client that waits for events of a key."""
+    """A client that is waiting for events on a key."""
 
     id: int
-    """Chosen by the caller, for the notices."""
+    """Chosen by the caller to identify the watcher in notices."""
 
     key: str
 
     recursive: bool
-    """Whether events below the key are wanted too."""
+    """Whether to include events on keys below this one."""
 
     stream: bool
-    """Whether it stays when it was told of an event."""
+    """Whether the watcher stays registered after it receives an event."""
 
     since_index: int
-    """Events with a lower index are not wanted."""
+    """Events with a lower index are ignored."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Notice:
-    """A watcher is to be told of an event."""
+    """An event to be delivered to a watcher."""
 
     watcher_id: int
     event: Event
 
 
 class WatcherHub:
-    """All watchers of one member."""
+    """All of one member's watchers."""
 
     __slots__ = ("_keys", "_watchers")
 
     def __init__(self) -> None:
-        """Begin without watchers."""
+        """Create a hub with no watchers."""
         self._watchers: dict[str, dict[int, Watcher]] = {}
-        """By key and id, in the order of asking."""
+        """The watchers by key and then by ID, in registration order."""
         self._keys: dict[int, str] = {}
-        """What each of them watches."""
+        """The watched key for each watcher ID."""
 
     def __len__(self) -> int:
         return len(self._keys)
 
     def __iter__(self) -> Iterator[Watcher]:
-        """All of them, in the order of asking."""
+        """Iterate over the watchers in registration order."""
         return (self._watchers[key][watcher_id] for watcher_id, key in self._keys.items())
 
     def __contains__(self, watcher_id: object) -> bool:
         return watcher_id in self._keys
 
     def fork(self) -> WatcherHub:
-        """Copy it, for time travel."""
+        """Return an independent copy, for time travel."""
         copy = WatcherHub.__new__(WatcherHub)
         copy._watchers = {key: here.copy() for key, here in self._watchers.items()}
         copy._keys = self._keys.copy()
         return copy
 
-    # -- coming and going ---------------------------------------------------------------------
+    # -- adding and removing watchers ---------------------------------------------------------
 
     def watch(
         self,
@@ -108,10 +109,11 @@ class WatcherHub:
         stream: bool = False,
         since_index: int = 0,
     ) -> Notice | None:
-        """Add a watcher of a key, from `since_index` on, or from now on if it is 0.
+        """Watch a key starting at `since_index`, or at the next write if that is 0.
 
-        The key need not exist. If the history has such an event, return its notice and add no
-        watcher, not even for a stream: a stream from the past is one event long, in etcd too.
+        The key need not exist. If the history contains a matching event, return its notice without
+        registering a watcher. This applies even to streams: as in etcd, a stream that starts with a
+        past event delivers only that event.
         """
         assert watcher_id not in self._keys, f"watcher {watcher_id} waits already"
         key = clean(path)
@@ -125,23 +127,23 @@ class WatcherHub:
         return None
 
     def cancel(self, watcher_id: int) -> None:
-        """Forget a watcher that went away, or that has had its one event."""
+        """Remove a watcher that has disconnected or has received its one event."""
         key = self._keys.pop(watcher_id, None)
         if key is not None:
             del self._watchers[key][watcher_id]
             if not self._watchers[key]:
                 del self._watchers[key]
 
-    # -- telling ------------------------------------------------------------------------------
+    # -- notifying watchers -------------------------------------------------------------------
 
     def notify(self, event: Event, before: Directory) -> list[Notice]:
-        """A notice for each watcher of an event that has just happened to the tree `before`."""
+        """Return a notice for each matching watcher. `before` is the tree before the event."""
         if event.is_refresh or not self._keys:
             return []
         key = event.node.key
         notices: list[Notice] = []
-        # etcd notifies of a removal once for each removed node, and once as of any other event. So
-        # a stream gets the removal of its own key twice.
+        # etcd reports a removal once for each removed node, and again as it does any other event. A
+        # stream therefore receives the removal of its own key twice.
         for gone in self._watched_and_gone(event, before):
             notices += self._tell(gone, event, all_of_them=True)
         for watched in on_the_way_to(key):
@@ -150,7 +152,7 @@ class WatcherHub:
         return notices
 
     def _watched_and_gone(self, event: Event, before: Directory) -> list[str]:
-        """The watched keys that an event took away, what was in a directory before itself."""
+        """The watched keys that an event removed, with children before their parents."""
         key = event.node.key
         if event.removed_directory:
             watched = [one for one in self._watchers if one == key or is_below(one, key)]
@@ -158,7 +160,7 @@ class WatcherHub:
         return [key] if event.is_removal else []
 
     def _tell(self, key: str, event: Event, *, all_of_them: bool) -> list[Notice]:
-        """Notices for the watchers at a key: for all of them, or for the recursive ones."""
+        """Notify the watchers of `key`: either all of them or only the recursive ones."""
         notified = [
             watcher
             for watcher in self._watchers.get(key, {}).values()
@@ -172,7 +174,7 @@ class WatcherHub:
 
 
 def on_the_way_to(key: str) -> list[str]:
-    """The root, the directories on the way to a key, and the key: `/`, `/a`, `/a/b`."""
+    """The root, each of a key's other ancestors, and the key itself: `/`, `/a`, `/a/b`."""
     keys = [ROOT]
     for name in names_in(key):
         keys.append(child(keys[-1], name))
