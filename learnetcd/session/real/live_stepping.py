@@ -39,8 +39,11 @@ from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.live_recorder import decision_of
 from learnetcd.simulator.words import request_text
 
-CLUSTER_TURNS = 50
-"""After a step has admitted requests, later ones wait for at most this many messages and timers."""
+MAX_ADMITTED = 8
+"""Steps admit at most this many requests before the messages in flight get their turn."""
+
+MAX_CLUSTER_STEPS = 50
+"""The turn of a cluster that never becomes idle ends after this many messages and timers."""
 
 
 class LiveStepping(ForwardOnlySession):
@@ -53,10 +56,10 @@ class LiveStepping(ForwardOnlySession):
     """The requests that wait at the gates, each with its member, in order of arrival."""
     _trouble: str
     """An error that occurred between two actions; the next action raises it."""
-    _batch: frozenset[int] = frozenset()
-    """The requests that were waiting when the first of them was admitted."""
-    _cluster_turns = 0
-    """How many more messages and timers go before the next batch of requests."""
+    _admitted: tuple[tuple[int, Request], ...] = ()
+    """The client requests admitted since the cluster was last idle, with their members."""
+    _cluster_steps = 0
+    """The messages and timers since the first of those."""
 
     @locked
     def choices(self) -> tuple[Choice, ...]:
@@ -89,25 +92,28 @@ class LiveStepping(ForwardOnlySession):
     def _admissible(self) -> list[tuple[int, RequestSubmitted]]:
         """The waiting requests that the next step may admit.
 
-        Clients and the cluster take turns, so that a client that polls cannot starve the cluster.
+        A client that polls must not starve the cluster. So a repeated request, or one too many,
+        waits until the messages in flight have arrived.
         """
         door = self._door()
-        if self._cluster_turns and self._world.next_decision() is not None:
-            return [(member, one) for member, one in door if one.request_id in self._batch]
-        return door
+        if self._world.next_decision() is None:
+            return door
+        if len(self._admitted) >= MAX_ADMITTED:
+            return []
+        return [(at, one) for at, one in door if (at, one.request) not in self._admitted]
 
     def _count_turn(self, decision: Decision) -> None:
-        """Start a batch at an admitted request, and end the cluster's turn once it is idle."""
-        waiting = frozenset(
-            one.request_id for _, one in self._door() if not isinstance(one.request, ClusterRequest)
-        )
-        if isinstance(decision, Submit) and decision.request_id in waiting - self._batch:
-            self._batch, self._cluster_turns = waiting, CLUSTER_TURNS
-        elif isinstance(decision, Deliver | Drop | FireTimer) and self._cluster_turns:
+        """Note an admitted request, or a step of the cluster's turn."""
+        if isinstance(decision, Submit) and not isinstance(decision.request, ClusterRequest):
+            if any(one.request_id == decision.request_id for _, one in self._at_the_door):
+                self._admitted += ((decision.member, decision.request),)
+        elif isinstance(decision, Deliver | Drop | FireTimer) and self._admitted:
             world = self._world
             is_busy = any(not packet.held for packet in world.packets())
             is_busy |= world_queries.local_work(world, list(world.member_ids)) is not None
-            self._cluster_turns = self._cluster_turns - 1 if is_busy else 0
+            self._cluster_steps += 1
+            if not is_busy or self._cluster_steps >= MAX_CLUSTER_STEPS:
+                self._admitted, self._cluster_steps = (), 0
 
     # -- going on -------------------------------------------------------------------------------
 
