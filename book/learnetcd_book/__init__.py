@@ -10,6 +10,6 @@ Pages, in reading order: `command`, `chapter_page` (a chapter of the lessons as 
 `registers` (the lists of words, rules, trace events and claims), `api_reference`, `frames` (the
 recorded runs that a reader steps through in the page), `conf` (Sphinx's settings).
 
-`site` adds Python to the pages: `scene_pages`, `python_runtime`, `notebook_lab`; and what runs in
-the browser: `in_page`, `work_in_page`, `no_sockets`.
+`site` adds Python to the pages: `scene_pages`, `python_runtime`, `code_editor`, `notebook_lab`;
+and what runs in the browser: `in_page`, `work_in_page`, `no_sockets`.
 """

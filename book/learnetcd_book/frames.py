@@ -135,10 +135,10 @@ def packed(run: dict[str, object]) -> str:
     return base64.b64encode(zlib.compress(plain.encode(), 9)).decode()
 
 
-def fold(name: str) -> str:
+def fold(name: str, *, is_open: bool = False) -> str:
     """A part of a page that unfolds to the stepper of the run `name`."""
     summary = f"<summary>Step through <code>{name}</code> here</summary>"
-    return f'<details class="frames" data-run="{name}">{summary}</details>'
+    return f'<details class="frames" data-run="{name}"{" open" * is_open}>{summary}</details>'
 
 
 def stage(name: str, invitation: str = "") -> str:

@@ -47,21 +47,25 @@ def add_to(folder: Path, pyodide: Path | None = None) -> None:
 
 def fetched(folder: Path) -> Path:
     """Pyodide's files, by npm."""
-    npm = shutil.which("npm")
-    if npm is None:
+    if shutil.which("npm") is None:
         raise UserError(
             "This needs npm, which fetches Python for web pages: install it, or name a folder with "
             f"the files of Pyodide {PYODIDE}: --pyodide FOLDER"
         )
+    with tarfile.open(npm_pack(f"pyodide@{PYODIDE}", folder)) as packed:
+        packed.extractall(folder, filter="data")
+    return folder / "package"
+
+
+def npm_pack(package: str, folder: Path) -> Path:
+    """Download the archive of an npm package into a folder."""
     done = subprocess.run(
-        [npm, "pack", "--silent", f"pyodide@{PYODIDE}"],
+        [shutil.which("npm") or "npm", "pack", "--silent", package],
         cwd=folder, capture_output=True, text=True, check=False,
     )  # fmt: skip
     if done.returncode:
-        raise UserError(f"npm could not fetch pyodide {PYODIDE}: {done.stderr.strip()}")
-    with tarfile.open(folder / done.stdout.strip().splitlines()[-1]) as packed:
-        packed.extractall(folder, filter="data")
-    return folder / "package"
+        raise UserError(f"npm could not fetch {package.replace('@', ' ')}: {done.stderr.strip()}")
+    return folder / done.stdout.strip().splitlines()[-1]
 
 
 def copy_runtime(pyodide: Path, folder: Path) -> None:

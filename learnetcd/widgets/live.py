@@ -16,13 +16,21 @@ free. The end of the kernel ends all members.
 from __future__ import annotations
 
 import atexit
+import re
 import time
+import warnings
+from importlib import metadata
 from pathlib import Path
 
 from learnetcd.session.real.live import LiveSession
 from learnetcd.session.session import Session
 from learnetcd.widgets.cluster import Cluster
 from learnetcd.widgets.cluster_methods import refuse_unless_whole
+
+FROZEN = (
+    "JupyterLab 4.7 and later do not update a widget while a cell runs. Send requests to these "
+    "members from a terminal instead of a cell, or install 'jupyterlab<4.7'."
+)
 
 
 class LiveCluster(Cluster):
@@ -39,6 +47,8 @@ class LiveCluster(Cluster):
         """Start members in a folder, or in one that goes away at the end; wait for a leader."""
         refuse_unless_whole(members, seed)
         end_those_of_this_cell()
+        if this_cell()[0] and freezes_while_a_cell_runs():
+            warnings.warn(FROZEN, stacklevel=2)
         wall_ms = time.time_ns() // 1_000_000
         seed = wall_ms if seed is None else seed
         self._live = LiveSession(members, folder, seed=seed, profile=profile, wall_ms=wall_ms)
@@ -64,6 +74,15 @@ class LiveCluster(Cluster):
         if hasattr(self, "_live"):
             self._live.close()
             super().close()
+
+
+def freezes_while_a_cell_runs() -> bool:
+    """Whether the installed JupyterLab holds back a widget's updates until the kernel is idle."""
+    try:
+        version = metadata.version("jupyterlab")
+    except metadata.PackageNotFoundError:
+        return False
+    return tuple(map(int, re.findall(r"\d+", version)[:2])) >= (4, 7)
 
 
 # --- the clusters of a cell -----------------------------------------------------------------------

@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from learnetcd.session.stage import Stage, to_json
@@ -22,7 +23,7 @@ def script_of(stage: Stage, reach: int | None = None) -> dict[str, Any]:
     beats[view.number - first] = view.beat  # the session may be in the middle of this beat
     has_entries = any(beat.after.last_index for beat in beats)
     return {
-        "title": view.title,
+        "title": heading(view.title),
         "layers": sorted({*view.layers, *(["logs"] if has_entries else [])}),
         "stops": to_json(view.stops),
         "number": view.number,
@@ -38,7 +39,7 @@ def script_since(stage: Stage, step: int, most: int) -> dict[str, Any]:
     missed = sum(stop.step > step for stop in view.stops[: view.number])
     beats = (*stage.beats(view.number - min(missed, most), view.number - 1), view.beat)
     return {
-        "title": view.title,
+        "title": heading(view.title),
         "layers": view.layers,
         "stops": [{"step": beat.last, "label": ""} for beat in beats],
         "number": len(beats) - 1,
@@ -63,3 +64,8 @@ def recorded_script(stage: Stage, most: int, first_step: int, last_step: int) ->
         "number": 0,
         "first": 0,
     }
+
+
+def heading(title: str) -> str:
+    """A chapter's scene has only a name: `yes-to-everybody` becomes `Yes to everybody`."""
+    return re.sub("[-_]", " ", title).capitalize() if re.fullmatch("[a-z0-9_-]+", title) else title

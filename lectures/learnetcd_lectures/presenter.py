@@ -106,9 +106,9 @@ class Presenter(Application):
     def on_mount(self) -> None:
         """Begin, and look at the answers of the room once a second."""
         super().on_mount()
+        self.presentation.room.on_key = lambda key: self.call_later(self.take_key, key, None)
         self.note()
         self.set_interval(1.0, self.count)
-        self.presentation.room.on_key = lambda key: self.call_later(self.take_key, key, None)
 
     def draw(self) -> None:
         """Draw the screen, and show the class the same cluster: also while it runs."""

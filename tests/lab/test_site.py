@@ -8,15 +8,19 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from learnetcd.verification.bench import site as bench
-from learnetcd_book import frames, notebook_lab, python_runtime
+from learnetcd_book import code_editor, frames, notebook_lab, python_runtime
 from learnetcd_book.chapter_page import work_here
 from learnetcd_book.scene_pages import LINKED
 from learnetcd_lessons.content.chapter import exercise_by_id
 from tests.lab.conftest import WRONG, notebook, strangers
 from tests.lab.pages import write_pages
+from tests.lab.test_lab import photograph
 
 PYTHON_MS = 120_000
 """Python's start takes some seconds, and more on a busy machine."""
+
+GET_TEXT = "node => ace.edit(node).getValue()"
+SET_TEXT = "(node, text) => { ace.edit(node).setValue(text) }"
 
 
 @pytest.fixture(scope="module")
@@ -32,6 +36,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     }
     write_pages(folder, bodies, has_python=True)
     python_runtime.add_to(folder / "_static" / "python")
+    code_editor.add_to(folder / "_static" / "editor")
     cells = [
         "from learnetcd.widgets import Cluster\n\nCluster(3)",
         'from learnetcd.cli import main\n\nmain(["check", "swarm", "--seeds", "1"])',
@@ -97,17 +102,19 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
 
     # The reader's code is judged as in the terminal, and is still there at the next visit.
     page.get_by_text("Write exercise 3.3 here").click()
-    editor, verdict = page.locator("textarea"), page.locator("[data-writes] > [role=status]")
+    editor, verdict = page.locator(".ace_editor"), page.locator("[data-writes] > [role=status]")
     expect(editor).to_be_visible(timeout=PYTHON_MS)
-    stub = editor.input_value()
+    expect(editor.locator(".ace_keyword").first).to_be_attached(timeout=PYTHON_MS)
+    stub = editor.evaluate(GET_TEXT)
     check = page.get_by_role("button", name="Check")
-    editor.fill(stub.replace("raise NotImplementedError", "return True"))
+    editor.evaluate(SET_TEXT, stub.replace("raise NotImplementedError", "return True"))
     check.click()
     expect(verdict).to_contain_text("Not yet: After message", timeout=PYTHON_MS)
     expect(page.locator("[data-writes] .le-stage .member").first).to_be_visible(timeout=PYTHON_MS)
+    photograph(page, "failed exercise")
     chapter, exercise = exercise_by_id("3.3")
     solution = chapter.text(f"{exercise.name}/solution.py")
-    editor.fill(solution)
+    editor.evaluate(SET_TEXT, solution)
     check.click()
     expect(verdict).to_contain_text("Done", timeout=PYTHON_MS)
 
@@ -117,7 +124,8 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     page.wait_for_timeout(1000)  # the browser writes the files a moment later
     page.reload()
     page.get_by_text("Write exercise 3.3 here").click()
-    expect(editor).to_have_value(solution, timeout=PYTHON_MS)
+    expect(editor).to_be_visible(timeout=PYTHON_MS)
+    assert editor.evaluate(GET_TEXT) == solution
 
     # The link opens the very run, at the same step.
     page.goto(link)

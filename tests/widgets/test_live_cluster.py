@@ -1,9 +1,13 @@
 """Real members in a notebook: who asks them waits for a step, and no port is left."""
 
 import socket
+from importlib import metadata
+
+import pytest
 
 from learnetcd.widgets import LiveCluster
 from learnetcd.widgets import live as page
+from learnetcd.widgets.live import freezes_while_a_cell_runs
 from tests.session.live import Curl, choose_ports, go_until, wait_for
 
 
@@ -42,3 +46,13 @@ def test_a_cell_that_is_run_again_leaves_no_port(tmp_path, monkeypatch):
     assert is_open(second.urls[0])
     page.end_all()
     assert not is_open(second.urls[0])
+
+
+@pytest.mark.parametrize(
+    ("version", "freezes"), [("4.6.7", False), ("4.7.0", True), ("4.10a1", True)]
+)
+def test_jupyterlab_4_7_and_later_get_a_warning(
+    monkeypatch: pytest.MonkeyPatch, version: str, freezes: bool
+):
+    monkeypatch.setattr(metadata, "version", lambda name: version)
+    assert freezes_while_a_cell_runs() is freezes

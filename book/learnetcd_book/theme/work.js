@@ -19,15 +19,47 @@ function withLinks(text) {
   return said;
 }
 
+let aceLoaded;
+
+// The editor: Ace if the site has it (`code_editor.py`), and otherwise a text area.
+async function makeEditor(label, isPython) {
+  aceLoaded ??= new Promise((resolve) => {
+    document.head.append(element("script", { src: new URL("editor/ace.js", here), onload: resolve, onerror: resolve }));
+  });
+  await aceLoaded;
+  if (!window.ace) {
+    const area = element("textarea", { spellcheck: false, wrap: "off", rows: 20, ariaLabel: label });
+    area.addEventListener("keydown", (event) => {
+      if (event.key !== "Enter") return;
+      const line = area.value.slice(0, area.selectionStart).split("\n").at(-1);
+      const blanks = line.match(/^ */)[0] + (line.trimEnd().endsWith(":") ? "    " : "");
+      event.preventDefault();
+      area.setRangeText(`\n${blanks}`, area.selectionStart, area.selectionEnd, "end");
+    });
+    return { element: area, get: () => area.value, set: (text) => (area.value = text) };
+  }
+  ace.config.set("basePath", new URL("editor", here).href);
+  const { theme } = document.body.dataset;
+  const isDark = theme === "dark" || (theme !== "light" && matchMedia("(prefers-color-scheme: dark)").matches);
+  const editor = ace.edit(element("div", { className: "editor" }), {
+    mode: isPython ? "ace/mode/python" : "ace/mode/text",
+    theme: isDark ? "ace/theme/github_dark" : "ace/theme/textmate",
+    fontSize: 14, minLines: 8, maxLines: 40, showPrintMargin: false, useWorker: false,
+    enableKeyboardAccessibility: true, // Escape leaves the editor, so Tab can indent
+    textInputAriaLabel: label,
+  });
+  return { element: editor.container, get: () => editor.getValue(), set: (text) => editor.setValue(text, -1) };
+}
+
 async function writeHere(details) {
   const exercise = details.dataset.writes;
   const reply = element("div", { role: "status" }, element("p", {}, "Python starts in this page. This takes some seconds."));
   details.append(reply);
-  const editor = element("textarea", { spellcheck: false, wrap: "off", ariaLabel: `Your code for exercise ${exercise}` });
+  let editor;
   const failure = element("div");
-  const take = ({ text }) => {
-    editor.value = text;
-    editor.rows = Math.min(40, text.split("\n").length + 2);
+  const take = async ({ text }) => {
+    editor ??= await makeEditor(`Your code for exercise ${exercise}`, /^(def|class) /m.test(text));
+    editor.set(text);
   };
   const say = ({ done, said, printed, run }) => {
     reply.replaceChildren(withLinks(done === undefined ? said : `${done ? "Done" : "Not yet"}: ${said}`));
@@ -49,22 +81,15 @@ async function writeHere(details) {
     return made;
   };
   try {
-    take(await ask({ exercise }));
+    await take(await ask({ exercise }));
   } catch ({ message }) {
     return say({ said: message });
   }
   reply.replaceChildren();
-  const check = async () => say(await ask({ exercise, text: editor.value }, LONGEST_MS));
+  const check = async () => say(await ask({ exercise, text: editor.get() }, LONGEST_MS));
   const hint = async () => say(await ask({ exercise, wants: "hint" }));
   const reset = async () => take(await ask({ exercise, wants: "reset" }));
-  details.append(editor, button("Check", check), button("Hint", hint), button("Begin again", reset), reply, failure);
-  editor.addEventListener("keydown", (event) => {
-    if (event.key !== "Enter") return;
-    const line = editor.value.slice(0, editor.selectionStart).split("\n").at(-1);
-    const blanks = line.match(/^ */)[0] + (line.trimEnd().endsWith(":") ? "    " : "");
-    event.preventDefault();
-    editor.setRangeText(`\n${blanks}`, editor.selectionStart, editor.selectionEnd, "end");
-  });
+  details.append(editor.element, button("Check", check), button("Hint", hint), button("Begin again", reset), reply, failure);
 }
 
 document.body.classList.add("has-python");

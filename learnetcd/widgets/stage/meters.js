@@ -1,7 +1,7 @@
 // Meters: one slot for each member, and a mark at the majority. Votes and acknowledgements fill the
 // same meter, because an election and a commit need the same majority.
 
-import { frameOf, LAND_MS, nameOf, progress, sameMeter } from "./schedule.js";
+import { find, frameOf, LAND_MS, nameOf, progress, sameMeter } from "./schedule.js";
 import { between, fitted, line, place, rectangle, shape, text } from "./shapes.js";
 
 const FULL = 78;
@@ -85,9 +85,10 @@ function draw(moment, meter, top, room) {
   const counted = [...meter.yes, ...meter.no].every((id) => landed(id) === 1) ? meter : (before ?? meter);
   const owner = meter.owner && meter.kind === "votes" ? `${nameOf(beat.after, meter.owner)} has ` : "";
   const words = owner + counted.text;
+  const entry = find(beat.after, meter.owner)?.log.find((tile) => tile.index === meter.index);
   const subject = owner
     ? `Votes for ${nameOf(beat.after, meter.owner)}`
-    : `${meter.text.split(" is on ")[0]} copies`;
+    : `Copies of ${entry?.text ?? "the entry"}`;
   const mark = start + meter.needed * pitch + 5;
   const look = `meter ${meter.owner ? meter.kind : "unused"}${counted.reached ? " reached" : ""}`;
   return shape("g", { key: `${meter.kind} ${meter.owner}`, class: look }, [
