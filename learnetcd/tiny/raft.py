@@ -175,7 +175,7 @@ class Raft:
         for record in saved:
             self.load(record)
 
-        # These start afresh.
+        # These are lost in a crash.
         self.role: Literal["follower", "candidate", "leader"] = "follower"
         self.leader = ""
         self.commit_index = self.log.snapshot.index

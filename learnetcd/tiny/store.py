@@ -109,7 +109,7 @@ class Store:
         return Event(action, index, Node(key, None, previous.created_index, index), previous)
 
     def compare(self, request: Request) -> Node:
-        """Return the key's current version, provided it is the one that the request expects."""
+        """Return the key's current version, provided it meets the request's conditions."""
         node = self.get(request.key).node
         mismatches = []
         if request.previous_value and request.previous_value != node.value:
