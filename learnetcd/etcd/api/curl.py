@@ -49,4 +49,4 @@ def escaped(path: str) -> str:
 
 def is_argument(word: str) -> bool:
     """Whether a word survives being copied into a shell: it is valid UTF-8 without a NUL."""
-    return not any(one == "\0" or "\ud800" <= one <= "\udfff" for one in word)
+    return not any(ord(one) == 0 or 0xD800 <= ord(one) <= 0xDFFF for one in word)

@@ -1,0 +1,33 @@
+"""An observer's copy of an election queue."""
+
+from learnetcd.core.wire.rpcpb.values import Event, EventType, KeyValue
+from learnetcd.etcd.v3.lock_queue import Candidates
+
+
+def put(key, value, revision):
+    return Event(EventType.PUT, KeyValue(key, mod_revision=revision, value=value))
+
+
+def delete(key, revision):
+    return Event(EventType.DELETE, KeyValue(key, mod_revision=revision))
+
+
+def observed(*events):
+    return [(revision, kv.value) for revision, kv in Candidates(()).follow(events)]
+
+
+def test_only_the_leaders_values_are_observed_and_all_of_them():
+    assert observed(
+        put(b"e/b", b"1", 2),
+        put(b"e/a", b"waits", 3),
+        put(b"e/b", b"2", 4),
+        put(b"e/b", b"2", 5),
+        put(b"e/a", b"next", 6),
+        delete(b"e/b", 7),
+        delete(b"e/a", 8),
+    ) == [(2, b"1"), (4, b"2"), (5, b"2"), (7, b"next")]
+
+
+def test_a_candidate_that_is_deleted_together_with_the_leader_never_led():
+    joins = [put(b"e/%d" % number, b"%d" % number, number) for number in (2, 3, 4)]
+    assert observed(*joins, delete(b"e/2", 5), delete(b"e/3", 5)) == [(2, b"2"), (5, b"4")]
