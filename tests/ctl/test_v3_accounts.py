@@ -8,7 +8,9 @@ from urllib.request import Request
 import pytest
 
 from tests.certificates import SecureCluster, pki
+from tests.conformance.clusters import wait_until
 from tests.ctl.running import run
+from tests.ctl.test_v3_locks import started
 from tests.processes import OPENER, OURS
 
 ROOT, ALICE = "--user=root:secret", "--user=alice:wonderland"
@@ -49,6 +51,17 @@ def asked(url, path, body, **headers):
             return response.status, json.loads(response.readline())
     except HTTPError as error:
         return error.code, json.loads(error.read())
+
+
+def test_a_client_that_waits_for_a_lock_gets_a_new_token(url):
+    done(url, ALICE, "put", "alice/q/first", "")
+    with started(url, ALICE, "lock", "--ttl=600", "alice/q") as waiter:
+        listing = ("get", "--prefix", "--keys-only", "alice/q/")
+        wait_until(lambda: len(done(url, ROOT, *listing).split()) == 2, "it waits", str)
+        words = ("--endpoints", url, ROOT, "user", "passwd", "--interactive=false", "alice")
+        assert run(*words, stdin=b"wonderland\n", ETCDCTL_API="3").code == 0  # ends her tokens
+        done(url, ROOT, "del", "alice/q/first")
+        assert waiter.stdout.readline().startswith("alice/q/")
 
 
 def test_a_lock_is_taken_in_the_name_of_its_user(url):

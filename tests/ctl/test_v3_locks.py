@@ -13,6 +13,7 @@ from learnetcd.core.wire.rpcpb.lock import LockRequest, LockResponse
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.failures import Trouble
 from learnetcd.ctl.v3 import grpc
+from learnetcd.ctl.v3.explain import QUEUE
 from learnetcd.ctl.v3.settings import settings
 from tests.ctl.running import CTL, environment, run
 from tests.processes import TIMEOUT_S
@@ -121,3 +122,9 @@ def test_a_client_that_does_not_lead_is_told_so(url, path, body, error):
     command = ["curl", "-s", f"{url}/v3/{path}", "-d", json.dumps(body)]
     answer = json.loads(subprocess.check_output(command))
     assert answer == {"error": error, "message": error, "code": 2}
+
+
+def test_explain_says_that_a_lock_is_a_queue(url):
+    ended = run("--endpoints", url, "--explain", "lock", "x", "true", ETCDCTL_API="3")
+    assert ended.code == 0, ended.err
+    assert QUEUE[:30] in ended.out + ended.err
