@@ -1,25 +1,25 @@
-"""The backend: the file `db`, which holds the v3 store.
+"""The backend: the `db` file, which holds the v3 store.
 
-The v2 store is saved once in many thousand entries, as a whole (`snapshots`). The v3 store may be
-much larger. So it lies in a database (`bolt`), and only what has changed is written, ten times a
-second:
+The v2 store is saved in full only once in thousands of entries (see `snapshots`). The v3 store
+can be much larger, so it is kept in a database (see `bolt`), and only its changes are written, ten
+times a second:
 
-    log    ... 41   42 put a=1   43 put a=2   44   45 put b=1        synced before a client is told
-    db     ------------------------------- consistent_index = 43     a little behind
+    log    ... 41   42 put a=1   43 put a=2   44   45 put b=1        synced before responding
+    db     ------------------------------- consistent_index = 43     lags slightly
 
-Nothing is lost by that: a member that starts again applies the entries behind `consistent_index`.
-The index is written in the same commit as the changes, so no entry is ever applied twice.
+The lag loses no data, because a restarted member applies the entries after `consistent_index`. That
+index is committed atomically with the changes, so no entry is ever applied twice.
 
-**The database is never behind a snapshot.** A snapshot stands for the log up to its index, and the
-log behind it is deleted. So `db` is committed first, and the snapshot is written after that.
+**The database never lags behind a snapshot.** A snapshot replaces the log up to its index, and that
+part of the log is then deleted. `db` is therefore committed before the snapshot is written.
 
 The file has ten buckets:
 
     key, lease, alarm, meta,
     auth, authUsers, authRoles           the v3 store (`learnetcd.core.mvcc.buckets`)
-    members, members_removed, cluster    copies of what the v2 store says, for etcd 3.5
+    members, members_removed, cluster    copied from the v2 store, for etcd 3.5
 
-While a member runs it holds the lock of this file too, with `flock`, as etcd does.
+Like etcd, a running member also holds an `flock` on this file.
 
 Source: etcd 3.4 etcdserver/backend.go, mvcc/kvstore.go, mvcc/backend/backend.go.
 """
@@ -49,7 +49,7 @@ CLUSTER, MEMBERS, REMOVED = b"cluster", b"members", b"members_removed"
 BUCKETS = (*buckets.OF_THE_STORE, CLUSTER, MEMBERS, REMOVED)
 
 Copies = dict[tuple[bytes, bytes], bytes]
-"""By bucket and key: what the v2 store says about the cluster."""
+"""Cluster information copied from the v2 store, indexed by bucket and key."""
 
 
 # --- reading ------------------------------------------------------------------------------------
@@ -63,16 +63,16 @@ class Bytes:
     path: str = "the database"
 
     def size(self) -> int:
-        """How many bytes it has."""
+        """The size in bytes."""
         return len(self.data)
 
     def read(self, offset: int, size: int) -> bytes:
-        """Read so many bytes, or fewer where it ends."""
+        """Read `size` bytes, or fewer if the data ends first."""
         return self.data[offset : offset + size]
 
 
 def read(file: Readable) -> Mvcc | None:
-    """The v3 store in a database; None if the file is empty. `DataRefused` if it can't be read."""
+    """Load the v3 store, or None if the file is empty. Raises `DataRefused` if it is invalid."""
     if not file.size():
         return None
     reading = Reading(file, file.path, newest_meta(file))
@@ -83,32 +83,33 @@ def read(file: Readable) -> Mvcc | None:
 
 
 def is_mere_index(file: Readable) -> bool:
-    """Whether learnetcd 0.1 wrote it: an index for etcd to find, and no v3 store.
+    """Whether this is learnetcd 0.1's placeholder, with an index for etcd but no v3 store.
 
-    It had three pages and was never changed. Ours of today is larger, or from a later commit.
+    The placeholder had three pages and was never modified. A database written by the current
+    version is either larger or has a later transaction ID.
     """
     return file.size() == 3 * PAGE_BYTES and newest_meta(file).txid == 1
 
 
 def packed(store: Mvcc) -> bytes:
-    """A new database with this store in it, for a recording."""
+    """Serialize a store as a new database, for use in a recording."""
     file = MemoryFiles().open("db", create=True)
     BoltFile(file).commit(buckets.changes(store), BUCKETS)
     return b"".join(copy(file))
 
 
 def database(index: int) -> bytes:
-    """A database without keys that has reached an index of the log."""
+    """Build a database that has no keys and whose consistent index is `index`."""
     return packed(empty_at(index))
 
 
 def copy(file: Readable) -> Iterator[bytes]:
-    """A database that holds the same, in pieces."""
+    """Yield an equivalent copy of a database, in chunks."""
     return Reading(file, file.path, newest_meta(file)).copy() if file.size() else iter(())
 
 
 def index_of(data: bytes) -> int | None:
-    """How far in the log a database is; None if it does not say."""
+    """The database's consistent index, or None if it is missing or unreadable."""
     try:
         file = Bytes(data)
         found = Reading(file, file.path, newest_meta(file)).bucket(buckets.META)
@@ -119,7 +120,7 @@ def index_of(data: bytes) -> int | None:
 
 
 def is_written(files: Files, directory: Directory) -> bool:
-    """Whether there is such a file, and something in it."""
+    """Whether the `db` file exists and is not empty."""
     if not files.exists(directory.db):
         return False
     file = files.open(directory.db)
@@ -133,16 +134,16 @@ def is_written(files: Files, directory: Directory) -> bool:
 
 
 class Backend:
-    """The file `db`, locked as long as this is open."""
+    """The `db` file, which stays locked while this object is open."""
 
     def __init__(self, files: Files, directory: Directory, saved: Mvcc | None = None) -> None:
-        """Open it, or make an empty one; `saved` is what was read in it."""
+        """Open the file, creating it if necessary. `saved` is the store already read from it."""
         self._database = Database(files, directory.db)
         self._saved = saved or buckets.new_file()
-        """The v3 store as the file has it."""
+        """The v3 store as currently saved in the file."""
         self._copies = self._read_copies()
         self._came: tuple[int, bytes, Mvcc] | None = None
-        """The index of a snapshot, the database that came with it, and the store in that."""
+        """A received snapshot's index, its database, and the store loaded from that database."""
 
     def _read_copies(self) -> Copies:
         with self._database.read() as reading:
@@ -154,21 +155,21 @@ class Backend:
 
     @property
     def index(self) -> int:
-        """The last entry of the log that is surely in it."""
+        """The last log index whose changes are known to be in the file."""
         return self._saved.consistent_index
 
     @property
     def size(self) -> int:
-        """How many bytes it has."""
+        """The size in bytes."""
         return self._database.size
 
     @property
     def size_in_use(self) -> int:
-        """The size without the free pages."""
+        """The size in bytes, excluding free pages."""
         return self._database.size_in_use
 
     def save(self, picture: Snapshot) -> None:
-        """Commit what has changed, up to the index of a picture; return when it is safe."""
+        """Commit all changes up to the index of `picture`, and return once they are durable."""
         store = picture.v3 if isinstance(picture.v3, Mvcc) else empty_at(picture.index)
         if self._came is not None and self._came[0] == picture.index:
             _, data, self._saved = self._came
@@ -176,7 +177,7 @@ class Backend:
             self._database.replace([data])
             self._copies = self._read_copies()
         elif self.size and store.consistent_index < self.index:
-            return  # the file is further already
+            return  # the file is already more recent
         changes: list[Change] = [*buckets.changes(store, since=self._saved)]
         copies = copies_of(picture.state) if isinstance(picture.state, Store) else self._copies
         for place in {**self._copies, **copies}:
@@ -186,16 +187,16 @@ class Backend:
         self._saved, self._copies = store, copies
 
         if self._came is not None and self._came[0] < picture.index:
-            self._came = None  # nobody wants it any more
+            self._came = None  # superseded
 
     def may_serve(self, index: int) -> bool:
-        """Whether etcd can start with this database from a snapshot at an index."""
+        """Whether etcd can use this database to start from a snapshot at `index`."""
         with self.read() as reading:
             found = reading.bucket(buckets.META).get(buckets.CONSISTENT_INDEX)
         return found is not None and int.from_bytes(found, "big") >= index
 
     def reach(self, index: int) -> None:
-        """Commit that the log is applied up to an index, and that no v3 key has changed."""
+        """Advance the consistent index to `index` without changing any v3 keys."""
         if not self.may_serve(index):
             store = self._saved.fork()
             store.consistent_index = index
@@ -203,7 +204,7 @@ class Backend:
             self._saved = store
 
     def take(self, index: int, data: bytes) -> Mvcc:
-        """Keep the database that came with the snapshot at an index, until that is saved."""
+        """Hold the database received with the snapshot at `index` until the snapshot is saved."""
         store = read(Bytes(data, "the database that came with a snapshot"))
         if store is None:
             raise DataRefused("a snapshot", None, "it came without a database")
@@ -211,27 +212,27 @@ class Backend:
         return store
 
     def read(self) -> Reading:
-        """The whole file as it is now: for a follower, or for an operator."""
+        """Open a point-in-time view of the whole file, for a follower or an operator."""
         return self._database.read()
 
     def defragment(self) -> None:
-        """Write the file anew, without the pages that deleted keys have left."""
+        """Rewrite the file to reclaim the pages freed by deleted keys."""
         self._database.defragment()
 
     def close(self) -> None:
-        """Let go of it, and of the lock."""
+        """Close the file and release the lock."""
         self._database.close()
 
 
 def empty_at(index: int) -> Mvcc:
-    """The v3 store of a cluster that has not used it up to an index."""
+    """The v3 store of a cluster that has received no v3 requests up to `index`."""
     store = Mvcc()
     store.consistent_index = index
     return store
 
 
 def copies_of(store: Store) -> Copies:
-    """What a v2 store says about the cluster, as etcd copies it."""
+    """Extract the cluster information from a v2 store, in the form in which etcd copies it."""
     copies = {
         (MEMBERS, cluster.name_of(member.id).encode()): json.dumps(
             cluster.described(member), separators=(",", ":"), ensure_ascii=False

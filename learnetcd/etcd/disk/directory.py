@@ -1,26 +1,26 @@
-"""The data directory: the place, the name and the access rights of each file.
+"""The data directory's layout: the location, name and permissions of each file.
 
     DATA/                                                        drwx------
       member/                                                    drwx------
         wal/                                                     drwx------
           0000000000000000-0000000000000000.wal                  -rw-------  SEQUENCE-FIRST INDEX
           0000000000000001-0000000000000045.wal                  -rw-------
-          0.tmp                                                  the next one, not ready yet
-          0000000000000001-0000000000000045.wal.broken           copy of a file before its repair
+          0.tmp                                                  the next segment, in preparation
+          0000000000000001-0000000000000045.wal.broken           a copy made before a repair
         snap/                                                    drwx------
           0000000000000002-000000000000000b.snap                 -rw-r--r--  TERM-INDEX
-          0000000000000002-000000000000000c.snap.broken          could not be read
+          0000000000000002-000000000000000c.snap.broken          an unreadable snapshot
           db                                                     -rw-------  v3 keys (`backend`)
-          tmp.db                                                 the next one, not ready yet
+          tmp.db                                                 the next db, in preparation
 
-The numbers are in hexadecimal, sixteen digits each, so that the order of names is the order of
-files. Other names are left alone.
+Each number is written as 16 hexadecimal digits, so sorting by name puts the files in order. Files
+with other names are ignored.
 
-The folder `wal/` is made as `wal.tmp/` and renamed when it is complete. So a log that is half made
-never looks like a log, and "is this a new member?" has a simple answer: if there is no `wal/`.
+The `wal/` directory is created as `wal.tmp/` and renamed once it is complete. A partially created
+WAL is therefore never mistaken for a real one, and a new member is simply a member without `wal/`.
 
-With `--wal-dir` the log lies elsewhere, usually on a disk of its own, where syncs are faster.
-That folder then stands for `wal/`, and is made in the same way.
+`--wal-dir` puts the WAL elsewhere, usually on a dedicated disk where syncs are faster. That
+directory takes the place of `wal/` and is created in the same way.
 
 Source: etcd 3.4 wal/util.go, etcdserver/api/snap/snapshotter.go, etcdserver/storage.go.
 """
@@ -43,58 +43,58 @@ _SNAPSHOT = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap")
 
 @fast_dataclass(frozen=True, slots=True)
 class Directory:
-    """The folders of one member's data directory."""
+    """The paths within one member's data directory."""
 
     root: str
     wal_dir: str = ""
-    """Where the log is, if not inside."""
+    """The WAL directory, if it is not in the default location."""
 
     @property
     def member(self) -> str:
-        """Everything of the member."""
+        """The directory that holds the member's data."""
         return f"{self.root}/member"
 
     @property
     def wal(self) -> str:
-        """The write-ahead log."""
+        """The directory of the write-ahead log."""
         return self.wal_dir.rstrip("/") or f"{self.member}/wal"
 
     @property
     def new_wal(self) -> str:
-        """The same while it is being made."""
+        """The WAL directory's temporary path while it is being created."""
         return f"{self.wal}.tmp"
 
     @property
     def above_wal(self) -> str:
-        """The folder in which the log lies."""
+        """The parent of the WAL directory."""
         return posixpath.dirname(self.wal) or "."
 
     @property
     def snap(self) -> str:
-        """The snapshot files."""
+        """The directory of snapshot files."""
         return f"{self.member}/snap"
 
     @property
     def db(self) -> str:
-        """The database of the v3 store."""
+        """The v3 store's database file."""
         return f"{self.snap}/db"
 
     def received_db(self, index: int) -> str:
-        """Where etcd keeps the database that came with its leader's snapshot, until it uses it."""
+        """Where etcd keeps the database received with a leader's snapshot until it is applied."""
         return f"{self.snap}/{index:016x}.snap.db"
 
 
 @fast_dataclass(frozen=True, slots=True, order=True)
 class SegmentName:
-    """The name of one file of the log."""
+    """The name of a segment, which is one file of the WAL."""
 
     sequence: int
-    """How many files came before it."""
+    """The number of earlier segments."""
     index: int
-    """One more than the entry that was written last when it began."""
+    """One more than the index of the last entry written before the segment was created."""
 
     def __str__(self) -> str:
-        """As the file is called."""
+        """The file name."""
         return f"{self.sequence:016x}-{self.index:016x}.wal"
 
 
@@ -106,18 +106,18 @@ class SnapshotName:
     index: int
 
     def __str__(self) -> str:
-        """As the file is called."""
+        """The file name."""
         return f"{self.term:016x}-{self.index:016x}.snap"
 
 
 def segments(files: Files, directory: Directory) -> list[SegmentName]:
-    """The files of the log, the oldest first."""
+    """List the WAL segments, oldest first."""
     found = map(_SEGMENT.fullmatch, _names(files, directory.wal))
     return sorted(SegmentName(int(match[1], 16), int(match[2], 16)) for match in found if match)
 
 
 def snapshots(files: Files, directory: Directory) -> list[SnapshotName]:
-    """The snapshot files, the oldest first."""
+    """List the snapshot files, oldest first."""
     found = map(_SNAPSHOT.fullmatch, _names(files, directory.snap))
     return sorted(SnapshotName(int(match[1], 16), int(match[2], 16)) for match in found if match)
 

@@ -1,21 +1,22 @@
-"""Errors of the disk: why a member can't start, or has to stop.
+"""Disk errors: the reasons why a member cannot start, or must stop.
 
     DATA/member/wal/0000000000000000-0000000000000000.wal, byte 296: the checksum of a record is
     wrong. Its member can't vouch for what it acknowledged, so it must not start.
 
-There are four, and the operator has to act on each: the data can't be trusted (`DataRefused`), or
-only the v2 keys can (`V3Lost`); another process uses them (`Locked`), a write failed
-(`DiskFailed`). All are `UserError`s: one sentence, no traceback.
+There are four, and each requires the operator's attention: the data cannot be trusted
+(`DataRefused`), only the v2 keys can be trusted (`V3Lost`), another process is using the data
+(`Locked`), or a write failed (`DiskFailed`). All are `UserError`s, which are reported as a short
+message without a traceback.
 """
 
 from learnetcd.errors import UserError
 
 
 class DataRefused(UserError):
-    """The data on the disk can't be the whole history of a member."""
+    """The data on disk cannot be a member's complete history."""
 
     def __init__(self, path: str, offset: int | None, reason: str) -> None:
-        """Say which file (or folder), where in it, and why."""
+        """Record the file or directory, the offset within it, and the reason."""
         place = path if offset is None else f"{path}, byte {offset}"
         super().__init__(f"{place}: {reason}")
         self.path = path
@@ -24,17 +25,17 @@ class DataRefused(UserError):
 
 
 class V3Lost(DataRefused):
-    """Nothing is missing but some changes of the v3 keys."""
+    """Some changes to the v3 keys are missing, but everything else is intact."""
 
 
 class Locked(UserError):
     """Another process has the file open for writing."""
 
     def __init__(self, path: str) -> None:
-        """Say which file."""
+        """Record which file is locked."""
         super().__init__(f"{path} is in use: is a member already running on this data directory?")
         self.path = path
 
 
 class DiskFailed(UserError):
-    """A write or a sync failed, now or earlier; nothing can be promised any more."""
+    """A write or sync failed, now or earlier, so durability can no longer be guaranteed."""

@@ -1,18 +1,18 @@
-"""Files: the few operations of a file system that this package needs.
+"""Files: the few file system operations that this package needs.
 
-    with a sync       file = files.open("wal/0.tmp", create=True)
-    at each promise   file.write(0, b"...")        in memory; a power cut may take it
-                      file.sync()                  the bytes are safe; the name may not be
-                      files.rename("wal/0.tmp", "wal/1.wal")
-                      files.sync_folder("wal")     the name is safe
+    file = files.open("wal/0.tmp", create=True)
+    file.write(0, b"...")                      cached in memory; a power failure may lose it
+    file.sync()                                the contents are durable; the name may not be
+    files.rename("wal/0.tmp", "wal/1.wal")
+    files.sync_folder("wal")                   the name is durable
 
-A file's bytes and its name are kept in two places, and each has its own sync. That a file "is
-there" after a crash needs both.
+A file's contents and its directory entry are stored separately, and each needs its own sync. A file
+is only guaranteed to survive a crash once both have been synced.
 
-Two sets of files follow the same protocol: `real_files` on the disk of this machine, and
-`memory_files`, where every single call can be the one at which the power fails.
+The protocol has two implementations: `real_files` uses this machine's disk, and `memory_files` can
+simulate a power failure at any call.
 
-A failure is an `OSError`, as Python's own functions raise it.
+As with Python's own file functions, failures raise `OSError`.
 """
 
 from typing import Protocol
@@ -23,55 +23,55 @@ class File(Protocol):
 
     @property
     def path(self) -> str:
-        """Under which name it was opened."""
+        """The path that the file was opened with."""
         ...
 
     def size(self) -> int:
-        """How many bytes it has."""
+        """The size in bytes."""
         ...
 
     def read(self, offset: int, size: int) -> bytes:
-        """Read so many bytes, or fewer where the file ends."""
+        """Read `size` bytes at `offset`, or fewer if the file ends first."""
         ...
 
     def write(self, offset: int, data: bytes) -> None:
-        """Write all of `data` there."""
+        """Write all of `data` at `offset`."""
         ...
 
     def preallocate(self, size: int) -> None:
-        """Make the file longer, with zeros, and reserve the space. Never makes it shorter.
+        """Extend the file with zeros and reserve the space. Never shrinks the file.
 
-        Then a full disk is noticed now and not in the middle of a record; and later syncs have
-        nothing to do but write the bytes, because the length doesn't change any more.
+        Preallocation detects a full disk now rather than in the middle of a record. It also makes
+        later syncs cheaper: the length no longer changes, so they only need to write the data.
         """
         ...
 
     def truncate(self, size: int) -> None:
-        """Give the file this length."""
+        """Set the file's length."""
         ...
 
     def sync(self) -> None:
-        """Make its bytes and its length survive a power cut. After an error, nothing is known."""
+        """Make the contents and length durable. After an error, the state on disk is unknown."""
         ...
 
     def lock(self) -> None:
-        """Keep others from locking it, until it is closed; or raise `Locked`."""
+        """Lock the file exclusively until it is closed, or raise `Locked`."""
         ...
 
     def flock(self) -> None:
-        """Lock it by the other kind of lock, too: the two kinds ignore each other."""
+        """Lock the file with `flock`. The two kinds of lock are independent of each other."""
         ...
 
     def close(self) -> None:
-        """Let go of it, and of the lock."""
+        """Close the file and release its lock."""
         ...
 
 
 class Files(Protocol):
-    """A tree of files. A path is made with slashes."""
+    """A file system. Paths use forward slashes."""
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:
-        """Open for reading and writing; `create` it empty if it isn't there."""
+        """Open a file for reading and writing. With `create`, create it if it is missing."""
         ...
 
     def read(self, path: str) -> bytes:
@@ -79,15 +79,15 @@ class Files(Protocol):
         ...
 
     def names(self, folder: str) -> list[str]:
-        """List what is in a folder, sorted."""
+        """List a directory's entries, sorted by name."""
         ...
 
     def exists(self, path: str) -> bool:
-        """Whether there is a file or a folder of that name."""
+        """Whether a file or directory exists at `path`."""
         ...
 
     def make_folder(self, path: str, mode: int) -> None:
-        """Make a folder, unless it is there already."""
+        """Create a directory unless it already exists."""
         ...
 
     def remove(self, path: str) -> None:
@@ -95,13 +95,13 @@ class Files(Protocol):
         ...
 
     def remove_folder(self, path: str) -> None:
-        """Remove a folder with the files in it."""
+        """Remove a directory and the files in it."""
         ...
 
     def rename(self, old: str, new: str) -> None:
-        """Give a file or folder another name, at once or not at all."""
+        """Atomically rename a file or directory."""
         ...
 
     def sync_folder(self, path: str) -> None:
-        """Make the names in a folder survive a power cut."""
+        """Make a directory's entries durable."""
         ...

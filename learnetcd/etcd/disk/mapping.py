@@ -1,6 +1,6 @@
-"""Mapping: from Raft's values to etcd's, and back.
+"""Mapping: conversions between our Raft types and etcd's protobuf messages.
 
-    learnetcd.core.raft                                   etcd
+    learnetcd.core.raft                              etcd
     Entry(5, 2, b"hi")                               Entry(NORMAL, term=2, index=5, data=b"hi")
     Entry(5, 2, b"")                                 Entry(NORMAL, term=2, index=5, data=None)
     Entry(5, 2, ConfigChange(add voter 4, legacy))   Entry(CONF_CHANGE, ..., data=ConfChange)
@@ -8,8 +8,9 @@
     Configuration(voters=(1, 2))                     ConfState(voters=(1, 2))
     Snapshot(44, 2, configuration, Store)            Snapshot({"Root":{"Path":"/", ..., metadata)
 
-etcd's older form of a change has a field for the id of the request that asked for it. Ours carries
-the id in the context (`learnetcd.core.member.request.stamped`); this page moves it.
+etcd's legacy `ConfChange` has a field for the ID of the request that proposed the change. We carry
+that ID in the context instead (see `learnetcd.core.member.request.stamped`), and this module moves
+it between the two.
 
 Source: etcd 3.4 raft/raftpb.
 """
@@ -50,7 +51,7 @@ _TRANSITIONS_BACK = {theirs: ours for ours, theirs in _TRANSITIONS.items()}
 
 
 def to_entry(entry: Entry) -> raftpb.Entry:
-    """As etcd writes it."""
+    """Convert an entry to etcd's form."""
     payload = entry.payload
     if isinstance(payload, bytes):
         return raftpb.Entry(EntryType.NORMAL, entry.term, entry.index, payload or None)
@@ -59,10 +60,10 @@ def to_entry(entry: Entry) -> raftpb.Entry:
 
 
 def from_entry(entry: raftpb.Entry) -> Entry:
-    """As Raft knows it; `Malformed` if its data are not what its type says."""
+    """Convert an entry from etcd's form. Raises `Malformed` if the data does not fit the type."""
     data = entry.data or b""
     payload: bytes | ConfigChange = data
-    # A change always has data; an empty one is refused there.
+    # A configuration change always has data. The decoder rejects an empty one.
     if entry.type == EntryType.CONF_CHANGE:
         payload = from_change(raftpb.ConfChange.decode(data))
     elif entry.type == EntryType.CONF_CHANGE_V2:
@@ -71,7 +72,7 @@ def from_entry(entry: raftpb.Entry) -> Entry:
 
 
 def to_change(change: ConfigChange) -> raftpb.ConfChange | raftpb.ConfChangeV2:
-    """As etcd writes it."""
+    """Convert a configuration change to etcd's form."""
     if not change.legacy:
         return raftpb.ConfChangeV2(
             _TRANSITIONS[change.transition],
@@ -85,7 +86,7 @@ def to_change(change: ConfigChange) -> raftpb.ConfChange | raftpb.ConfChangeV2:
     kind = _KINDS[single.kind]
     request_id = request_id_of(change)
     stamp = b"%d " % request_id
-    # Not every context that begins with a number was stamped, and not every number has room.
+    # A context may begin with a number without being stamped, and an ID may exceed 64 bits.
     if not request_id or request_id >> 64 or not change.context.startswith(stamp):
         return raftpb.ConfChange(0, kind, single.member, change.context or None)
     context = change.context.removeprefix(stamp)
@@ -93,14 +94,14 @@ def to_change(change: ConfigChange) -> raftpb.ConfChange | raftpb.ConfChangeV2:
 
 
 def from_change(change: raftpb.ConfChange) -> ConfigChange:
-    """As Raft knows it."""
+    """Convert a legacy configuration change from etcd's form."""
     single = Change(_KINDS_BACK[change.type], change.node_id)
     ours = ConfigChange((single,), context=change.context or b"", legacy=True)
     return stamped(ours, change.id) if change.id else ours
 
 
 def from_change_v2(change: raftpb.ConfChangeV2) -> ConfigChange:
-    """As Raft knows it."""
+    """Convert a `ConfChangeV2` from etcd's form."""
     changes = tuple(Change(_KINDS_BACK[single.type], single.node_id) for single in change.changes)
     return ConfigChange(changes, _TRANSITIONS_BACK[change.transition], change.context or b"")
 
@@ -109,17 +110,17 @@ def from_change_v2(change: raftpb.ConfChangeV2) -> ConfigChange:
 
 
 def to_hard_state(hard_state: HardState) -> raftpb.HardState:
-    """As etcd writes it."""
+    """Convert a hard state to etcd's form."""
     return raftpb.HardState(hard_state.term, hard_state.vote, hard_state.commit_index)
 
 
 def from_hard_state(hard_state: raftpb.HardState) -> HardState:
-    """As Raft knows it."""
+    """Convert a hard state from etcd's form."""
     return HardState(hard_state.term, hard_state.vote, hard_state.commit)
 
 
 def to_snapshot(snapshot: Snapshot) -> raftpb.Snapshot:
-    """As etcd writes it. Nothing is changed, so any thread may do it."""
+    """Convert a snapshot to etcd's form. This modifies nothing, so it is safe in any thread."""
     assert isinstance(snapshot.state, Store), f"this is no store: {snapshot.state!r}"
     members = snapshot.configuration
     conf_state = raftpb.ConfState(
@@ -134,7 +135,7 @@ def to_snapshot(snapshot: Snapshot) -> raftpb.Snapshot:
 
 
 def from_snapshot(snapshot: raftpb.Snapshot) -> Snapshot:
-    """As Raft knows it; `SavedStoreRefused` if what is in it is no store."""
+    """Convert a snapshot from etcd's form. Raises `SavedStoreRefused` if its store is invalid."""
     metadata = snapshot.metadata
     members = metadata.conf_state
     configuration = Configuration(

@@ -1,22 +1,22 @@
-"""Memory files: a file system in memory, on which the power can fail at any moment.
+"""Memory files: an in-memory file system that can simulate a power failure at any moment.
 
     what a process sees      log: AAAABBBB            names: 0.tmp -> 1.wal
     what is on the disk      log: AAAA                names: 0.tmp
-                                  ^ last sync               ^ last sync of the folder
+                                  ^ last sync               ^ last sync of the directory
 
-Each file and each folder has two states: the one that the process sees, and the one that a power
-cut would leave. A sync makes them equal. Between syncs the disk may write anything: after a power
-cut, each sector of 512 bytes is as it was at the last sync or after any later write. Of the changes
-of a folder any number is there, from the first on (file systems keep a journal of those). The
-caller of `after_power_cut` chooses.
+Every file and directory has two states: the one visible to the process, and the one guaranteed to
+survive a power failure. A sync makes them equal. Between syncs, the disk may persist any of the
+pending writes, so after a power failure each 512-byte sector is as it was at the last sync or after
+any later write. For a directory, any prefix of the pending changes may survive, because file
+systems journal them in order. The caller of `after_power_cut` chooses the outcome.
 
-**Faults.** Every call that changes something has a number. A fault can be put at any of them: the
-power fails (`PowerFailed`), the disk is full, a sync fails. After a failed sync the bytes can still
-be read, and the next sync succeeds, but the disk has not got them and never will unless they are
-written again. That is what Linux does, and the reason why a member must not just try again.
+**Fault injection.** Every mutating call is numbered, and a fault can be injected at any of them: a
+power failure (`PowerFailed`), a full disk, or a failed sync. After a failed sync, the data can
+still be read and the next sync succeeds, but the data never reaches the disk unless it is written
+again. Linux behaves this way, which is why a member must not simply retry a sync.
 
-Left out: changes of bits in what was synced (tests flip them themselves), and disks that lie
-about their syncs.
+Left out: bit flips in synced data (tests inject those themselves), and disks that report a sync as
+complete when it is not.
 """
 
 from __future__ import annotations
@@ -32,11 +32,11 @@ from learnetcd.fast_dataclass import fast_dataclass
 SECTOR = 512
 
 Keeps = Callable[[], bool]
-"""Asked for each unsynced piece, whether it reached the disk."""
+"""Called for each unsynced piece to decide whether it reached the disk."""
 
 
 class Fault(Enum):
-    """What goes wrong at one call."""
+    """A fault that can be injected at one call."""
 
     POWER = "the power fails before the call"
     NO_SPACE = "the disk is full; half of a write is done"
@@ -44,28 +44,28 @@ class Fault(Enum):
 
 
 class PowerFailed(Exception):
-    """The machine is off. Nothing can be asked of these files any more."""
+    """The machine has lost power, and these files can no longer be used."""
 
 
 @fast_dataclass(slots=True)
 class _Bytes:
-    """A file: what it has, what the disk has, and what happened to it since the last sync."""
+    """A file: its visible contents, its durable contents, and the changes since the last sync."""
 
     now: bytearray = field(default_factory=bytearray)
     safe: bytes = b""
     changes: list[tuple[int, bytes] | int] = field(default_factory=list)
-    """A write (offset, data), or a new length."""
+    """Each change is either a write, as (offset, data), or a new length."""
     locked_by: MemoryFile | None = None
 
 
 @fast_dataclass(slots=True)
 class _Folder:
-    """A folder: its names, those that the disk has, and the changes since the last sync."""
+    """A directory: its visible entries, its durable entries, and its unsynced changes."""
 
     now: dict[str, _Bytes | _Folder] = field(default_factory=dict)
     safe: dict[str, _Bytes | _Folder] = field(default_factory=dict)
     changes: list[dict[str, _Bytes | _Folder]] = field(default_factory=list)
-    """The names after each change."""
+    """The directory's entries after each change."""
 
 
 class MemoryFile:
@@ -78,17 +78,17 @@ class MemoryFile:
         self._content = content
 
     def size(self) -> int:
-        """How many bytes it has."""
+        """The size in bytes."""
         return len(self._content.now)
 
     def read(self, offset: int, size: int) -> bytes:
-        """Read so many bytes, or fewer where the file ends."""
+        """Read `size` bytes at `offset`, or fewer if the file ends first."""
         return bytes(self._content.now[offset : offset + size])
 
     def write(self, offset: int, data: bytes) -> None:
-        """Write all of `data` there."""
+        """Write all of `data` at `offset`."""
         if self._files.call(f"write {self.path}") is Fault.NO_SPACE:
-            half = (offset + len(data) // 2) // SECTOR * SECTOR  # space is given out in sectors
+            half = (offset + len(data) // 2) // SECTOR * SECTOR  # space is allocated in sectors
             self._write(offset, data[: max(half - offset, 0)])
             raise OSError(errno.ENOSPC, "No space left on device")
         self._write(offset, data)
@@ -100,12 +100,12 @@ class MemoryFile:
         content.changes.append((offset, data))
 
     def preallocate(self, size: int) -> None:
-        """Make the file longer, with zeros."""
+        """Extend the file with zeros."""
         if size > self.size():
             self._resize(size, "preallocate")
 
     def truncate(self, size: int) -> None:
-        """Give the file this length."""
+        """Set the file's length."""
         if size != self.size():
             self._resize(size, "truncate")
 
@@ -117,47 +117,46 @@ class MemoryFile:
         self._content.changes.append(size)
 
     def sync(self) -> None:
-        """Make its bytes and its length survive a power cut."""
+        """Make the contents and length durable."""
         self._files.call(f"sync {self.path}", self._content)
-        # Not `now`: after a failed sync it has bytes that the disk has not and won't get any more.
+        # Don't copy `now`: after a failed sync, it has bytes that will never reach the disk.
         self._content.safe = _survivor(self._content, lambda: True)
         self._content.changes.clear()
 
     def lock(self) -> None:
-        """Keep others from locking it, until it is closed; or raise `Locked`."""
+        """Lock the file exclusively until it is closed, or raise `Locked`."""
         if self._content.locked_by not in (None, self):
             raise Locked(self.path)
         self._content.locked_by = self
 
     def flock(self) -> None:
-        """Do the same: no file is locked in both ways."""
+        """Same as `lock`, which suffices because no file is locked in both ways."""
         self.lock()
 
     def close(self) -> None:
-        """Let go of it, and of the lock."""
+        """Close the file and release its lock."""
         if self._content.locked_by is self:
             self._content.locked_by = None
 
 
 class MemoryFiles:
-    """A tree of files; `faults` says what goes wrong at which call."""
+    """An in-memory file system. `faults` specifies which calls fail, and how."""
 
     def __init__(self) -> None:
-        """Begin with an empty root folder."""
+        """Create a file system with an empty root directory."""
         self.calls: list[str] = []
-        """All calls so far that change something, in words."""
+        """A description of every mutating call so far."""
         self.faults: dict[int, Fault] = {}
-        """By the number of the call, counted from 0."""
+        """The faults to inject, keyed by call number, starting at 0."""
         self.before_call: Callable[[str], None] = _nothing
-        """Told of each such call before it is made: a good moment to see what a crash would leave.
-        """
+        """Called before each mutating call. Use it to check what a crash would leave."""
         self._root = _Folder()
         self._is_off = False
 
     # --- faults --------------------------------------------------------------------------------
 
     def call(self, words: str, content: _Bytes | None = None) -> Fault | None:
-        """Count a call that changes something, and let it go wrong if it is its turn."""
+        """Record a mutating call, and inject the fault scheduled for it, if any."""
         self.before_call(words)
         fault = self.faults.get(len(self.calls))
         self.calls.append(words)
@@ -172,23 +171,23 @@ class MemoryFiles:
         return fault
 
     def process_killed(self) -> MemoryFiles:
-        """The files as another process finds them: everything, synced or not, and no locks."""
+        """Simulate killing the process: all data remains, synced or not, and locks are freed."""
         self.faults.clear()
         self._is_off = False
         _unlock(self._root)
         return self
 
     def after_power_cut(self, keeps: Keeps) -> MemoryFiles:
-        """What is found when the power is back. `keeps` decides about each unsynced piece."""
+        """Return the files found after a power failure. `keeps` picks the surviving pieces."""
         found = MemoryFiles()
         found._root = _survived(self._root, keeps)
         return found
 
     def content(self) -> tuple[object, ...]:
-        """All names and bytes that a process sees, as a value to be compared or hashed."""
+        """All visible names and contents, as a value that can be compared or hashed."""
         return _content(self._root)
 
-    # --- what the protocol asks for -------------------------------------------------------------
+    # --- the Files protocol ---------------------------------------------------------------------
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> MemoryFile:
         """Open for reading and writing."""
@@ -206,11 +205,11 @@ class MemoryFiles:
         return self.open(path).read(0, 1 << 62)
 
     def names(self, folder: str) -> list[str]:
-        """List what is in a folder, sorted."""
+        """List a directory's entries, sorted by name."""
         return sorted(self._folder(folder).now)
 
     def exists(self, path: str) -> bool:
-        """Whether there is a file or a folder of that name."""
+        """Whether a file or directory exists at `path`."""
         try:
             self._at(path)
         except FileNotFoundError:
@@ -218,7 +217,7 @@ class MemoryFiles:
         return True
 
     def make_folder(self, path: str, mode: int) -> None:
-        """Make a folder, unless it is there already."""
+        """Create a directory unless it already exists."""
         if not self.exists(path):
             self.call(f"make folder {path}")
             folder, name = self._place(path)
@@ -230,7 +229,7 @@ class MemoryFiles:
         self._remove(path)
 
     def remove_folder(self, path: str) -> None:
-        """Remove a folder with the files in it."""
+        """Remove a directory and the files in it."""
         for name in self.names(path):
             self._remove(f"{path}/{name}")
         self._remove(path)
@@ -243,7 +242,7 @@ class MemoryFiles:
         self._changed(folder)
 
     def rename(self, old: str, new: str) -> None:
-        """Give a file or folder another name in the same folder."""
+        """Rename a file or directory within its parent directory."""
         self._at(old)
         self.call(f"rename {old} {new}")
         folder, name = self._place(old)
@@ -253,13 +252,13 @@ class MemoryFiles:
         self._changed(folder)
 
     def sync_folder(self, path: str) -> None:
-        """Make the names in a folder survive a power cut."""
+        """Make a directory's entries durable."""
         self.call(f"sync folder {path}")
         folder = self._folder(path)
         folder.safe = dict(folder.now)
         folder.changes.clear()
 
-    # --- finding --------------------------------------------------------------------------------
+    # --- path lookup ----------------------------------------------------------------------------
 
     def _at(self, path: str) -> _Bytes | _Folder:
         found: _Bytes | _Folder = self._root
@@ -275,7 +274,7 @@ class MemoryFiles:
         return found
 
     def _place(self, path: str) -> tuple[_Folder, str]:
-        """The folder in which a path lies, and the last part of it."""
+        """Split a path into its parent directory and its last component."""
         *above, name = _parts(path)
         return self._folder("/".join(above)), name
 
@@ -297,7 +296,7 @@ def _content(folder: _Folder) -> tuple[object, ...]:
     for name, below in folder.now.items():
         if isinstance(below, _Folder):
             found.append((name, _content(below)))
-        else:  # forks share the safe bytes, so Python hashes them only once
+        else:  # forks share the durable bytes, so Python hashes them only once
             found.append((name, below.safe if below.now == below.safe else bytes(below.now)))
     return tuple(found)
 
@@ -310,7 +309,7 @@ def _unlock(folder: _Folder) -> None:
             content.locked_by = None
 
 
-# --- what a power cut leaves --------------------------------------------------------------------
+# --- what survives a power failure --------------------------------------------------------------
 
 
 def _survived(folder: _Folder, keeps: Keeps) -> _Folder:
@@ -331,11 +330,11 @@ def _survived(folder: _Folder, keeps: Keeps) -> _Folder:
 
 
 def _survivor(content: _Bytes, keeps: Keeps) -> bytes:
-    """The bytes of a file after a power cut."""
+    """A file's contents after a power failure."""
     if not content.changes:
         return content.safe
     data = bytearray(content.safe)
-    stale: set[int] = set()  # sectors of which a change was lost: then later ones are, too
+    stale: set[int] = set()  # once a sector loses a write, it loses all later ones too
     for change in content.changes:
         if isinstance(change, int):
             if keeps():
@@ -352,7 +351,7 @@ def _survivor(content: _Bytes, keeps: Keeps) -> bytes:
 
 
 def _pieces(offset: int, data: bytes) -> Iterator[tuple[int, bytes]]:
-    """Cut a write at the borders of sectors."""
+    """Split a write at sector boundaries."""
     done = 0
     while done < len(data):
         size = SECTOR - (offset + done) % SECTOR

@@ -1,19 +1,19 @@
-"""Purge: delete old files when there are enough newer ones.
+"""Purge: delete old files once there are enough newer ones.
 
-    wal/   0..  1..  2..  3..  4..  5..  6..      keep 5: 0 and 1 may go, if they are not locked
-                           ^ the newest snapshot stands for all before this file
+    wal/   0..  1..  2..  3..  4..  5..  6..      keep 5: delete 0 and 1, unless they are locked
+                           ^ the newest snapshot covers everything before this segment
 
-A member could delete all files that its newest snapshot replaces. It keeps some of them, because a
-snapshot file may turn out to be unreadable; then the member needs an older one and the log after
-it. Files are deleted from the oldest on, up to the first that is still needed: a file of the log
-that is locked, or the snapshot from which a restart would begin.
+A member could delete every file that its newest snapshot supersedes. It retains a few, because if
+that snapshot turns out to be unreadable, it needs an older snapshot and the log that follows it.
+Purging starts with the oldest file and stops at the first that is still needed: a locked WAL
+segment, or the snapshot that a restart would use.
 
-Each deletion is synced before the next. Otherwise a crash might undo the first and keep the second,
-and the log would have a gap.
+Each deletion is synced before the next. Otherwise a crash could undo the first but not the second,
+leaving a gap in the log.
 
-Differs: when old snapshot files are deleted, etcd keeps those with the newest names. After a crash,
-these may be files that the log does not refer to; with `--max-snapshots 1` etcd would then delete
-the only valid one. Ours keeps the files that the log refers to.
+Differs: when purging old snapshot files, etcd keeps those with the newest names. After a crash, the
+log may not refer to those files, so with `--max-snapshots 1` etcd could delete the only valid
+snapshot. We keep the files that the log refers to.
 
 Source: etcd 3.4 pkg/fileutil/purge.go, etcdserver/server.go purgeFile (every 30 s).
 """
@@ -35,14 +35,14 @@ Name = TypeVar("Name", SegmentName, SnapshotName)
 
 
 def _too_many(found: list[Name], keep: int) -> list[Name]:
-    """The oldest of them. `--max-wals 0` and `--max-snapshots 0`: there are never too many."""
+    """All but the newest `keep` files. As with `--max-wals` and `--max-snapshots`, 0 keeps all."""
     return found[: max(len(found) - keep, 0)] if keep else []
 
 
 def purge_segments(
     files: Files, directory: Directory, first_held: SegmentName, keep: int = MAX_WALS
 ) -> list[SegmentName]:
-    """Delete the oldest files of the log, and say which."""
+    """Delete the oldest WAL segments and return their names."""
     deleted = []
     for segment in _too_many(names.segments(files, directory), keep):
         path = f"{directory.wal}/{segment}"
@@ -55,7 +55,7 @@ def purge_segments(
 
 
 def _is_free(files: Files, path: str) -> bool:
-    """Whether no other process holds it, such as a backup."""
+    """Whether the file is not locked by another process, such as a backup."""
     file = files.open(path)
     try:
         file.lock()
@@ -69,7 +69,7 @@ def _is_free(files: Files, path: str) -> bool:
 def purge_snapshots(
     files: Files, directory: Directory, needed: SnapshotName, keep: int = MAX_SNAPSHOTS
 ) -> list[SnapshotName]:
-    """Delete the oldest snapshot files, and say which."""
+    """Delete the oldest snapshot files and return their names."""
     deleted = []
     for name in _too_many(names.snapshots(files, directory), keep):
         if name >= needed:

@@ -1,16 +1,17 @@
-"""Real files: the disk of this machine. Only this page of the package calls the system.
+"""Real files: this machine's disk. No other module in the package makes system calls.
 
-What is worth knowing about a real disk is in three of these functions:
+Three operations depend on the operating system:
 
-- `sync`. Linux: `fdatasync`, which also keeps a changed length. macOS: `fsync` hands the bytes to
-  the drive, whose own memory loses them; only `F_FULLFSYNC` waits for the medium.
-- `preallocate`. Linux: `fallocate` reserves blocks. Elsewhere the file only gets its length, and a
-  full disk is noticed when a record is written.
-- `lock`. Linux: locks of an *open file description*, which etcd takes too, so that each keeps out
-  the other. Elsewhere etcd takes `flock`, and so do we. Not plain POSIX locks: they belong to the
-  process, don't keep it from locking twice, and vanish when it closes any descriptor of the file.
+- `sync`. On Linux we use `fdatasync`, which also persists a changed length. On macOS, `fsync` only
+  passes the data to the drive's volatile cache; it takes `F_FULLFSYNC` to wait for stable storage.
+- `preallocate`. On Linux, `fallocate` reserves blocks. Elsewhere we only set the file's length, so
+  a full disk is not detected until a record is written.
+- `lock`. On Linux we use *open file description* locks, as etcd does, so that the two programs
+  exclude each other. Elsewhere both use `flock`. Traditional POSIX locks are unsuitable: they
+  belong to the process, do not stop it from locking a file twice, and are released when it closes
+  any descriptor for the file.
 
-Windows has none of this; run it in WSL.
+Windows provides none of these interfaces; use WSL there.
 
 Source: etcd 3.4 pkg/fileutil.
 """
@@ -41,11 +42,11 @@ class RealFile:
         self._descriptor = descriptor
 
     def size(self) -> int:
-        """How many bytes it has."""
+        """The size in bytes."""
         return os.fstat(self._descriptor).st_size
 
     def read(self, offset: int, size: int) -> bytes:
-        """Read so many bytes, or fewer where the file ends."""
+        """Read `size` bytes at `offset`, or fewer if the file ends first."""
         size = min(size, max(self.size() - offset, 0))
         pieces = []
         while size and (piece := os.pread(self._descriptor, size, offset)):
@@ -55,7 +56,7 @@ class RealFile:
         return b"".join(pieces)
 
     def write(self, offset: int, data: bytes) -> None:
-        """Write all of `data` there."""
+        """Write all of `data` at `offset`."""
         rest = memoryview(data)
         while rest:
             written = os.pwrite(self._descriptor, rest, offset)
@@ -63,7 +64,7 @@ class RealFile:
             rest = rest[written:]
 
     def preallocate(self, size: int) -> None:
-        """Make the file longer, with zeros, and reserve the space."""
+        """Extend the file with zeros and reserve the space."""
         now = self.size()
         if size <= now:
             return
@@ -78,11 +79,11 @@ class RealFile:
         os.ftruncate(self._descriptor, size)
 
     def truncate(self, size: int) -> None:
-        """Give the file this length."""
+        """Set the file's length."""
         os.ftruncate(self._descriptor, size)
 
     def sync(self) -> None:
-        """Make its bytes and its length survive a power cut."""
+        """Make the contents and length durable."""
         if _FULL_SYNC is not None:
             fcntl.fcntl(self._descriptor, _FULL_SYNC)
         elif sys.platform == "linux":
@@ -91,11 +92,11 @@ class RealFile:
             os.fsync(self._descriptor)
 
     def lock(self) -> None:
-        """Keep others from locking it, until it is closed; or raise `Locked`."""
+        """Lock the file exclusively until it is closed, or raise `Locked`."""
         if _LOCK_OF_DESCRIPTION is None or sys.platform != "linux":
             self.flock()
             return
-        # struct flock: type, whence, start, length (0: all of it), process (0)
+        # struct flock: type, whence, start, length (0 means the whole file), pid (0)
         whole_file = struct.pack("hhqqi0q", fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0)
         try:
             fcntl.fcntl(self._descriptor, _LOCK_OF_DESCRIPTION, whole_file)
@@ -103,14 +104,14 @@ class RealFile:
             raise Locked(self.path) from None
 
     def flock(self) -> None:
-        """Do the same with the other kind of lock, which bbolt takes."""
+        """Like `lock`, but using `flock`, as bbolt does."""
         try:
             fcntl.flock(self._descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise Locked(self.path) from None
 
     def close(self) -> None:
-        """Let go of it, and of the lock."""
+        """Close the file and release its lock."""
         descriptor, self._descriptor = self._descriptor, -1
         if descriptor >= 0:
             os.close(descriptor)
@@ -120,7 +121,7 @@ class RealFiles:
     """The file system."""
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:
-        """Open for reading and writing; `create` it empty if it isn't there."""
+        """Open a file for reading and writing. With `create`, create it if it is missing."""
         flags = os.O_RDWR | os.O_CLOEXEC | (os.O_CREAT if create else 0)
         return RealFile(path, os.open(path, flags, mode))
 
@@ -130,15 +131,15 @@ class RealFiles:
             return file.read()
 
     def names(self, folder: str) -> list[str]:
-        """List what is in a folder, sorted."""
+        """List a directory's entries, sorted by name."""
         return sorted(os.listdir(folder))
 
     def exists(self, path: str) -> bool:
-        """Whether there is a file or a folder of that name."""
+        """Whether a file or directory exists at `path`."""
         return os.path.exists(path)
 
     def make_folder(self, path: str, mode: int) -> None:
-        """Make a folder, unless it is there already."""
+        """Create a directory unless it already exists."""
         if not os.path.isdir(path):
             os.mkdir(path, mode)
 
@@ -147,15 +148,15 @@ class RealFiles:
         os.remove(path)
 
     def remove_folder(self, path: str) -> None:
-        """Remove a folder with the files in it."""
+        """Remove a directory and the files in it."""
         shutil.rmtree(path)
 
     def rename(self, old: str, new: str) -> None:
-        """Give a file or folder another name, at once or not at all."""
+        """Atomically rename a file or directory."""
         os.rename(old, new)
 
     def sync_folder(self, path: str) -> None:
-        """Make the names in a folder survive a power cut."""
+        """Make a directory's entries durable."""
         descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
         try:
             os.fsync(descriptor)
@@ -164,5 +165,5 @@ class RealFiles:
 
 
 def open_privately(path: str, flags: int) -> int:
-    """Open a file that only its owner can read; `open` takes this as its `opener`."""
+    """An `opener` for the built-in `open` that creates files accessible only to their owner."""
     return os.open(path, flags, PRIVATE_FILE)

@@ -1,31 +1,35 @@
-"""Records: the pieces of the write-ahead log, each with a length and a checksum.
+"""Records: the units of the write-ahead log, each with a length and a checksum.
 
     offset  bytes
-    0x00    04 00 00 00 00 00 00 84                length 4, and 4 bytes of padding behind
+    0x00    04 00 00 00 00 00 00 84                length 4, followed by 4 bytes of padding
     0x08    08 04 10 00  00 00 00 00               type 4 (crc), crc 0
-    0x10    1f 00 00 00 00 00 00 81                length 31, and 1 byte of padding
+    0x10    1f 00 00 00 00 00 00 81                length 31, followed by 1 byte of padding
     0x18    08 01  10 e4 9b 83 f4 0d  1a 15 ...    type 1 (metadata), crc de80cde4, 21 bytes of data
 
-**Length.** Eight bytes, the lowest first. The lower seven are the length of the record. If it needs
-padding to a multiple of eight, the top byte is 0x80 + the bytes of padding; else it is 0. So every
-length begins at a multiple of eight and lies in one sector of the disk: it is there or it isn't. A
-length of 0 means that nothing follows: the file is made long in advance and full of zeros.
+**Length.** The length field is eight bytes, little-endian, of which the low seven hold the record's
+length. If the record needs padding to reach a multiple of eight bytes, the top byte is 0x80 plus
+the number of padding bytes; otherwise it is 0. Every length field is therefore aligned and falls
+within one disk sector, so it is written atomically. A length of 0 marks the end of the log, because
+the file is preallocated with zeros.
 
-**Checksum.** Each record holds the CRC-32C of *all data of all records so far*, its own included,
-not just of itself. So no record can be lost from the middle, and no file:
+**Checksum.** Each record holds a running CRC-32C of *the data of all records so far*, including its
+own. This detects a record, or a whole file, that is missing from the middle of the log:
 
     record      metadata   entry 1    entry 2    entry 3
     crc         a          a+1        a+1+2      a+1+2+3
 
-Each file begins with a record of type crc that carries the sum over from the one before it. That is
-how reading can also begin in the middle.
+Each file begins with a crc record that carries the checksum over from the previous file, so a
+reader can also start in the middle of the log.
 
-**Types.** metadata: the member and the cluster of this log (second record of each file). entry: one
-entry; it replaces the one of its index and all that stood behind. state: term, vote and commit
-index. snapshot: a file in `snap/` is complete. crc: see above.
+**Types.** Besides crc, there are four:
 
-Differs: a record of the log is padded to a multiple of eight bytes. Ours refuses a record whose
-padding is not zero, so that no changed byte goes unnoticed; etcd ignores the padding.
+- metadata identifies the member and the cluster. It is the second record of every file.
+- entry holds one log entry, which supersedes any existing entries at or after its index.
+- state holds the term, vote and commit index.
+- snapshot is a marker that says that a file in `snap/` is complete.
+
+Differs: WAL records are padded to a multiple of eight bytes. We reject a record whose padding is
+not zero, so that no altered byte goes unnoticed; etcd ignores the padding.
 
 Source: etcd 3.4 wal/encoder.go, wal/decoder.go, wal/wal.go.
 """
@@ -40,14 +44,14 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 LENGTH_BYTES = 8
 MAX_BYTES = 10 * 1024 * 1024
-"""A record of this size or more is refused: a damaged length must not make us read for ever."""
+"""Records of this size or more are rejected, so that a corrupt length cannot cause a huge read."""
 
 MAX_DATA = MAX_BYTES - 64
-"""So much data fits into a record, with its type, checksum and padding."""
+"""The most data that fits in a record, leaving room for its type, checksum and padding."""
 
 
 class RecordType(IntEnum):
-    """What the data of a record is."""
+    """The kind of data that a record holds."""
 
     METADATA = 1
     """`etcdserverpb.Metadata`"""
@@ -56,22 +60,22 @@ class RecordType(IntEnum):
     STATE = 3
     """`raftpb.HardState`"""
     CRC = 4
-    """No data; the sum is not changed by it but set."""
+    """Has no data. It sets the running checksum instead of extending it."""
     SNAPSHOT = 5
     """`walpb.Snapshot`"""
 
 
 TYPES = {int(kind): kind for kind in RecordType}
-"""By the number that stands in a file."""
+"""The record types, keyed by their number on disk."""
 
 
 def sealed(kind: RecordType, data: bytes, running: int) -> walpb.Record:
-    """Make the record that follows on the checksum `running`."""
+    """Create a record whose checksum continues from `running`."""
     return walpb.Record(kind, crc32c.extend(running, data), data)
 
 
 def packed(record: walpb.Record) -> bytes:
-    """Put the length before a record and the padding behind."""
+    """Frame a record: prepend its length and append its padding."""
     body = record.encode()
     padding = -len(body) % 8
     length = len(body) | ((0x80 | padding) << 56 if padding else 0)
@@ -79,10 +83,10 @@ def packed(record: walpb.Record) -> bytes:
 
 
 class Damaged(Exception):
-    """There should be a record here, and there is none that makes sense."""
+    """A record was expected at this offset, but no valid one was found."""
 
     def __init__(self, offset: int, reason: str, end: int | None = None) -> None:
-        """Say where it begins and, if the length can be read, where its body would end."""
+        """`offset` is the record's start, and `end` is its end if the length was readable."""
         super().__init__(offset, reason)
         self.offset = offset
         self.reason = reason
@@ -91,23 +95,23 @@ class Damaged(Exception):
 
 @fast_dataclass(frozen=True, slots=True)
 class Unpacked:
-    """A record that was found in a file."""
+    """A record read from a file."""
 
     record: walpb.Record
     type: RecordType
     offset: int
-    """Where its length begins."""
+    """The offset of the length field."""
     end: int
-    """Where the next one begins."""
+    """The offset of the next record."""
 
     @property
     def body(self) -> int:
-        """Where its first field begins."""
+        """The offset of the record's first protobuf field."""
         return self.offset + LENGTH_BYTES
 
 
 def unpacked(data: bytes, offset: int) -> Unpacked | None:
-    """Read the record at an offset, whatever its checksum; None if nothing follows."""
+    """Decode the record at `offset` without verifying its checksum. None at the end of the log."""
     word = data[offset : offset + LENGTH_BYTES]
     if not any(word):
         return None
@@ -134,7 +138,7 @@ def unpacked(data: bytes, offset: int) -> Unpacked | None:
 
 
 def _sizes(word: bytes, offset: int) -> tuple[int, int]:
-    """Take a length apart."""
+    """Decode a length field into the record's size and padding."""
     size = int.from_bytes(word[:7], "little")
     padding = -size % 8
     if word[7] != (0x80 | padding if padding else 0):
@@ -145,10 +149,10 @@ def _sizes(word: bytes, offset: int) -> tuple[int, int]:
 
 
 def checked(found: Unpacked, running: int) -> int:
-    """The running checksum after this record; `Damaged` if the record says another."""
+    """Return the running checksum after this record, or raise `Damaged` on a mismatch."""
     record = found.record
     if found.type is RecordType.CRC:
-        # 0: reading has just begun, perhaps in the middle of a log.
+        # `running` is 0 when reading has just started, possibly in the middle of the log.
         if running not in (0, record.crc):
             reason = f"the file does not continue the one before it: {_sums(running, record.crc)}"
             raise Damaged(found.offset, reason, found.end)

@@ -1,21 +1,21 @@
-"""Recovery: read a data directory, and return what the member starts with.
+"""Recovery: read a data directory and return the member's initial state.
 
-    1  scan the whole log         markers: (0,0) (2,22) (2,33)      last state: commit 30
-    2  which markers count?       those up to the commit index: (0,0) (2,22)
-    3  the newest good snapshot   0000000000000002-0000000000000016.snap
-    4  replay                     from the file of the log that holds entry 22
-    5  the v3 store               `db`, which is never behind the snapshot
+    1  scan the whole WAL         markers: (0,0) (2,22) (2,33)      last state: commit 30
+    2  select the valid markers   those up to the commit index: (0,0) (2,22)
+    3  load the newest snapshot   0000000000000002-0000000000000016.snap
+    4  replay the WAL             from the segment that holds entry 22
+    5  load the v3 store          from `db`, which never lags behind the snapshot
 
-Step 2: a marker above the commit index belongs to a snapshot from the leader. A crash came before
-the hard state that refers to it was written. So the member has made no promise yet that rests on
-it.
+In step 2, a marker above the commit index belongs to a snapshot received from the leader. The
+member crashed before writing the hard state that refers to that snapshot, so it has not
+acknowledged anything that depends on it.
 
-Recovery changes nothing, so it can also read a directory that is refused or in use. `storage` makes
-the repairs that recovery allows.
+Recovery is read-only, so it is safe to run on a directory that is corrupt or in use. `storage`
+performs the repairs that recovery finds to be safe.
 
-Differs: a member does not start if `wal/` is empty or missing while there are snapshots or a `db`,
-for example because `--wal-dir` was forgotten. etcd then starts a new, empty cluster over the old
-data. A member that lost its log but kept its name may vote twice in one term and lose acknowledged
+Differs: a member does not start if `wal/` is empty or missing but snapshots or a `db` exist, for
+example because `--wal-dir` was omitted. etcd starts a new, empty cluster on top of the old data. A
+member that has lost its log but kept its identity may vote twice in one term and lose acknowledged
 writes (etcd #13509).
 
 Source: etcd 3.4 etcdserver/server.go NewServer, wal/wal.go.
@@ -49,29 +49,29 @@ Some = TypeVar("Some", bound=Protobuf)
 
 @fast_dataclass(frozen=True, slots=True)
 class Recovered:
-    """What a data directory says."""
+    """The state recovered from a data directory."""
 
     stored: Stored
-    """What the member starts with; the snapshot's state is a `Store`, its v3 store an `Mvcc`."""
+    """The member's initial state. The snapshot's state is a `Store`, and its v3 store an `Mvcc`."""
     v3: V3Found
-    """Where that v3 store is from."""
+    """Where the v3 store came from."""
     metadata: etcdserverpb.Metadata
-    """The ids of the member and of its cluster."""
+    """The member ID and cluster ID."""
     scan: Scan
-    """What was read, record by record."""
+    """The records that were read."""
     broken: tuple[SnapshotName, ...]
-    """Newer snapshot files that can't be read."""
+    """Newer snapshot files that are unreadable."""
     first_segment: SegmentName
-    """The oldest file of the log that is needed."""
+    """The oldest WAL segment that is still needed."""
     last_written: int
-    """The index of the entry that was written last."""
+    """The index of the most recently written entry."""
 
 
 def is_new(files: Files, directory: Directory) -> bool:
-    """Whether no member ever lived here; `DataRefused` if one did and its log is gone."""
+    """Whether no member has used the directory. Raises `DataRefused` if a member's WAL is gone."""
     if names.segments(files, directory):
         return False
-    # A user may have made the folder for `--wal-dir`, but never makes `member/wal` by hand.
+    # A user may have created an empty `--wal-dir`, but would not create `member/wal` by hand.
     if files.exists(directory.wal) and not directory.wal_dir:
         left = "an empty wal/"
     elif names.snapshots(files, directory):
@@ -98,7 +98,7 @@ def recover(
     *,
     with_v3: bool = True,
 ) -> Recovered:
-    """Read a data directory, or say why it can't be trusted. Changes nothing."""
+    """Read a data directory without modifying it. Raises `DataRefused` if it cannot be trusted."""
     found = scan(files, directory, segment_bytes, rules)
     if not found.segments:
         raise DataRefused(directory.wal, None, "there is no file of a log")
@@ -130,7 +130,7 @@ def recover(
 
 
 def _meaning(directory: Directory, chosen: raftpb.Snapshot) -> Snapshot:
-    """What is in a snapshot file whose checksum is right."""
+    """Decode a snapshot whose checksum has been verified."""
     try:
         return mapping.from_snapshot(chosen)
     except SavedStoreRefused as trouble:
@@ -139,7 +139,7 @@ def _meaning(directory: Directory, chosen: raftpb.Snapshot) -> Snapshot:
 
 
 def _markers(directory: Directory, found: Scan) -> list[SnapshotName]:
-    """The snapshots that the log knows, up to the commit index."""
+    """The snapshots that have a marker in the WAL, up to the commit index."""
     of_type = RecordType.STATE, RecordType.SNAPSHOT
     states, saved = ([one for one in found.records if one.type is kind] for kind in of_type)
     commit_index = _decoded(directory, states[-1], raftpb.HardState).commit if states else 0
@@ -152,7 +152,7 @@ def _markers(directory: Directory, found: Scan) -> list[SnapshotName]:
 
 
 def _first_segment(directory: Directory, found: Scan, index: int) -> SegmentName:
-    """The file of the log from which to read, if the snapshot at `index` stands for the rest."""
+    """The segment at which replay starts, given a snapshot at `index`."""
     fitting = [segment for segment in found.segments if segment.index <= index]
     if fitting:
         return fitting[-1]
@@ -164,14 +164,14 @@ def _first_segment(directory: Directory, found: Scan, index: int) -> SegmentName
 
 
 def _entries(directory: Directory, found: Scan) -> Iterator[Entry]:
-    """All entries that the log still has, in the order in which they were written."""
+    """Yield every entry still in the WAL, in the order written."""
     for placed in found.records:
         if placed.type is RecordType.ENTRY:
             yield mapping.from_entry(_decoded(directory, placed, raftpb.Entry))
 
 
 def _read(directory: Directory, placed: Placed, replay: Replay) -> None:
-    """Let the replay take in one record."""
+    """Feed one record to the replay."""
     try:
         match placed.type:
             case RecordType.ENTRY:
@@ -184,14 +184,14 @@ def _read(directory: Directory, placed: Placed, replay: Replay) -> None:
                 marker = _decoded(directory, placed, walpb.Snapshot)
                 replay.read_marker(marker.index, marker.term)
             case RecordType.METADATA | RecordType.CRC:
-                pass  # `scan` has looked at them
+                pass  # already checked by `scan`
     except (NoHistory, Malformed) as trouble:
         path = f"{directory.wal}/{placed.segment}"
         raise DataRefused(path, placed.at.offset, str(trouble)) from None
 
 
 def _decoded(directory: Directory, placed: Placed, message: type[Some]) -> Some:
-    """What the data of a record say."""
+    """Decode a record's data as the given message type."""
     try:
         return message.decode(placed.data)
     except Malformed as error:

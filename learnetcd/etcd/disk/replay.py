@@ -1,26 +1,26 @@
-"""Replay: turn the records of a log into its entries, from a snapshot on.
+"""Replay: rebuild the Raft log from WAL records, starting at a snapshot.
 
     records     entry 1@1  entry 2@1  state(1, commit 1)  entry 2@2  entry 3@2  state(2, commit 1)
     log after       1@1    1@1 2@1                        1@1 2@2    1@1 2@2 3@2
 
-A log on disk only grows. When Raft replaces entries of its log, the new ones are appended to the
-file like any others. The replay puts each entry in its place: it replaces the one of the same
-index, and removes all entries after it. Of the states the last one counts.
+The WAL is append-only. When Raft overwrites entries in its log, the replacements are appended to
+the file like any other entries. During replay, each entry replaces the entry with the same index
+and removes all later ones. The last state record wins.
 
-A snapshot stands for the log up to its index, so the replay keeps no entries up to there. But it
-reads them, because each removes the entries after it.
+A snapshot covers the log up to its index, so entries up to that index are not retained. They must
+still be read, because each one invalidates the entries after it.
 
-What can't be the history of a member is refused (`NoHistory`), although its checksums are right:
-a gap, a term that falls, a second vote in one term, a committed entry replaced, a commit index
-beyond the end. No crash makes such a log; a mistake in our code might, or a flipped bit in the type
-of a record, which no checksum covers.
+Even if every checksum is correct, replay raises `NoHistory` for a log that no member could have
+written: one with a gap, a decreasing term, a second vote in one term, an overwritten committed
+entry, or a commit index past the end. A crash cannot produce such a log. A bug in our code could,
+and so could a bit flip in a record's type, which no checksum covers.
 
-Differs: a log that no crash can leave is refused: a gap, a falling term, a second vote in a term, a
-replaced committed entry. etcd checks only for gaps. It also keeps entries that a snapshot from the
-leader had made invalid, if the log still holds them.
+Differs: we reject a log that no crash can explain: one with a gap, a decreasing term, a second vote
+in a term, or an overwritten committed entry. etcd checks only for gaps. It also keeps entries that
+were invalidated by a snapshot from the leader, if they are still in the WAL.
 
-Source: etcd 3.4 wal/wal.go ReadAll, etcdctl/ctlv2/command/backup_command.go; Raft Figure 3 for what
-must never fall.
+Source: etcd 3.4 wal/wal.go ReadAll, etcdctl/ctlv2/command/backup_command.go; Raft Figure 3 for the
+properties that must always hold.
 """
 
 from __future__ import annotations
@@ -30,35 +30,35 @@ from learnetcd.core.raft.entry import NO_MEMBER, Entry, HardState, Snapshot, Sto
 
 
 class NoHistory(Exception):
-    """The records can't have been written by a working member."""
+    """A correct member cannot have written these records."""
 
 
 class Replay:
-    """Takes in records, one after the other.
+    """Rebuilds the log and hard state, one record at a time.
 
-    Invariants: `entries` begins one after the snapshot, without gaps.
+    Invariants: `entries` starts immediately after the snapshot and has no gaps.
     """
 
     def __init__(self, snapshot: Snapshot) -> None:
-        """Begin with the snapshot that was chosen; its marker is still to come."""
+        """Start from the selected snapshot, whose marker has not been read yet."""
         self.snapshot = snapshot
         self.hard_state = HardState()
         self.entries: Chunks[Entry] = Chunks(start=snapshot.index + 1)
         self.last_written = 0
-        """The index of the entry that was written last; the next file of the log is named by it."""
+        """The index of the last entry written, which determines the next segment's name."""
         self._has_read_an_entry = False
         self._newer: list[tuple[int, int]] = []
-        """Markers of newer snapshots that the commit index has not reached so far."""
+        """Markers of newer snapshots that the commit index has not yet reached."""
         self._term_below: int | None = None
-        """The term that the log itself has at the snapshot's index, if it has it."""
+        """The term of the log's own entry at the snapshot's index, if there is one."""
 
     @property
     def last_index(self) -> int:
-        """Where the log ends."""
+        """The index of the last entry."""
         return self.entries.end - 1
 
     def read_entry(self, entry: Entry) -> None:
-        """Put an entry in its place; what stood there and behind is void."""
+        """Add an entry, discarding any existing entries at or after its index."""
         self._refuse_unlikely(entry)
         base = self.snapshot.index
         self.entries.truncate(max(entry.index, base + 1))
@@ -70,7 +70,7 @@ class Replay:
         self._has_read_an_entry = True
 
     def _refuse_unlikely(self, entry: Entry) -> None:
-        # Reading may begin in the middle of a log, but not above what the snapshot stands for.
+        # Reading may start in the middle of the log, but must not leave a gap after the snapshot.
         end = self.last_written if self._has_read_an_entry else self.snapshot.index
         if not 0 < entry.index <= end + 1:
             raise NoHistory(f"entry {entry} follows a log that ends at {end}")
@@ -86,13 +86,13 @@ class Replay:
             )
 
     def term_at(self, index: int) -> int | None:
-        """The term of an entry of this log; None for those that it has not."""
+        """The term of the entry at `index`, or None if it is not in this log."""
         if self.entries.start <= index < self.entries.end:
             return self.entries[index].term
         return self._term_below if index == self.snapshot.index else None
 
     def read_state(self, hard_state: HardState) -> None:
-        """Take a newer term, vote and commit index."""
+        """Update the term, vote and commit index."""
         old = self.hard_state
         if hard_state.term < old.term:
             raise NoHistory(f"term {hard_state.term} follows term {old.term}")
@@ -105,7 +105,7 @@ class Replay:
         self._refuse_another_base()
 
     def read_marker(self, index: int, term: int) -> None:
-        """A snapshot was saved here. Only the chosen one says what the log is."""
+        """Process a snapshot marker. Only the selected snapshot's marker affects the entries."""
         if (index, term) == (self.snapshot.index, self.snapshot.term):
             self._begin_after_the_snapshot(index, term)
             self._has_read_an_entry = True
@@ -114,19 +114,19 @@ class Replay:
             self._refuse_another_base()
             return
         elif not self._has_read_an_entry:
-            return  # reading begins behind it
-        # It may have been the leader's and ahead of the log, which then went on behind it.
+            return  # the snapshot precedes the point where reading started
+        # A snapshot from the leader may have been ahead of the log, which then continued after it.
         self.last_written = max(self.last_written, index)
 
     def _begin_after_the_snapshot(self, index: int, term: int) -> None:
-        # The member's own snapshot fits its log. One that the leader sent may not: it replaced all.
+        # A local snapshot always matches the log. One from the leader may replace it entirely.
         if self._term_below != term and not self._stands_on(term):
             self.entries.truncate(self.entries.start)
             self._term_below = term
             self.last_written = index
 
     def _refuse_another_base(self) -> None:
-        """A newer snapshot may have been the leader's: then the log can't be read without it."""
+        """Raise if a newer snapshot from the leader replaced the log, making it indispensable."""
         commit_index = self.hard_state.commit_index
         for index, term in [newer for newer in self._newer if newer[0] <= commit_index]:
             self._newer.remove((index, term))
@@ -136,17 +136,17 @@ class Replay:
                 )
 
     def _stands_on(self, term: int) -> bool:
-        """Whether the first entry that was ever read is the one after the snapshot.
+        """Whether the first entry read is the one immediately after the snapshot.
 
-        So begins a backup of `etcdctl`: the entries, and only then the marker. A member that never
-        wrote an entry below them must have had the snapshot already.
+        An `etcdctl` backup starts this way, with the entries before the marker. A member that never
+        wrote any earlier entry must already have had the snapshot.
         """
         if self._term_below is not None or not len(self.entries):
             return False
         return self.entries[self.entries.start].term >= term
 
     def stored(self) -> Stored:
-        """What the member begins with."""
+        """Return the member's initial state."""
         if self.hard_state.commit_index > self.last_index:
             raise NoHistory(
                 f"{self.hard_state.commit_index} is recorded as committed, "
@@ -155,7 +155,7 @@ class Replay:
         return Stored(self.snapshot, self.hard_state, tuple(self.entries))
 
     def onto(self, snapshot: Snapshot) -> Replay:
-        """The same records, read from a newer snapshot on: its marker was the last of them."""
+        """Replay the same records from a newer snapshot, whose marker was the last record."""
         again = Replay(snapshot)
         for entry in self.entries:
             again.read_entry(entry)
@@ -164,7 +164,7 @@ class Replay:
         return again
 
     def fork(self) -> Replay:
-        """Copy it for next to nothing."""
+        """Return a cheap, independent copy."""
         copy = Replay(self.snapshot)
         copy.hard_state = self.hard_state
         copy.entries = self.entries.fork()

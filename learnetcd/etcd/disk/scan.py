@@ -1,22 +1,22 @@
-"""Scan: read and check all records of a log, from its first file to its last.
+"""Scan: read and verify every WAL record, from the first segment to the last.
 
     0000...0-0000...0.wal   crc 0  metadata  snapshot(0)  entry 1 ... entry 46
     0000...1-0000...2f.wal  crc x  metadata  state  entry 47  entry 48  ?
-                            ^ carries the sum on                        ^ the tail
+                            ^ carries the checksum over                 ^ the tail
 
-Only the end of the last file may be odd; that is what `tail` is about. Anything odd elsewhere is
-damage. Names tell whether a file is missing in the middle, and the checksum tells it too.
+Only the end of the last segment may be incomplete (see `tail`). An invalid record anywhere else is
+corruption. A segment missing from the middle is revealed by both the file names and the checksum.
 
-A missing *last* file is harder to see, for nothing points at it. We look at the one before: it is
-full, and a full file without room behind its last record has had a successor. (Our own writer
-keeps eight zero bytes at the end of a file until its successor is in place.)
+A missing *last* segment is harder to detect, because nothing refers to it. We examine its
+predecessor instead: a full segment with no space after its last record must have had a successor.
+(Our writer keeps eight zero bytes at the end of a segment until the next one is in place.)
 
-Differs: if the last file of the log is missing, ours refuses to start; etcd starts with the older
-data. There is one false alarm: a crash in the moment in which etcd begins a new file leaves the
-same picture. The refusal says what to do then: make the file eight bytes longer.
+Differs: if the last WAL segment is missing, we refuse to start, whereas etcd starts with the older
+data. There is one false positive: if etcd crashes just as it creates a new segment, the directory
+looks the same. The error message gives the fix, which is to extend the file by eight bytes.
 
-Differs: a log file whose first two records are incomplete is refused, even if it is the last one.
-They were synced before the file got its name, so no crash can damage them.
+Differs: a segment whose first two records are incomplete is rejected, even if it is the last one.
+Those records were synced before the file was renamed into place, so a crash cannot have torn them.
 
 Source: etcd 3.4 wal/wal.go, ReadAll and ValidSnapshotEntries.
 """
@@ -38,57 +38,57 @@ from learnetcd.etcd.disk.window import last_window
 from learnetcd.fast_dataclass import fast_dataclass
 
 SEGMENT_BYTES = 64_000_000
-"""A file of this length gets no more records. Nothing on disk says it: a reader needn't know."""
+"""The size at which a segment is full. It is not recorded on disk; parsing does not need it."""
 
 ZEROS = bytes(1 << 16)
 
 HEAD = (RecordType.CRC, RecordType.METADATA)
-"""With what each file begins."""
+"""The records at the start of every segment."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Placed:
-    """A record and where it is."""
+    """A record and its location."""
 
     segment: SegmentName
     at: Unpacked
 
     @property
     def type(self) -> RecordType:
-        """What it is."""
+        """The record's type."""
         return self.at.type
 
     @property
     def data(self) -> bytes:
-        """What it says."""
+        """The record's data."""
         return self.at.record.data or b""
 
 
 @fast_dataclass(slots=True)
 class Scan:
-    """All that was read."""
+    """The result of scanning the WAL."""
 
     segments: list[SegmentName]
-    """The files, the oldest first; their sequence has no gap."""
+    """The segments, oldest first, with consecutive sequence numbers."""
     records: list[Placed] = field(default_factory=list)
     running: int = 0
-    """The checksum so far."""
+    """The running checksum."""
     end: int = 0
-    """Where in the last file the good records end."""
+    """The offset in the last segment at which the valid records end."""
     size: int = 0
-    """How long the last file is."""
+    """The size of the last segment."""
     window: bytes = b""
-    """The good records at its end that may never have been synced."""
+    """The valid records at the end of the last segment that may not have been synced."""
     torn: str = ""
-    """If a crash cut off a record there: how it looks."""
+    """A description of the torn record at the end, if there is one."""
     remains: int = 0
-    """How many bytes behind `end` are not just the zeros of the file's end."""
+    """The number of leftover bytes after `end`, excluding trailing zeros."""
     gap: SegmentName | None = None
-    """The file before the first one, if some between them are missing."""
+    """The last segment before a gap, if segments are missing before `segments[0]`."""
 
     @property
     def metadata(self) -> etcdserverpb.Metadata:
-        """Whose log it is."""
+        """The member and cluster that this WAL belongs to."""
         return etcdserverpb.Metadata.decode(self.records[1].data)
 
 
@@ -98,7 +98,7 @@ def scan(
     segment_bytes: int = SEGMENT_BYTES,
     rules: Rules = SOUND,
 ) -> Scan:
-    """Read the whole log, or say why it can't be trusted. Changes nothing."""
+    """Read the whole WAL without modifying it. Raises `DataRefused` if it cannot be trusted."""
     found = segments(files, directory)
     result = Scan(found[_after_last_gap(found) :])
     if len(result.segments) < len(found):
@@ -125,7 +125,7 @@ def scan(
 
 
 def _after_last_gap(found: list[SegmentName]) -> int:
-    """Where the files begin that follow each other without a gap."""
+    """The position at which the final run of consecutive segments starts."""
     for place in range(len(found) - 1, 0, -1):
         if found[place].sequence != found[place - 1].sequence + 1:
             return place
@@ -133,7 +133,7 @@ def _after_last_gap(found: list[SegmentName]) -> int:
 
 
 def _records(data: bytes, result: Scan, segment: SegmentName, rules: Rules) -> Iterator[Unpacked]:
-    """The records of one file; the checksum runs along."""
+    """Yield the records of one segment, updating the running checksum."""
     at = 0
     while (found := unpacked(data, at)) is not None:
         result.running = sum_after(found, result.running, rules)
@@ -146,17 +146,17 @@ def _records(data: bytes, result: Scan, segment: SegmentName, rules: Rules) -> I
 
 
 def sum_after(found: Unpacked, running: int, rules: Rules) -> int:
-    """The checksum that runs along, after this record."""
+    """The running checksum after this record."""
     try:
         return checked(found, running)
     except Damaged:
         if not rules.read_record.allows(RecordFacts(sum_is_right=False)):
             raise
-        return found.record.crc  # the broken rule believes the record
+        return found.record.crc  # the broken rule trusts the record
 
 
 def _check_head(path: str, result: Scan, first: int) -> None:
-    """A file begins with a checksum and says whose it is; all files say the same."""
+    """Check that a segment starts with crc and metadata records, and belongs to the same member."""
     records = result.records[first:]
     if tuple(placed.type for placed in records[: len(HEAD)]) != HEAD:
         raise DataRefused(path, 0, "a file of the log begins with a crc and a metadata record")
@@ -174,11 +174,11 @@ def _check_head(path: str, result: Scan, first: int) -> None:
 
 
 def _look_behind(path: str, data: bytes, result: Scan, segment_bytes: int) -> None:
-    """What comes after the last good record of the log?"""
+    """Check whatever follows the last valid record."""
     result.size = len(data)
     result.remains = _end_of_content(data, result.end) - result.end
     if result.remains and not result.torn:
-        # A length of 0, and something behind it: a hole where a record begins.
+        # A zero length followed by nonzero bytes means a hole at the start of a record.
         damage = Damaged(result.end, "a record has vanished, but there is something behind it")
         if not tail.is_torn(data, damage):
             raise DataRefused(path, damage.offset, damage.reason)
@@ -193,13 +193,13 @@ def _look_behind(path: str, data: bytes, result: Scan, segment_bytes: int) -> No
 
 
 def _start_of_window(records: list[Placed]) -> int:
-    """Where in a file its last window begins."""
+    """The offset at which a segment's last window starts."""
     size = last_window([placed.type for placed in records])
     return records[-size].at.offset if size else records[-1].at.end
 
 
 def _end_of_content(data: bytes, start: int) -> int:
-    """Where the zeros at the end begin. A new log has 64 million of them, so block by block."""
+    """Find where the trailing zeros start. A new segment has 64 MB of them, so scan in blocks."""
     end = len(data)
     while end > start:
         block = max(end - len(ZEROS), start)

@@ -1,19 +1,20 @@
-"""Snapshot files: the state machine at one index, each in a file of its own.
+"""Snapshot files: each holds the state machine as of one log index.
 
     0000000000000002-0000000000000021.snap        term 2, index 0x21 = 33
 
-    08 9a dd c0 91 09                             crc of all that follows
+    08 9a dd c0 91 09                             crc of the data that follows
     12 d4 e6 05  0a c0 e6 05 7b 22 52 6f ...      the store, as JSON: {"Root": ...
                  12 0f 0a 0b 08 a3 ...            the members, index 33, term 2
 
-The file is written first and its marker in the log afterwards, each synced. So a file with a marker
-is whole; one without is what a crash left, and is passed over. Between the two no promise is made.
+The file is written and synced first, and then its marker in the WAL. A file with a marker is
+therefore complete, while a file without one was left by a crash and is ignored. The member
+acknowledges nothing that depends on the snapshot until both steps are done.
 
-When starting, the files are tried from the newest down. One that can't be read gets the name
-`*.broken`, and the next older one is used: the log is kept long enough behind it, usually.
+At startup, the files are tried from newest to oldest. An unreadable file is renamed to `*.broken`
+and the next older one is used. Enough of the log is usually retained to make this possible.
 
-Differs: the directory is synced after a snapshot file was written. etcd does not sync it, so the
-file may be missing after a power failure although the log refers to it.
+Differs: we sync the directory after writing a snapshot file. etcd does not, so after a power
+failure the file may be missing even though the log refers to it.
 
 Source: etcd 3.4 etcdserver/api/snap/snapshotter.go.
 """
@@ -32,12 +33,12 @@ CHECKED_AT_ONCE = 1 << 20
 
 
 def name_of(snapshot: raftpb.Snapshot) -> SnapshotName:
-    """How its file is called."""
+    """The snapshot's file name."""
     return SnapshotName(snapshot.metadata.term, snapshot.metadata.index)
 
 
 def checksum(data: bytes) -> int:
-    """The crc of data that may be long: other threads run between its parts."""
+    """Compute the CRC of potentially large data in chunks, so that other threads can run."""
     crc = 0
     for begin in range(0, len(data), CHECKED_AT_ONCE):
         crc = crc32c.extend(crc, data[begin : begin + CHECKED_AT_ONCE])
@@ -45,13 +46,13 @@ def checksum(data: bytes) -> int:
 
 
 def write(files: Files, directory: Directory, snapshot: raftpb.Snapshot) -> None:
-    """Write a snapshot file, and return when it is safe. The marker is still to come."""
+    """Write a snapshot file and return once it is durable. The caller then writes the marker."""
     data = b"".join(snapshot.pieces())
     wrapping = b"".join(snappb.Snapshot(checksum(data), data).pieces())
     path = f"{directory.snap}/{name_of(snapshot)}"
     file = files.open(path, create=True, mode=SNAPSHOT_FILE)
     try:
-        file.truncate(0)  # what a crash left under this name
+        file.truncate(0)  # a crash may have left a file with this name
         file.write(0, wrapping)
         file.sync()
     finally:
@@ -60,7 +61,7 @@ def write(files: Files, directory: Directory, snapshot: raftpb.Snapshot) -> None
 
 
 class Unreadable(Exception):
-    """A snapshot file that can't be used, and why."""
+    """A snapshot file cannot be used. The message gives the reason."""
 
 
 def read(files: Files, directory: Directory, name: SnapshotName) -> raftpb.Snapshot:
@@ -84,7 +85,7 @@ def read(files: Files, directory: Directory, name: SnapshotName) -> raftpb.Snaps
 def newest(
     files: Files, directory: Directory, marked: Container[SnapshotName]
 ) -> tuple[raftpb.Snapshot | None, list[SnapshotName]]:
-    """The newest good snapshot that has a marker, and the newer files that can't be read."""
+    """Return the newest valid snapshot that has a marker, and any newer unreadable files."""
     broken: list[SnapshotName] = []
     for name in reversed(names.snapshots(files, directory)):
         try:
@@ -98,6 +99,6 @@ def newest(
 
 
 def set_aside(files: Files, directory: Directory, broken: list[SnapshotName]) -> None:
-    """Rename files that can't be read, so that they are not tried again."""
+    """Rename unreadable files so that they are not tried again."""
     for name in broken:
         files.rename(f"{directory.snap}/{name}", f"{directory.snap}/{name}.broken")

@@ -1,46 +1,47 @@
-"""Storage: the data directory of a running member, and the interface of this package.
+"""Storage: a running member's data directory, and this package's main interface.
 
     storage = create(files, "infra0.etcd", Metadata(node_id, cluster_id), stored=stored)
     storage, stored = open_storage(files, "infra0.etcd")
 
-The first if the directory `is_new`; the second after any end, a violent one too.
+Use `create` if the directory `is_new`, and `open_storage` after a shutdown or a crash.
 
-    WriteWal(entries, hard_state)      storage.write(entries, hard_state)      at once, in memory
+    WriteWal(entries, hard_state)      storage.write(entries, hard_state)      buffers in memory
     SyncWal                            storage.sync()                          waits for the disk
     SaveSnapshot(snapshot)             storage.save_snapshot(snapshot)         waits for the disk
     ten times a second                 storage.save_v3(picture)                waits for the disk
     every 30 seconds                   storage.purge(max_wals, max_snapshots)  waits for the disk
-    the end                            storage.sync(); storage.close()
+    at shutdown                        storage.sync(); storage.close()
 
-**What is safe, and when.** When `sync` returns, all data are safe whose `write` or `save_snapshot`
-returned before `sync` was called. No other data are, however old.
+**Durability.** When `sync` returns, the data from every `write` or `save_snapshot` that returned
+before `sync` was called is durable. No other data is guaranteed to be, however old it is.
 
-**Threads.** Each of `sync`, `save_snapshot` and `purge` may run in a thread of its own while
-another thread calls `write`, but never twice at the same time; `save_v3` counts as `save_snapshot`
-here. So a driver writes on its event loop. Whenever no sync is under way and something waits, it
-starts one in a worker:
+**Threads.** `sync`, `save_snapshot` and `purge` may each run in a separate thread while another
+thread calls `write`, but none of them may run concurrently with itself. For this purpose, `save_v3`
+counts as `save_snapshot`. A driver can therefore write from its event loop, and start a sync in a
+worker thread whenever data is pending and no sync is in progress:
 
     loop      write 5    write 6  write 7                  write 8
     worker       sync (5) ........... | sync (6, 7) .............. | sync (8)
     another        save_snapshot .................................
 
-A snapshot's state is a `Store` that never changes any more: a fork, taken on the loop. The worker
-turns it into bytes. After a snapshot from the leader, the next `write` has the commit index that
-reaches it, and comes when `save_snapshot` has returned.
+A snapshot's state is a fork of the `Store`, taken on the event loop and never modified afterward,
+which the worker serializes. After a snapshot from the leader, the next `write` must wait until
+`save_snapshot` has returned, and must carry a commit index that covers the snapshot.
 
-**After an error** nothing more is promised: the failed call raises `DiskFailed`, and so does every
-later call. The member must stop; a restart reads what is really there. Only `purge` may fail (with
-an `OSError`) and be tried again.
+**Errors.** After an error, durability can no longer be guaranteed, so the failed call and all later
+calls raise `DiskFailed`. The member must stop, and a restart reads what actually reached the disk.
+Only `purge` may be retried after it fails (with an `OSError`).
 
-**Opening** reads first and repairs afterwards, and only what a crash explains:
+**Opening** a directory reads everything before repairing anything, and repairs only what a crash
+can explain:
 
-1. lock the files of the log and `db`, so that no other process writes them
-2. read everything; refuse what can't be trusted, with nothing changed
-3. a torn tail: copy the file to `*.wal.broken`, then wipe out what is behind the last good record
-4. snapshot files that can't be read get the name `*.broken`
+1. Lock the WAL segments and `db`, so that no other process writes to them.
+2. Read everything. If the data cannot be trusted, fail without changing it.
+3. If the tail is torn, copy the segment to `*.wal.broken` and zero it after the last valid record.
+4. Rename unreadable snapshot files to `*.broken`.
 
-**A snapshot counts** from the moment at which its marker is on the disk and a commit index that
-reaches it. Not before that may the log behind it go (etcd #10219).
+**A snapshot takes effect** once both its marker and a commit index that covers it are durable. Only
+then may the log before it be deleted (etcd #10219).
 
 Source: etcd 3.4 etcdserver/storage.go, wal/repair.go.
 """
@@ -79,7 +80,7 @@ NOTHING = Stored(Snapshot(0, 0, Configuration(())))
 
 
 class Storage:
-    """The data directory of a member that runs."""
+    """A running member's data directory."""
 
     def __init__(
         self,
@@ -93,31 +94,31 @@ class Storage:
         """Use `create` or `open_storage`."""
         self.directory = directory
         self.metadata = metadata
-        """The ids of the member and of its cluster."""
+        """The member ID and cluster ID."""
         self.wal = wal
         self.repairs = repairs
-        """What was repaired when it was opened, in sentences: its owner should know."""
+        """Descriptions of the repairs made when opening, to be reported to the operator."""
         self._files = files
         self._backend = backend
 
     def write(self, entries: Sequence[Entry], hard_state: HardState | None = None) -> None:
-        """Append to the log; not safe yet."""
+        """Append to the WAL. The data is not durable until the next `sync`."""
         state = None if hard_state is None else mapping.to_hard_state(hard_state)
         self.wal.append(list(map(mapping.to_entry, entries)), state)
 
     def sync(self) -> None:
-        """Make everything that was written survive a power cut."""
+        """Make everything written so far durable."""
         self.wal.sync()
 
     @property
     def is_synced(self) -> bool:
-        """Whether nothing waits for the next sync."""
+        """Whether no writes are waiting for a sync."""
         return self.wal.is_synced
 
     def save_snapshot(self, snapshot: Snapshot) -> None:
-        """Save the file of a snapshot; it counts from the next `sync` on.
+        """Save a snapshot file. It takes effect at the next `sync`.
 
-        The file first, then its marker: as long as it has none, it does not exist.
+        The file is written before its marker, and recovery ignores a file that has no marker.
         """
         with self.wal.fail_permanently():
             self._backend.save(snapshot)
@@ -127,13 +128,13 @@ class Storage:
     # -- the v3 store -------------------------------------------------------------------------
 
     def save_v3(self, picture: Snapshot) -> None:
-        """Commit the v3 store of a picture to the database; there is no snapshot file of it."""
+        """Commit the v3 store in `picture` to the database, without writing a snapshot file."""
         with self.wal.fail_permanently():
             self._backend.save(picture)
 
     @property
     def v3_index(self) -> int:
-        """The last entry whose changes are in the database."""
+        """The index of the last entry whose changes are in the database."""
         return self._backend.index
 
     @property
@@ -143,36 +144,36 @@ class Storage:
 
     @property
     def database_bytes_in_use(self) -> int:
-        """The size of the database without its free pages."""
+        """The size of the database, excluding free pages."""
         return self._backend.size_in_use
 
     def read_database(self) -> Reading:
-        """The database as it is now: for a follower, or for an operator. Close it in the end."""
+        """Open a view of the database for a follower or an operator. The caller must close it."""
         return self._backend.read()
 
     def defragment(self) -> None:
-        """Write the database anew, without what deleted keys have left."""
+        """Rewrite the database to reclaim the space freed by deleted keys."""
         with self.wal.fail_permanently():
             self._backend.defragment()
 
     def take_database(self, index: int, data: bytes) -> Mvcc:
-        """Keep what came with the leader's snapshot at an index, until that is saved; read it."""
+        """Load the database sent with the leader's snapshot, and hold it until that is saved."""
         return self._backend.take(index, data)
 
     # -- old files ----------------------------------------------------------------------------
 
     @property
     def newest_snapshot(self) -> SnapshotName:
-        """The one from which a restart would begin."""
+        """The snapshot that a restart would use."""
         return self.wal.snapshot
 
     def purge(self, max_wals: int = MAX_WALS, max_snapshots: int = MAX_SNAPSHOTS) -> None:
-        """Delete old files, if there are more than so many (0: never)."""
+        """Delete the oldest files in excess of these limits. A limit of 0 keeps all files."""
         purge_segments(self._files, self.directory, self.wal.held[0][0], max_wals)
         purge_snapshots(self._files, self.directory, self.newest_snapshot, max_snapshots)
 
     def close(self) -> None:
-        """Let go of the directory. What was not synced is lost."""
+        """Close the files and release their locks. Unsynced writes are lost."""
         self.wal.close()
         self._backend.close()
 
@@ -189,9 +190,9 @@ def create(
     stored: Stored = NOTHING,
     wal_dir: str = "",
 ) -> Storage:
-    """Make the data directory of a new member; `DataRefused` if one lived here.
+    """Create a new member's data directory. Raises `DataRefused` if a member has used it before.
 
-    What is `stored` from the start, the first members, is there as soon as there is a log.
+    The initial `stored` state, which lists the first members, is created atomically with the WAL.
     """
     directory = Directory(root, wal_dir)
     with _or_none(f"{root} can't be made") as opened:
@@ -199,7 +200,7 @@ def create(
             _make_folder(files, folder)
         backend = Backend(files, directory)
         opened.callback(backend.close)
-        # Checked only now: before we had the lock, another process might have begun.
+        # Check only after locking, because another process might have started in the meantime.
         assert is_new(files, directory), f"there is a log in {directory.wal} already"
         first = Window(
             entries=list(map(mapping.to_entry, stored.entries)),
@@ -207,14 +208,15 @@ def create(
         )
         wal = create_wal(files, directory, metadata, segment_bytes, first)
         opened.callback(wal.close)
-        backend.save(NOTHING.snapshot)  # last: a `db` with something in it says: there was a log
+        backend.save(NOTHING.snapshot)  # last, because a non-empty `db` implies that a WAL existed
     return Storage(files, directory, metadata, wal, backend)
 
 
 def _make_folder(files: Files, folder: str) -> None:
-    """Make it, with all those above it that are not there, and let their names be safe.
+    """Create a directory and any missing parents, and make their directory entries durable.
 
-    The name of one that is there may not be safe either: its maker may have been killed.
+    Even an existing directory needs the sync, because the process that created it may have been
+    killed before syncing.
     """
     above = posixpath.dirname(folder) or "."
     if not files.exists(above):
@@ -225,7 +227,7 @@ def _make_folder(files: Files, folder: str) -> None:
 
 @contextmanager
 def _or_none(what: str) -> Iterator[ExitStack]:
-    """Open several things, or none of them; say it if the disk doesn't let us."""
+    """Open several resources, closing all of them on failure. An `OSError` becomes `DiskFailed`."""
     with ExitStack() as opened:
         try:
             yield opened
@@ -245,12 +247,12 @@ def open_storage(
     wal_dir: str = "",
     rules: Rules = SOUND,
 ) -> tuple[Storage, Stored]:
-    """Open what is there, and say with what the member begins."""
+    """Open an existing data directory. Return the storage and the member's initial state."""
     directory = Directory(root, wal_dir)
     with _or_none(f"{root} can't be opened") as opened:
         held = _locked(files, directory, opened)
         found = recover(files, directory, segment_bytes, rules)
-        files.make_folder(directory.snap, PRIVATE_FOLDER)  # a backup may lack it
+        files.make_folder(directory.snap, PRIVATE_FOLDER)  # may be missing from a backup
         backend = Backend(files, directory, found.v3.saved)
         opened.callback(backend.close)
         if found.scan.torn:
@@ -263,7 +265,7 @@ def open_storage(
 
 
 def _catch_up(files: Files, backend: Backend, found: Recovered) -> None:
-    """Let the database be as far as the snapshot, if it was not."""
+    """Bring the database up to date with the snapshot, if it lags behind."""
     snapshot, beside = found.stored.snapshot, found.v3.beside
     if beside:
         backend.take(snapshot.index, files.read(beside))
@@ -276,7 +278,7 @@ def _catch_up(files: Files, backend: Backend, found: Recovered) -> None:
 def _locked(
     files: Files, directory: Directory, opened: ExitStack
 ) -> list[tuple[SegmentName, File]]:
-    """Open all files of the log, so that no other process writes them."""
+    """Open and lock every WAL segment, so that no other process writes to them."""
     held: list[tuple[SegmentName, File]] = []
     for segment in names.segments(files, directory):
         file = files.open(f"{directory.wal}/{segment}")
@@ -287,7 +289,7 @@ def _locked(
 
 
 def _repairs(directory: Directory, found: Recovered) -> Iterator[str]:
-    """What is not as it was any more."""
+    """Describe the repairs that were made."""
     path = f"{directory.wal}/{found.scan.segments[-1]}"
     if found.scan.torn:
         yield (
@@ -301,7 +303,7 @@ def _repairs(directory: Directory, found: Recovered) -> Iterator[str]:
 
 
 def _copy_aside(files: Files, directory: Directory, found: Recovered) -> None:
-    """Keep a copy of the file as the crash left it, for a look at it later."""
+    """Save a copy of the segment as the crash left it, for later inspection."""
     path = f"{directory.wal}/{found.scan.segments[-1]}"
     copy = files.open(f"{path}.broken", create=True, mode=SNAPSHOT_FILE)
     try:

@@ -1,32 +1,33 @@
-r"""The tail: tell a record that a crash cut off from one that was damaged.
+r"""The tail of the WAL: distinguishing a torn write from corruption.
 
-A crash leaves the last records of a log in any state: sectors of 512 bytes that reached the disk,
-and between them others that are still zero. No promise rests on these records, so they are thrown
-away and the member starts. A damaged record on which a promise *does* rest is different: without
-it, a majority that holds an entry may become a minority.
+After a crash, the last records may be in any state: some 512-byte sectors reached the disk, while
+others in between are still zero. These *torn* records were never acknowledged, so the member can
+discard them and start. A corrupt record that *was* acknowledged is different: without it, an entry
+that was stored on a majority may be left on only a minority.
 
                      sector      sector      sector
-    torn             LLxxxxxxxx  0000000000  xxxx        the middle has not been written
-    torn             LLxxxxxxxx  00000 ...               only the beginning has
-    damaged          LLxxxxxxxx  xxxxXxxxxx  xxxx        all sectors are there, one byte is wrong
-    damaged          00xxxxxxxx  xxxxxxxxxx  xxxx        the length is gone, but not its sector
-    damaged          LLxxxxxxxx  0000000000  xxxx | good | good | good
+    torn             LLxxxxxxxx  0000000000  xxxx        the middle was not written
+    torn             LLxxxxxxxx  00000 ...               only the start was written
+    corrupt          LLxxxxxxxx  xxxxXxxxxx  xxxx        all sectors are present, one byte is wrong
+    corrupt          00xxxxxxxx  xxxxxxxxxx  xxxx        the length is zero, but its sector is not
+    corrupt          LLxxxxxxxx  0000000000  xxxx | valid | valid | valid
 
-A crash writes sectors wholly or not at all. So a record is torn if
+Sector writes are atomic, so we consider a record torn if:
 
-1. the file ends before it does, or a whole sector of it is zero; and
-2. what is there is consistent: the length before the record and the one inside it agree; and
-3. what is found behind it may lie in one window with it (`window`).
+1. the file ends before the record does, or a whole sector of the record is zero; and
+2. the surviving part is consistent: the length field agrees with the length inside the record; and
+3. the records after it could belong to the same window (see `window`).
 
-The second and third are ours. The second, because a bit that flips in a length lets a record reach
-far into the zeros, and then rule 1 alone would call a good log torn.
+Rules 2 and 3 are our additions. Rule 2 is needed because a bit flip in a length field can make a
+record extend far into the trailing zeros, which rule 1 alone would mistake for a torn write.
 
-A length of zero, where a record should be, says that nothing follows. If something does, the same
-rules hold: the rest of that sector must be zero too, and what is behind may lie in one window.
+A zero length field normally marks the end of the log. If data follows it, the same rules apply: the
+rest of that sector must also be zero, and the records after it must fit in one window.
 
-Differs: a broken record at the end of the log is cut off only if a crash can explain it: its length
-fields agree, and everything after it can belong to the same write. Otherwise ours refuses to start.
-etcd cuts the log at every record with a whole sector of zeros, and drops the good records after it.
+Differs: we truncate an invalid record at the end of the log only if a crash can explain it: its
+length fields agree, and everything after it could belong to the same write. Otherwise we refuse to
+start. etcd truncates the log at any record that contains a whole sector of zeros, and drops the
+valid records after it.
 
 Source: etcd 3.4 wal/decoder.go isTornEntry, wal/repair.go.
 """
@@ -47,15 +48,15 @@ _NOT_ZERO = re.compile(rb"[^\0]")
 
 
 def is_torn(data: bytes, damage: Damaged) -> bool:
-    """Whether a crash explains what is at the end of the last file."""
+    """Whether a crash can explain the invalid record at the end of the last segment."""
     start = damage.offset + LENGTH_BYTES
     kinds: list[int] = []
     rest_of_sector = data[start : (damage.offset // SECTOR + 1) * SECTOR]
-    if start > len(data):  # the file ends inside the length, so there is nothing to look at
+    if start > len(data):  # the file ends inside the length field, so there is nothing to check
         return True
     if not any(data[damage.offset : start]):
-        # A length of zero: nothing of the record is known. If it is the whole sector that was not
-        # written, then the rest of it is zero too.
+        # The length is zero, so nothing is known about the record. If its sector was never written,
+        # the rest of the sector must be zero too.
         if any(rest_of_sector):
             return False
     else:
@@ -65,28 +66,28 @@ def is_torn(data: bytes, damage: Damaged) -> bool:
         if head.contradicts:
             return False
         kinds += head.kinds
-        # What a good head says of the length can be believed: it is there twice.
+        # An intact header confirms the length field, so the record's end can be trusted.
         start = damage.end if head.is_whole else start
     return may_be_one_window(kinds + _kinds_behind(data, start))
 
 
 def _has_holes(data: bytes, start: int, end: int) -> bool:
-    """Whether some of these bytes are beyond the file, or a sector of them is zero."""
+    """Whether the range extends past the end of the file or contains an all-zero sector."""
     if end > len(data):
         return True
-    # Up to seven bytes of padding may reach into the next sector and be zero there: no hole.
+    # Up to seven zero bytes of padding may spill into the next sector. They are not a hole.
     end -= data[start - 1] & 0x07
     return any(not any(data[a:b]) for a, b in _sectors(start, end))
 
 
 def _sectors(start: int, end: int) -> list[tuple[int, int]]:
-    """Cut at multiples of the sector size, counted from the beginning of the file."""
+    """Split a range of file offsets at sector boundaries."""
     cuts = [start, *range((start // SECTOR + 1) * SECTOR, end, SECTOR), end]
     return list(pairwise(cuts))
 
 
 class _Head:
-    """The beginning of a damaged record: its type, and a second word about its length."""
+    """The header of an invalid record, which gives its type and a second copy of its length."""
 
     def __init__(self, data: bytes, start: int, end: int) -> None:
         self.kinds: list[int] = []
@@ -94,19 +95,19 @@ class _Head:
         self.is_whole = False
         padding = data[start - 1] & 0x07
         written = data[: self._written(data, start, end)]
-        with suppress(IndexError):  # it reaches into a hole: not known
+        with suppress(IndexError):  # the header runs into a hole, so the rest is unknown
             self._read(written, start, end - padding)
 
     @staticmethod
     def _written(data: bytes, start: int, end: int) -> int:
-        """Up to where the record was written, before the first hole."""
+        """The offset of the record's first hole, or of its end if there is none."""
         for a, b in _sectors(start, min(end, len(data))):
             if not any(data[a:b]):
                 return a
         return min(end, len(data))
 
     def _read(self, data: bytes, at: int, end: int) -> None:
-        """Read `08 TYPE 10 CRC 1a SIZE`; then SIZE bytes of data must reach just to the end."""
+        """Parse `08 TYPE 10 CRC 1a SIZE`, and check that SIZE bytes of data end the record."""
         for key in (0x08, 0x10, 0x1A):
             if data[at] != key:
                 self.contradicts = True
@@ -114,7 +115,7 @@ class _Head:
             try:
                 value, at = varint.read(data, at + 1, len(data))
             except varint.BadVarint:
-                # Nothing is wrong with a number that a hole cuts off.
+                # A varint that is cut short by a hole is not evidence of corruption.
                 self.contradicts = len(data) - at > varint.MAX_BYTES
                 return
             if key == 0x08:
@@ -127,10 +128,11 @@ class _Head:
 
 
 def _kinds_behind(data: bytes, start: int) -> list[int]:
-    """The types of whole records behind a hole.
+    """The types of the intact records after a hole.
 
-    The sum that runs up to the hole is lost. But each record says its own, so the next can be
-    checked by it: two that fit together are no accident.
+    The running checksum is lost at the hole. However, each record contains its own checksum, from
+    which the next can be verified, and two consecutive records are very unlikely to match by
+    chance.
     """
     kinds: list[int] = []
     at = start
@@ -143,7 +145,7 @@ def _kinds_behind(data: bytes, start: int) -> list[int]:
 
 
 def _chain(data: bytes, at: int) -> tuple[list[int], int]:
-    """Records that follow each other from `at` on, and where they end."""
+    """The types of the consecutive valid records starting at `at`, and their end offset."""
     kinds: list[int] = []
     running: int | None = None
     try:

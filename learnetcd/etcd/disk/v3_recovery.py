@@ -1,17 +1,19 @@
-"""The v3 store at a start: what `db` holds, and what it lacks of the log before the snapshot.
+"""Recovering the v3 store: load `db` and, if necessary, bring it up to date with the snapshot.
 
-    snapshot at 40, db at 43     as it should be: the member goes on from 44
-    snapshot at 40, db at 35     entries 36 to 40 are applied here, if the log still has them
-    snapshot at 40, no db        the same with entries 1 to 40; a cluster of etcd 2 never had a db
+    snapshot at 40, db at 43     the normal case: the member continues from 44
+    snapshot at 40, db at 35     entries 36 to 40 are applied here, if they are still in the WAL
+    snapshot at 40, no db        likewise for entries 1 to 40; an etcd 2 cluster never had a db
 
-The database is always saved before the snapshot, so the second line needs a special past. An etcd
-was killed while it took a snapshot from its leader: then the new database lies beside the old one,
-under a name of its own. Or the directory is of learnetcd 0.1 in a cluster with real etcds, which
-executed no v3 requests. But it has kept them in its log, often from the first one on. Its `db` was
-only an index; a database that an etcd had left there before is beside it, as `db.etcd`.
+Because the database is always saved before the snapshot, the second case arises in only two ways.
+If etcd was killed while installing a snapshot from its leader, the new database is next to the old
+one under a different name. Alternatively, the directory may have been written by learnetcd 0.1 in a
+cluster with real etcd members. That version did not apply v3 requests, but it kept them in its log,
+often all of them. Its `db` held only an index, and any database that etcd had left there earlier
+was kept as `db.etcd`.
 
-If the log has lost some of these requests, the member is refused: it would answer wrongly. If what
-is left of the log has none, the cluster did not use v3 then, and the member starts.
+If some of those requests are no longer in the WAL, the member refuses to start, because it would
+serve incorrect results. If the remaining WAL contains no v3 requests, we conclude that the cluster
+was not using v3, and the member starts.
 
 Source: etcd 3.4 etcdserver/backend.go, recoverSnapshotBackend.
 """
@@ -35,25 +37,25 @@ from learnetcd.fast_dataclass import fast_dataclass
 Found = TypeVar("Found")
 
 MOST_TRIES = 20
-"""So often a file is read that changes meanwhile."""
+"""The maximum number of attempts to read a file that is being modified."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class V3Found:
-    """What was found."""
+    """The result of recovering the v3 store."""
 
     saved: Mvcc | None
-    """The store as `db` has it; None if there is no such file."""
+    """The store as saved in `db`, or None if there is no such file."""
     store: Mvcc | None
-    """With what the member begins; None if the store was never used."""
+    """The store that the member starts with, or None if v3 was never used."""
     beside: str = ""
-    """The file with the database that an etcd got from its leader, if that is the one to use."""
+    """The path of the database that etcd received from its leader, if it is the one to use."""
 
 
 def find(
     files: Files, directory: Directory, snapshot: Snapshot, log: Callable[[], Iterable[Entry]]
 ) -> V3Found:
-    """Read the store; `log` gives all entries that were ever written and are still there."""
+    """Recover the store. `log` returns every entry that is still in the WAL."""
     saved = _read(files, directory.db)
     store = saved or _read(files, f"{directory.db}.etcd") or Mvcc()
     if store.consistent_index < snapshot.index:
@@ -75,13 +77,13 @@ def find(
 
 
 def had_v3(log: list[Entry], index: int) -> bool:
-    """Whether the cluster seems to have used v3 up to an index."""
+    """Whether the cluster appears to have used v3 by `index`."""
     until_then = [entry for entry in log if entry.index <= index]
     return any(is_v3(entry.payload) for entry in until_then or log)
 
 
 def lost_after(index: int, directory: Directory) -> str:
-    """What is lost, and how to go on without losing more."""
+    """Explain what was lost and how to recover without losing more."""
     places = f"--data-dir={directory.root}"
     if directory.wal_dir:
         places += f" --wal-dir={directory.wal_dir}"
@@ -95,7 +97,7 @@ def lost_after(index: int, directory: Directory) -> str:
 
 
 def apply(store: Mvcc, entries: Iterable[Entry]) -> None:
-    """Apply the v3 requests among committed entries, but for those that the store has."""
+    """Apply the v3 requests among committed entries, skipping those already applied."""
     for entry in entries:
         if entry.index > store.consistent_index and is_v3(entry.payload):
             assert isinstance(entry.payload, bytes), "a change of members is no v3 request"
@@ -105,9 +107,9 @@ def apply(store: Mvcc, entries: Iterable[Entry]) -> None:
 
 
 def copy(files: Files, directory: Directory, found: V3Found) -> bytes:
-    """A database for another directory; nothing if there is none."""
+    """Return a copy of the database for another directory, or empty bytes if there is none."""
     if found.store is not None and found.store is not found.saved:
-        return backend.packed(found.store)  # `db` lacks something
+        return backend.packed(found.store)  # `db` is out of date
     if found.saved is None:
         return b""
     return _undisturbed(files, directory.db, lambda file: b"".join(backend.copy(file)))
@@ -121,7 +123,7 @@ def _read(files: Files, path: str) -> Mvcc | None:
 
 
 def _undisturbed(files: Files, path: str, read: Callable[[File], Found]) -> Found:
-    """Read a file that another process may be changing: a backup is made of a running member."""
+    """Read a file consistently even if it is being modified, as when backing up a live member."""
     file = files.open(path)
     try:
         for _ in range(MOST_TRIES):
@@ -151,9 +153,9 @@ def _undisturbed(files: Files, path: str, read: Callable[[File], Found]) -> Foun
 
 
 def _between(index: int, snapshot: Snapshot, log: Iterable[Entry]) -> list[Entry] | None:
-    """The entries behind an index, up to the snapshot; None if the log has not all of them."""
-    # A later entry replaces that of the same index. It also makes void what was behind; but there
-    # new ones have followed, because the log went on to the snapshot's entry, which is committed.
+    """The entries after `index` up to the snapshot, or None if any are missing from the WAL."""
+    # A later entry replaces an earlier one with the same index. It also invalidates the entries
+    # after it, but those were rewritten too, since the log reached the snapshot's committed entry.
     latest = {entry.index: entry for entry in log}
     missing = [latest.get(at) for at in range(index + 1, snapshot.index + 1)]
     found = [entry for entry in missing if entry is not None]

@@ -1,42 +1,42 @@
-"""The write-ahead log of a running member: append, sync, and begin the next file.
+"""A running member's write-ahead log (WAL): appending, syncing, and starting new segments.
 
-    append(entries, state)     kept in memory; a crash may still take it
-    sync()                     now it can't: votes and acknowledgements may go out
+    append(entries, state)     buffered in memory; a crash may still lose it
+    sync()                     now durable: votes and acknowledgments may be sent
 
-"Write-ahead", because a member writes its vote or entry to the log before it sends the answer.
+The log is "write-ahead" because a member writes a vote or entry to it before responding.
 
     append   entry 5, state      entry 6, state      entry 7, state
     sync     entry 5, state   |  entry 6, entry 7, state
              |<- the disk is busy ->|
 
-Records that are appended while a sync is under way wait, and go to the disk with the next one as a
-single `window`. So a hundred simultaneous clients wait for one sync and not for a hundred (a *group
-commit*), and `append` never waits at all.
+Records appended during a sync are buffered, and the next sync writes them as a single `window`.
+With this *group commit*, a hundred concurrent clients wait for one sync rather than a hundred, and
+`append` never blocks.
 
     0000...0-0000...0.wal   [ head | records ....................................... | 0 0 ]
     0.tmp                   [ head | 0 0 0 0 ...                                           ]
     0000...1-0000...2f.wal  [ head | records ... | 0 0 0 ...                               ]
 
-A file has its full length from the start, all zeros: so a full disk is noticed early and a sync has
-no length to write. When the records have reached that length, a sync ends the file: the next one is
-made under another name, with its head, synced, and only then renamed. So a file of the log always
-has a head, and there is never a moment without a last file.
+Each segment is preallocated with zeros, so a full disk is detected early and a sync does not need
+to update the file's length. Once the records fill a segment, `sync` *cuts* it: the next segment is
+created under a temporary name, given its header, synced, and only then renamed. As a result, every
+segment has a header, and there is always a current segment.
 
-The rules of writing, on which reading relies:
+Recovery relies on the writer following these rules:
 
-- what is written between two syncs is one window (`window`)
-- before the end of a file comes near, the file is made longer, and the new length is synced before
-  anything is written there: so there are always eight zero bytes behind the last record, until
-  another file follows (`scan`)
-- after any error nothing more is written. What did reach the disk is not known: after a failed
-  sync the next one may succeed although the bytes are lost (PostgreSQL's "fsyncgate", 2018). A
-  restart writes the last window again
+- Everything written between two syncs forms one window (see `window`).
+- Before a write would reach the end of the file, the file is extended and its new length is synced.
+  The last record is therefore followed by at least eight zero bytes until the next segment exists
+  (see `scan`).
+- After any error, nothing more is written, because it is unknown what reached the disk. After a
+  failed sync, the next one may succeed even though the data was lost (PostgreSQL's "fsyncgate",
+  2018). A restart rewrites the last window.
 
-Differs: when a new log is created, ours syncs the directory `wal/` itself. etcd syncs only the
-directory above it, so on some file systems the first file could be missing after a power failure.
-And ours shortens a full file after its successor exists, etcd before that (see `scan`).
+Differs: when creating a new WAL, we sync the `wal/` directory itself. etcd syncs only its parent,
+so on some file systems the first segment could be missing after a power failure. We also truncate a
+full segment after its successor exists, whereas etcd does so before (see `scan`).
 
-Left out: making the next file in the background. Then a cut is cheap, as in etcd.
+Left out: preparing the next segment in the background, which makes a cut cheap in etcd.
 
 Source: etcd 3.4 wal/wal.go Create, Save, cut; wal/file_pipeline.go.
 """
@@ -67,10 +67,10 @@ NEXT_FILE = "0.tmp"
 
 
 class Wal:
-    """A log that is open for writing.
+    """A write-ahead log that is open for writing.
 
-    Invariants: the last of `held` is the file that is written; between its last record and its end
-    are at least eight zero bytes; between two syncs everything that was written is on the disk.
+    Invariants: the last item of `held` is the current segment; at least eight zero bytes follow its
+    last record; when no sync is in progress, everything written to the file is durable.
     """
 
     def __init__(
@@ -78,18 +78,18 @@ class Wal:
     ) -> None:
         """Use `create_wal` or `continue_wal`."""
         self.held: list[tuple[SegmentName, File]] = []
-        """The locked files, the oldest first: no process may delete them."""
+        """The locked segments, oldest first. No process may delete them."""
         self.snapshot = SnapshotName(0, 0)
-        """The snapshot from which a restart would begin."""
+        """The snapshot that a restart would use."""
         self.hard_state = raftpb.HardState()
-        """The last one that is on the disk: each new file begins with it."""
+        """The latest durable hard state, which is repeated at the start of each new segment."""
         self.last_written = 0
-        """The index of the entry that was written last."""
+        """The index of the most recently written entry."""
         self._files = files
         self._directory = directory
         self._metadata = metadata
         self._segment_bytes = segment_bytes
-        # One thread may append while another syncs. A deque allows for that without a lock.
+        # One thread may append while another syncs. A deque makes that safe without a lock.
         self._waiting: deque[Window] = deque()
         self._is_syncing = False
         self._ahead: list[SnapshotName] = []
@@ -100,15 +100,15 @@ class Wal:
 
     @property
     def segment(self) -> SegmentName:
-        """The file that is written."""
+        """The segment currently being written."""
         return self.held[-1][0]
 
-    # --- what its owner does ---------------------------------------------------------------
+    # --- public interface ------------------------------------------------------------------
 
     def append(
         self, entries: Sequence[raftpb.Entry], hard_state: raftpb.HardState | None = None
     ) -> None:
-        """Take a batch: entries, then the hard state, if it changed."""
+        """Buffer a batch of entries, followed by the hard state if it changed."""
         self._refuse_after_failure()
         if hard_state == raftpb.HardState():
             hard_state = None
@@ -116,12 +116,12 @@ class Wal:
             self._waiting.append(Window(entries=list(entries), hard_state=hard_state))
 
     def append_marker(self, name: SnapshotName) -> None:
-        """Say that a snapshot file is complete. It must have been synced before."""
+        """Buffer the marker for a snapshot file, which must already be durable."""
         self._refuse_after_failure()
         self._waiting.append(Window(marker=name))
 
     def sync(self) -> None:
-        """Make everything that was appended survive a power cut; begin a new file if it is time."""
+        """Make everything appended so far durable, and start a new segment if this one is full."""
         assert not self._is_syncing, "a sync has begun before the last one was done"
         self._is_syncing = True
         try:
@@ -135,11 +135,11 @@ class Wal:
 
     @property
     def is_synced(self) -> bool:
-        """Whether nothing was appended since the last sync began."""
+        """Whether nothing has been appended since the last sync started."""
         return not self._waiting
 
     def _windows(self) -> Iterator[Window]:
-        """What waits now, in as few windows as possible. What comes later, comes later."""
+        """Merge the pending batches into as few windows as possible. Later appends must wait."""
         window = Window()
         for _ in range(len(self._waiting)):
             following = self._waiting.popleft()
@@ -150,18 +150,18 @@ class Wal:
             yield window
 
     def release(self) -> None:
-        """Unlock the files that the newest snapshot makes unnecessary."""
+        """Unlock the segments that the newest snapshot has made unnecessary."""
         while len(self.held) > 1 and self.held[1][0].index <= self.snapshot.index:
             self.held.pop(0)[1].close()
 
     def close(self) -> None:
-        """Let go of all files. What was not synced is lost."""
+        """Close all segments. Unsynced data is lost."""
         while self.held:
             self.held.pop()[1].close()
 
     @contextmanager
     def fail_permanently(self) -> Iterator[None]:
-        """Refuse all writes after an error: what is on the disk is not known any more."""
+        """Reject all writes after an I/O error, because the state on disk is then unknown."""
         self._refuse_after_failure()
         try:
             yield
@@ -176,7 +176,7 @@ class Wal:
     # --- writing ---------------------------------------------------------------------------
 
     def _write(self, window: Window) -> None:
-        """Write one window, and sync."""
+        """Write one window and sync it."""
         assert not (self._ahead and window.entries and window.early_state is None), (
             f"entries follow the snapshot {self._ahead}, and no commit index has reached it"
         )
@@ -191,15 +191,15 @@ class Wal:
         self._note(window)
 
     def _note(self, window: Window) -> None:
-        """This is on the disk now."""
+        """Update our state now that this window is durable."""
         if window.entries:
             self.last_written = window.entries[-1].index
         self.hard_state = window.hard_state or window.early_state or self.hard_state
         if window.marker is not None:
             self._ahead.append(window.marker)
-            # A leader's snapshot replaces a shorter log: the next entry is the one after it.
+            # A snapshot from the leader replaces a shorter log, so the next entry follows it.
             self.last_written = max(self.last_written, window.marker.index)
-        # Before the commit index has reached it, a restart would pass it over (etcd #10219).
+        # A restart ignores a snapshot until the commit index has reached it (etcd #10219).
         reached = [name for name in self._ahead if name.index <= self.hard_state.commit]
         if reached:
             self.snapshot = max(self.snapshot, *reached)
@@ -207,10 +207,10 @@ class Wal:
             self.release()
 
     def _packed(self, records: Sequence[tuple[RecordType, bytes]]) -> bytes:
-        """The bytes of records; the checksum runs along."""
+        """Encode records, updating the running checksum."""
         out = bytearray()
         for kind, data in records:
-            if len(data) >= MAX_DATA:  # from a leader that takes more than we do
+            if len(data) >= MAX_DATA:  # from a leader with a higher size limit than ours
                 raise DiskFailed(
                     f"the leader sent an entry of {len(data)} bytes, and a log can't be read again "
                     f"with one of {MAX_DATA} bytes or more: {self._directory.wal} is left without"
@@ -221,19 +221,19 @@ class Wal:
         return bytes(out)
 
     def _make_room(self, size: int) -> None:
-        """Let the file be long enough for so many bytes and the eight zeros behind them."""
+        """Ensure that the file has room for `size` more bytes, followed by eight zeros."""
         needed = self._end + size + LENGTH_BYTES
         if needed > self._size:
             file = self.held[-1][1]
             self._size = max(needed, self._segment_bytes)
             file.preallocate(self._size)
-            # Now, not with the data: else a power cut may keep the data and lose the zeros.
+            # Sync before writing, or a power failure could keep the data but lose the zeros.
             file.sync()
 
-    # --- the next file ---------------------------------------------------------------------
+    # --- starting a segment ----------------------------------------------------------------
 
     def _cut(self) -> None:
-        """End this file and go on in a new one."""
+        """Finish the current segment and start a new one."""
         old_file, old_end = self.held[-1][1], self._end
         name = SegmentName(self.segment.sequence + 1, self.last_written + 1)
         path = f"{self._directory.wal}/{NEXT_FILE}"
@@ -241,21 +241,21 @@ class Wal:
         self._files.rename(path, f"{self._directory.wal}/{name}")
         self._files.sync_folder(self._directory.wal)
         self.held.append((name, file))
-        # Only now: until its successor is there, the eight zeros say that there is none.
+        # Truncate last: until the successor exists, the eight zeros show that there is none.
         old_file.truncate(old_end)
         old_file.sync()
 
     def _head(self) -> bytes:
-        """With what each file but the first begins."""
+        """The header of every segment except the first."""
         carried_over = packed(walpb.Record(RecordType.CRC, self._running))
         records = [(RecordType.METADATA, self._metadata)]
         if self.hard_state != raftpb.HardState():
-            # So that the files before it can go: a file and a snapshot are enough to start from.
+            # Repeat the hard state, so that recovery does not need the earlier segments.
             records.append((RecordType.STATE, self.hard_state.encode()))
         return carried_over + self._packed(records)
 
     def _new_file(self, path: str, head: bytes) -> File:
-        """Make a file with its head, safe but for its name."""
+        """Create a segment with its header. Its contents are durable, but its name is not yet."""
         size = max(self._segment_bytes, len(head) + LENGTH_BYTES)
         file = self._files.open(path, create=True, mode=PRIVATE_FILE)
         try:
@@ -271,10 +271,10 @@ class Wal:
         return file
 
     def begin(self, first: Window) -> None:
-        """Make the first file, and the folder around it: both are there with `first` or not."""
+        """Atomically create the WAL directory and its first segment, which contains `first`."""
         files, directory = self._files, self._directory
         if files.exists(directory.new_wal):
-            files.remove_folder(directory.new_wal)  # a start that was cut off
+            files.remove_folder(directory.new_wal)  # left by an interrupted first start
         files.make_folder(directory.new_wal, PRIVATE_FOLDER)
         name = SegmentName(0, 0)
         nothing = packed(walpb.Record(RecordType.CRC, 0))
@@ -292,7 +292,7 @@ class Wal:
         self._note(first)
 
     def resume(self, found: Recovered, held: list[tuple[SegmentName, File]]) -> None:
-        """Go on behind the last good record; what a crash left behind it is wiped out."""
+        """Resume after the last valid record, erasing anything that a crash left after it."""
         self.held = held
         self.snapshot = SnapshotName(found.stored.snapshot.term, found.stored.snapshot.index)
         self.hard_state = mapping.to_hard_state(found.stored.hard_state)
@@ -302,11 +302,11 @@ class Wal:
         with self.fail_permanently():
             file = self.held[-1][1]
             if found.scan.remains:
-                # They would follow the new records, and read like damage.
+                # Leftover bytes would follow the new records and look like corruption.
                 file.write(self._end, bytes(found.scan.remains))
-            # If only the process crashed, or a sync failed, the last records that we have read may
-            # be nowhere but in memory. They are going to be acknowledged, so they must be safe; and
-            # after a failed sync only what is written again gets to the disk.
+            # If only the process crashed, or a sync failed, the last records we read may exist only
+            # in the page cache. They must be durable before we acknowledge them, and after a failed
+            # sync, data reaches the disk only if it is written again.
             file.write(self._end - len(found.scan.window), found.scan.window)
             file.sync()
             self._files.sync_folder(self._directory.wal)
@@ -322,7 +322,7 @@ def create_wal(
     segment_bytes: int = SEGMENT_BYTES,
     first: Window | None = None,
 ) -> Wal:
-    """Begin the log of a new member."""
+    """Create a new member's WAL."""
     wal = Wal(files, directory, metadata.encode(), segment_bytes)
     try:
         wal.begin(first or Window())
@@ -339,7 +339,7 @@ def continue_wal(
     held: list[tuple[SegmentName, File]],
     segment_bytes: int = SEGMENT_BYTES,
 ) -> Wal:
-    """Go on with a log that was read; its files are open and locked."""
+    """Resume writing a recovered WAL whose segments are already open and locked."""
     wal = Wal(files, directory, found.metadata.encode(), segment_bytes)
     wal.resume(found, held)
     return wal

@@ -1,32 +1,33 @@
-"""The window: the records since the last sync, which a crash may take.
+"""The window: the records written since the last sync, which a crash may lose.
 
-Records that a completed sync covers are on the disk for good. So a crash can only hurt the records
-written since: the *window* at the end of the log. Any of them may be missing, because a disk writes
-sectors of 512 bytes, each wholly or not at all, in any order.
+Records covered by a completed sync are durable, so a crash can affect only those written since. We
+call them the *window* at the end of the log. Any of them may be missing, because a disk writes each
+512-byte sector atomically but may write the sectors in any order.
 
     entry 7   state   entry 8   state   | entry 9   state |
                                         |     window      |
 
-A log doesn't say where its window begins. But the order in which a member writes limits what can be
-in one, because it syncs before it promises, and nothing follows a promise unsynced:
+The WAL does not record where its window starts. However, a member always syncs before it responds,
+and writes nothing further until that sync is done, so a window can only have this form:
 
-    S* E* S* M?      states that only move the commit index (they need no sync); entries;
-                     the state that came with them; the marker of a snapshot
+    S* E* S* M?      states that only advance the commit index (they need no sync); entries;
+                     the accompanying state; a snapshot marker
 
-Several batches may share a sync: all their entries come first then, and of their states only the
-last one counts (`Window`).
+When several batches share a sync, all their entries are written first, followed by only the last of
+their states (see `Window`).
 
-So if behind a hole there is `entry, state, entry`, then a sync came between the two entries, and
-what is a hole now was on the disk by then: it is no trace of a crash but damage.
-`may_be_one_window` says that. `wal` keeps to the order when it writes, `tail` relies on it when it
-reads.
+Suppose that a hole is followed by `entry, state, entry`. There must have been a sync between the
+two entries, by which time the missing data was on disk, so the hole is corruption rather than a
+torn write. `may_be_one_window` implements this test. `wal` maintains the order when writing, and
+`tail` relies on it when reading.
 
-What remains. A hole with but one batch behind it looks like a crash, and is taken for one: the
-format has no room for more. The cure is a second copy on another member, of which Raft has two.
+One limitation remains. A hole followed by only one batch is indistinguishable from a torn write and
+is treated as one, because the format has no room for more information. The remedy is redundancy: in
+a three-member cluster, Raft keeps two more copies of the log.
 
-Differs: if a block in the middle of the log was lost, etcd cuts the log there and drops the good
-records after it, although they were acknowledged (Alagappan and others, Protocol-Aware Recovery,
-FAST 2018). Ours recognises this damage by the order of the writes, and refuses to start.
+Differs: if a block in the middle of the log is lost, etcd truncates the log there and drops the
+valid records after it, even though they were acknowledged (Alagappan et al., Protocol-Aware
+Recovery, FAST 2018). We detect this corruption from the order of the writes and refuse to start.
 
 Source: etcd 3.4 wal/wal.go Save, raft MustSync.
 """
@@ -48,16 +49,17 @@ _BACKWARDS = re.compile(b"%c?%c*%c*%c*" % (_M, _S, _E, _S))
 
 
 def may_be_one_window(kinds: Iterable[int]) -> bool:
-    """Whether records of these kinds, in this order, may all be written without a sync between.
+    """Whether this sequence of record types could have been written with no sync in between.
 
-    Some of them may be missing: what is left of a window has the order of a window too. A crc or
-    metadata record is at the head of a file, which is synced before the file gets its name.
+    Some records may be missing, since any subsequence of a window is also a valid window. The crc
+    and metadata records never qualify: they form a segment's header, which is synced before the
+    segment is renamed into place.
     """
     return _ONE_WINDOW.fullmatch(bytes(kinds)) is not None
 
 
 def last_window(kinds: Sequence[int]) -> int:
-    """How many records at the end of a log may never have been synced."""
+    """The number of records at the end of the log that may not have been synced."""
     backwards = _BACKWARDS.match(bytes(reversed(kinds)))
     return backwards.end() if backwards else 0
 
@@ -67,17 +69,20 @@ def last_window(kinds: Sequence[int]) -> int:
 
 @fast_dataclass(slots=True)
 class Window:
-    """What is written with one sync, in this order."""
+    """The records written by one sync, in the order of these fields."""
 
     early_state: raftpb.HardState | None = None
-    """From before the first entry. It stays there: when a leader's snapshot has replaced the log,
-    this is the state that makes it count; an entry before it would follow a log that is gone."""
+    """A state appended before the first entry, which must stay ahead of the entries.
+
+    When a snapshot from the leader has replaced the log, this state makes the snapshot take effect.
+    An entry written before it would extend a log that no longer exists.
+    """
     entries: list[raftpb.Entry] = field(default_factory=list)
     hard_state: raftpb.HardState | None = None
     marker: SnapshotName | None = None
 
     def takes(self, later: Window) -> bool:
-        """Let what comes later be part of this one, if it can."""
+        """Merge a later window into this one if possible, and return whether it was merged."""
         if self.marker is not None:
             return False
         if later.entries and not self.entries:
@@ -88,7 +93,7 @@ class Window:
         return True
 
     def records(self) -> list[tuple[RecordType, bytes]]:
-        """As they are written."""
+        """The type and data of each record, in write order."""
         records = []
         if self.early_state is not None:
             records.append((RecordType.STATE, self.early_state.encode()))

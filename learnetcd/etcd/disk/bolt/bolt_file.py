@@ -1,18 +1,19 @@
-"""A bolt file that is open: commits, one after the other, while others read.
+"""An open bolt file, with one commit at a time and any number of concurrent readers.
 
-    1  write the changed pages          into pages that no tree needs
+    1  write the changed pages          to pages that no tree is using
     2  sync
     3  write the meta page              over the older of the two
-    4  sync                             now the commit counts
+    4  sync                             the commit is now durable
 
-If the power fails before the end of step 3, the other meta page leads to the tree before. Without
-the sync of step 2, the disk might keep the new meta page and lose a page that it leads to.
+If the power fails before step 3 completes, the other meta page still points to the previous tree.
+Without the sync in step 2, the disk could persist the new meta page but lose a page that it refers
+to.
 
-**When is a page free?** A commit leaves pages behind. The tree before it still needs them until
-step 4 is done, so they can be filled by the next commit at the earliest. And while a reader is at
-work that began before the commit, they are kept for it.
+**Freeing pages.** The pages that a commit replaces belong to the previous tree until step 4
+completes, so the next commit is the earliest that can reuse them. They are also retained for as
+long as any reader that started before the commit is still open.
 
-**Threads.** One thread at a time commits. Any thread may read.
+**Threads.** Only one thread may commit at a time. Any thread may read.
 
 Source: bbolt's db.go (`beginRWTx`, `freePages`), tx.go (`Commit`).
 """
@@ -36,26 +37,26 @@ Change = tuple[bytes, bytes, bytes | None]
 
 
 class BoltFile:
-    """An open file with a tree in it. An empty file is an empty tree."""
+    """An open file containing a tree. An empty file represents an empty tree."""
 
     def __init__(self, file: File, path: str = "") -> None:
-        """Find the tree and the free pages. The file may have got another `path` meanwhile."""
+        """Locate the tree and the free pages. `path` overrides the name of a renamed file."""
         self._path = path or file.path
         self.has_failed = False
-        """Then nothing more is written: after an error, nothing is known about the disk."""
+        """If set, no further commits are allowed, because the state on disk is unknown."""
         self._file = file
         self._meta = newest_meta(file)
         self._is_meta_safe = False
         self._left: deque[tuple[int, list[tuple[int, int]]]] = deque()
-        """By commit: the runs of pages that it left behind, and that a reader may need."""
+        """For each commit, the runs of pages that it replaced and that a reader may still need."""
         self._readers: dict[int, int] = {}
-        """For each, a commit that is not newer than what it reads."""
+        """For each reader, a transaction ID no newer than the one it is reading."""
         self._numbers = count()
         self._to_close: list[File] = []
         with self.read() as reading:
             self._free = free_pages(reading)
         self.size_in_use = self._measure_use()
-        """The size without the free pages: about what defragmentation would leave."""
+        """The size excluding free pages, which is roughly the size after defragmentation."""
 
     @property
     def size(self) -> int:
@@ -63,9 +64,9 @@ class BoltFile:
         return self._meta.high_water * self._meta.page_bytes if self._meta.root else 0
 
     def read(self) -> Reading:
-        """Read everything as it is now."""
+        """Open a consistent view of the latest commit."""
         reader = next(self._numbers)
-        # In this order: a commit between the two lines keeps a few pages too many, never too few.
+        # Register first, so that a concurrent commit retains too many pages, never too few.
         self._readers[reader] = self._meta.txid
         return Reading(self._file, self._path, self._meta, lambda: self._leave(reader))
 
@@ -74,19 +75,19 @@ class BoltFile:
         self._close_if_unused()
 
     def commit(self, changes: Iterable[Change], buckets: Iterable[bytes] = ()) -> None:
-        """Make all changes, or none if the power fails; return when they are safe.
+        """Apply all changes atomically, and return once they are durable.
 
-        The `buckets` are made if they are not there, as are those with changes.
+        Missing buckets are created, whether they are listed in `buckets` or named by a change.
         """
         if self.has_failed:
             raise DiskFailed(f"{self._path}: a commit failed, so no other can follow")
         by_bucket: dict[bytes, dict[bytes, bytes | None]] = {name: {} for name in buckets}
         for name, key, value in changes:
             by_bucket.setdefault(name, {})[key] = value
-        self.has_failed = True  # until it is done
+        self.has_failed = True  # cleared when the commit succeeds
         if not self._is_meta_safe:
-            # If a process ended because a sync failed, this one may read a meta page that is not on
-            # the disk. Then the disk still needs the tree before, and we would fill its pages.
+            # If an earlier process exited after a failed sync, the meta page we read may not be on
+            # disk. The disk would then still need the previous tree, which we might overwrite.
             _save(self._file, self._meta)
             self._is_meta_safe = True
         self._reclaim()
@@ -105,30 +106,30 @@ class BoltFile:
         self.has_failed = False
 
     def _measure_use(self) -> int:
-        """Count the bytes of the newest tree. Pages that only older trees need count as free."""
+        """The size of the latest tree. Pages needed only by older trees count as free."""
         pending = sum(length for _, runs in self._left for _, length in runs)
         return self.size - (self._free.count + pending) * self._meta.page_bytes
 
     def _reclaim(self) -> None:
-        """Free the pages that earlier commits have left behind, and that no reader needs."""
-        readers = list(self._readers.values())  # a copy: other threads begin and end to read
+        """Free the pages that earlier commits replaced and that no reader needs."""
+        readers = list(self._readers.values())  # copy, because other threads add and remove readers
         oldest = min(readers, default=self._meta.txid)
         while self._left and self._left[0][0] <= oldest:
             for first, length in self._left.popleft()[1]:
                 self._free.give(first, length)
 
     def close(self) -> None:
-        """Let go of the file, and of its lock, when the last reader has ended."""
+        """Close the file and release its lock once the last reader has finished."""
         self._to_close.append(self._file)
         self._close_if_unused()
 
     def _close_if_unused(self) -> None:
         if not self._readers:
-            with suppress(IndexError):  # it is open, or another thread closes it just now
+            with suppress(IndexError):  # not closing, or another thread is already closing it
                 self._to_close.pop().close()
 
 
 def _save(file: File, meta: Meta) -> None:
-    """Write a meta page, and wait until it is safe."""
+    """Write a meta page and wait until it is durable."""
     file.write(meta.offset, meta.packed())
     file.sync()

@@ -1,19 +1,20 @@
-"""A database: the bolt file of a name, locked, and replaced by another one at once or not at all.
+"""A database: a locked bolt file at a fixed path, which can be replaced atomically.
 
     database = Database(files, "infra0.etcd/member/snap/db")
     database.commit([(b"lease", b"...", b"...")], buckets=[b"key", b"lease"])
     with database.read() as reading: ...
     database.close()
 
-A file is replaced in three cases: it is new, a leader sent another one, or it is to get shorter.
-Then the new file is written beside it as `tmp.db`, synced, locked and renamed. Readers of the old
-file go on with it: it has no name any more, and is gone when the last of them closes it.
+The file is replaced when it is first written, when the leader sends a new one, and when it is
+defragmented. The replacement is created alongside it as `tmp.db`, locked, written, synced and
+renamed. Existing readers continue to use the old file, which is now unlinked and disappears when
+the last of them closes it.
 
-Deleted keys leave free pages, and the file never gets shorter by itself. `defragment` copies what
-is there into a new file.
+Deleting keys frees pages but never shrinks the file. `defragment` reclaims the space by copying the
+live data to a new file.
 
-Left out: changes in a bucket that lies in another bucket. etcd has none. A commit keeps them, and
-`defragment` refuses to copy them.
+Left out: modifying nested buckets, which etcd does not use. A commit preserves them, and
+`defragment` fails if it finds one.
 
 Source: etcd 3.4 mvcc/backend/backend.go (`defrag`).
 """
@@ -31,18 +32,18 @@ from learnetcd.etcd.disk.errors import DataRefused
 from learnetcd.etcd.disk.files import File, Files
 
 AT_ONCE = 10_000
-"""So many keys are copied by one commit, so that a large file does not have to fit into memory."""
+"""The number of keys copied per commit, so that a large file need not fit in memory."""
 
 
 class Database:
-    """A bolt file and its name."""
+    """A bolt file at a fixed path."""
 
     def __init__(self, files: Files, path: str) -> None:
-        """Open it, or make an empty file; raise `Locked` if another process has it."""
+        """Open or create the file. Raises `Locked` if another process is using it."""
         self._files = files
         self._path = path
         self._is_name_safe = False
-        """An earlier process may have failed after it renamed the file."""
+        """Initially False: an earlier process may have crashed before syncing a rename."""
         file = files.open(path, create=True)
         try:
             file.flock()
@@ -53,25 +54,25 @@ class Database:
 
     @property
     def size(self) -> int:
-        """How many bytes a copy has; 0 before the first commit."""
+        """The size of a copy in bytes, or 0 before the first commit."""
         return self._bolt.size
 
     @property
     def size_in_use(self) -> int:
-        """The size without the free pages."""
+        """The size in bytes, excluding free pages."""
         return self._bolt.size_in_use
 
     def read(self) -> Reading:
-        """Read everything as it is now. Close the reading in the end."""
+        """Open a consistent view of the latest commit. The caller must close it."""
         while True:
             bolt = self._bolt
             reading = bolt.read()
             if bolt is self._bolt:
                 return reading
-            reading.close()  # another thread has just replaced the file, and may have closed it
+            reading.close()  # another thread just replaced the file and may have closed it
 
     def commit(self, changes: Iterable[Change], buckets: Iterable[bytes] = ()) -> None:
-        """Make all changes, or none if the power fails; return when they are safe."""
+        """Apply all changes atomically, and return once they are durable."""
         if not self.size:
             self.replace((), changes, buckets)
             return
@@ -86,7 +87,7 @@ class Database:
         changes: Iterable[Change] = (),
         buckets: Iterable[bytes] = (),
     ) -> None:
-        """Take another database, given in pieces, with some changes in it."""
+        """Replace the database with the one in `pieces`, after applying `changes` to it."""
 
         def fill(file: File) -> BoltFile:
             for piece in pieces:
@@ -98,36 +99,36 @@ class Database:
         self._replace(fill)
 
     def defragment(self) -> None:
-        """Copy all keys into a new file, without the free pages."""
+        """Copy all keys to a new file, leaving out the free pages."""
         with self.read() as reading:
             self._replace(lambda file: _copied(reading, BoltFile(file, self._path)))
 
     def _replace(self, fill: Callable[[File], BoltFile]) -> None:
-        """Put another file in its place."""
+        """Atomically replace the file with one written by `fill`."""
         folder, name = posixpath.split(self._path)
         new = f"{folder}/tmp.{name}"
         file = self._files.open(new, create=True)
         try:
-            file.flock()  # before it gets its name
-            file.truncate(0)  # what a crash left under this name
+            file.flock()  # lock it before renaming it
+            file.truncate(0)  # a crash may have left a file with this name
             bolt = fill(file)
         except BaseException:
             file.close()
             with suppress(OSError):
                 self._files.remove(new)
             raise
-        bolt.has_failed = True  # until its name is safe
+        bolt.has_failed = True  # until the rename is durable
         old, self._bolt = self._bolt, bolt
         try:
             self._files.rename(new, self._path)
             self._files.sync_folder(folder)
         finally:
-            old.close()  # not earlier: another process could lock it, as long as it has the name
+            old.close()  # only after the rename, or another process could lock it
         self._is_name_safe = True
         bolt.has_failed = False
 
     def close(self) -> None:
-        """Let go of the file, and of its lock."""
+        """Close the file and release its lock."""
         self._bolt.close()
 
 

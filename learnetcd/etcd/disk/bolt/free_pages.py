@@ -1,13 +1,14 @@
-"""The free pages: runs of pages that no tree needs any more, and that the next commit may fill.
+"""The free list: runs of pages that no tree uses, and that the next commit may reuse.
 
     page   2  3  4  5  6  7  8  9
            #  .  .  #  .  #  .  .        runs: 3 (2 pages), 6 (1 page), 8 (2 pages)
 
-A large value needs several pages in a row, so neighbours are joined when they are given back. To
-take or to give back a run costs the same for ten free pages and for a million.
+A large value needs several contiguous pages, so adjacent runs are merged when they are freed.
+Allocating or freeing a run costs the same whether there are ten free pages or a million.
 
-bbolt can store this list in the file. etcd on Linux lets it be, and so do we: the list would be
-written anew by each commit. When the file is opened, the free pages are those that no tree reaches.
+bbolt can store the free list in the file, but every commit then has to rewrite it. Like etcd on
+Linux, we don't store it. Instead, we rebuild it on opening the file, from the pages that no tree
+reaches.
 
 Source: bbolt's freelist.go, freelist_hmap.go.
 """
@@ -22,20 +23,20 @@ from learnetcd.etcd.disk.bolt.reading import Reading, root_of
 
 
 class FreePages:
-    """Runs of free pages, each by its first page."""
+    """Runs of free pages, each identified by its first page."""
 
     def __init__(self) -> None:
-        """Begin with none."""
+        """Create an empty free list."""
         self.count = 0
-        """How many pages there are in all runs."""
+        """The total number of free pages."""
         self._lengths: dict[int, int] = {}
         self._firsts: dict[int, int] = {}
-        """By the page behind the run."""
+        """The first page of each run, keyed by the page just after the run."""
         self._by_length: dict[int, dict[int, None]] = {}
-        """The first pages of all runs of a length; a dictionary, because a set has no order."""
+        """The first pages of the runs of each length, in a dict because sets are unordered."""
 
     def take(self, length: int) -> int | None:
-        """Take so many pages in a row: the first of them, or None if there is no such run."""
+        """Allocate `length` contiguous pages. Return the first, or None if no run fits."""
         fitting = min((one for one in self._by_length if one >= length), default=None)
         if fitting is None:
             return None
@@ -46,7 +47,7 @@ class FreePages:
         return first
 
     def give(self, first: int, length: int) -> None:
-        """Give pages back, and join them to those beside them."""
+        """Free a run of pages, merging it with any adjacent runs."""
         if first + length in self._lengths:
             length += self._remove(first + length)
         if first in self._firsts:
@@ -70,11 +71,11 @@ class FreePages:
         return length
 
 
-# --- which are free -----------------------------------------------------------------------------
+# --- finding the free pages ---------------------------------------------------------------------
 
 
 def free_pages(reading: Reading) -> FreePages:
-    """Go through all trees: the pages that they don't reach are free."""
+    """Walk all trees, and return the pages that none of them reaches."""
     is_used = bytearray(reading.meta.high_water)
     is_used[:2] = b"\1\1"  # the meta pages
     _mark_below(reading, reading.root_page, is_used)
@@ -87,7 +88,7 @@ def free_pages(reading: Reading) -> FreePages:
 
 
 def _mark_below(reading: Reading, page: Page, is_used: bytearray) -> None:
-    """Mark a page, all pages below it, and those of the buckets in it."""
+    """Mark a page as used, along with its descendants and the pages of any buckets in it."""
     _mark(page, is_used)
     if page.kind == LEAF:
         for bucket in page.buckets():
@@ -99,7 +100,7 @@ def _mark_below(reading: Reading, page: Page, is_used: bytearray) -> None:
 
 
 def _mark_list(page: Page, is_used: bytearray) -> None:
-    """Mark the stored list of free pages, and compare it with what was found."""
+    """Mark the stored free list's own pages, and check that it lists no page that is in use."""
     wrong = next(
         (number for number in page.free_list() if is_used[number : number + 1] == b"\1"), 0
     )
@@ -110,7 +111,7 @@ def _mark_list(page: Page, is_used: bytearray) -> None:
 
 def _mark(page: Page, is_used: bytearray) -> None:
     if page.number == 0:
-        return  # a bucket without a page of its own
+        return  # an inline bucket has no page of its own
     run = slice(page.number, page.number + 1 + page.overflow)
     if any(is_used[run]):
         raise page.refused(f"two ways lead to page {page.number}, and there should be one")

@@ -1,12 +1,13 @@
-"""The meta pages: where the tree begins, in two copies of which the newer one counts.
+"""Meta pages: two copies of the pointer to the tree's root, of which the newer is used.
 
-    magic 4 | version 4 | size of a page 4 | 0 | root 8 | 0 | list of free pages 8
-    | high-water mark 8 | number of the commit 8 | checksum 8
+    magic 4 | version 4 | page size 4 | 0 | root 8 | 0 | free list 8
+    | high-water mark 8 | transaction ID 8 | checksum 8
 
-Commit 7 writes page 1, commit 8 page 0, and so on. A crash can spoil only the page that is being
-written. Its checksum is then wrong, and the other page leads to the tree before that commit.
+Commits alternate between the two: commit 7 writes page 1, commit 8 writes page 0, and so on. A
+crash can corrupt only the page being written. That page then fails its checksum, and the other
+still points to the previous tree.
 
-The *high-water mark* is the number of pages that were ever used. The file may be longer.
+The *high-water mark* is the number of pages ever allocated. The file may be longer.
 
 Source: bbolt's db.go, `meta`.
 """
@@ -27,49 +28,49 @@ BODY, CHECKSUM = Struct("<IIIIQQQQQ"), Struct("<Q")
 META_BYTES = HEADER.size + BODY.size + CHECKSUM.size
 
 NOT_STORED = 0xFFFF_FFFF_FFFF_FFFF
-"""In place of the number of a page: the list of free pages is not kept, as in etcd on Linux."""
+"""The page number that means that the free list is not stored, as with etcd on Linux."""
 
 PAGE_BYTES = 4096
 PAGE_SIZES = tuple(PAGE_BYTES << power for power in range(5))
 
 
 class Readable(Protocol):
-    """What a reader needs of an open file."""
+    """The file operations that a reader needs."""
 
     @property
     def path(self) -> str:
-        """Its name, for a complaint."""
+        """The file's path, for error messages."""
         ...
 
     def size(self) -> int:
-        """How many bytes it has."""
+        """The size in bytes."""
         ...
 
     def read(self, offset: int, size: int) -> bytes:
-        """Read so many bytes, or fewer where the file ends."""
+        """Read `size` bytes at `offset`, or fewer if the file ends first."""
         ...
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Meta:
-    """What a meta page says."""
+    """The contents of a meta page."""
 
     page_bytes: int
     root: int
-    """The page with the names of the buckets; 0 if there are none yet."""
+    """The root page of the tree of buckets, or 0 if there are no buckets yet."""
     free_list: int
-    """A page, or `NOT_STORED`."""
+    """The page of the free list, or `NOT_STORED`."""
     high_water: int
     txid: int
-    """The number of the commit."""
+    """The transaction ID, which each commit increments."""
 
     @property
     def offset(self) -> int:
-        """Where it stands in the file."""
+        """The page's offset in the file."""
         return self.txid % 2 * self.page_bytes
 
     def packed(self) -> bytes:
-        """The bytes of the page."""
+        """Encode the page."""
         body = BODY.pack(
             *(MAGIC, VERSION, self.page_bytes, 0, self.root, 0),
             *(self.free_list, self.high_water, self.txid),
@@ -78,11 +79,11 @@ class Meta:
 
 
 def newest_meta(file: Readable) -> Meta:
-    """The meta page that counts; `DataRefused` if there is none, or the file is too short."""
+    """The newest valid meta page. Raises `DataRefused` if there is none or the file is short."""
     if file.size() == 0:
         return Meta(PAGE_BYTES, 0, NOT_STORED, 2, 0)
     first = _meta(file, 0)
-    # Without the first one nothing says how large a page is.
+    # If the first meta page is invalid, the page size is unknown, so try each one.
     sizes = PAGE_SIZES if first is None else (first.page_bytes,)
     second = next(filter(None, (_meta(file, size) for size in sizes)), None)
     found = [meta for meta in (first, second) if meta is not None]
@@ -97,14 +98,14 @@ def newest_meta(file: Readable) -> Meta:
 
 
 def _meta(file: Readable, offset: int) -> Meta | None:
-    """The meta page at an offset, if there is one and it is whole."""
+    """The meta page at `offset`, or None if it is missing or invalid."""
     data = file.read(offset, META_BYTES)
     if len(data) < META_BYTES:
         return None
     return _meta_in(data, offset)
 
 
-@lru_cache(maxsize=16)  # a reader asks again and again whether the file is still the same
+@lru_cache(maxsize=16)  # readers repeatedly check whether the file has changed
 def _meta_in(data: bytes, offset: int) -> Meta | None:
     body = data[HEADER.size : -CHECKSUM.size]
     magic, version, page_bytes, _, root, _, free_list, high_water, txid = BODY.unpack(body)
@@ -115,7 +116,7 @@ def _meta_in(data: bytes, offset: int) -> Meta | None:
 
 
 def fnv_1a(data: Sequence[int]) -> int:
-    """The checksum of Fowler, Noll and Vo."""
+    """The 64-bit FNV-1a (Fowler-Noll-Vo) hash."""
     total = 0xCBF29CE484222325
     for byte in data:
         total = (total ^ byte) * 0x100000001B3 % 2**64

@@ -1,16 +1,17 @@
-"""A page: sorted keys, each with a value (in a leaf) or with the page below it (in a branch).
+"""A page: sorted keys, each with a value (in a leaf) or a child page (in a branch).
 
-    number 8 | kind 2 | count 2 | overflow 4      how many further pages belong to this one
-    element, element, ...                         `count` times 16 bytes
+    number 8 | kind 2 | count 2 | overflow 4      overflow: the number of continuation pages
+    element, element, ...                         `count` elements of 16 bytes each
     key value key value ...                       in a branch: key key ...
 
-    element of a leaf       is it a bucket? 4 | position 4 | size of key 4 | size of value 4
-    element of a branch     position 4 | size of key 4 | number of the page below 8
+    leaf element       bucket flag 4 | position 4 | key size 4 | value size 4
+    branch element     position 4 | key size 4 | child page number 8
 
-A position counts from the first byte of its own element. All numbers are little endian.
+A position is an offset from the start of its own element. All numbers are little-endian.
 
-There are two forms of a page in memory. A `Page` is the bytes as they were read: it looks at only
-as many keys as a binary search needs. A `Leaf` or a `Branch` is a list that a commit can change.
+A page has two representations in memory. A `Page` wraps the raw bytes and decodes only the keys
+that a binary search visits. A `Leaf` or `Branch` is a list of decoded elements that a commit can
+edit.
 
 Source: bbolt's page.go, node.go.
 """
@@ -26,7 +27,7 @@ from learnetcd.etcd.disk.errors import DataRefused
 from learnetcd.fast_dataclass import fast_dataclass
 
 BRANCH, LEAF, META, FREE_LIST = 1, 2, 4, 16
-"""Kinds of pages."""
+"""The page types."""
 
 HEADER = Struct("<QHHI")
 LEAF_ELEMENT = Struct("<IIII")
@@ -34,10 +35,10 @@ BRANCH_ELEMENT = Struct("<IIQ")
 ELEMENT_BYTES = 16
 
 BUCKET = 1
-"""The flag of an element of a leaf."""
+"""The flag that marks a leaf element as a bucket."""
 
 MANY = 0xFFFF
-"""A list of so many free pages or more begins with its length."""
+"""A free list with at least this many entries stores its length as the first entry."""
 
 
 class Pair(NamedTuple):
@@ -46,20 +47,20 @@ class Pair(NamedTuple):
     key: bytes
     value: bytes
     is_bucket: bool = False
-    """Whether the value says where another tree begins."""
+    """Whether the value refers to a nested tree."""
 
     @property
     def size(self) -> int:
-        """How many bytes it takes in its page."""
+        """The number of bytes that it occupies in its page."""
         return ELEMENT_BYTES + len(self.key) + len(self.value)
 
     @property
     def content(self) -> tuple[bytes, ...]:
-        """What stands behind the elements of the page."""
+        """The data stored after the page's array of elements."""
         return self.key, self.value
 
     def packed(self, position: int) -> bytes:
-        """The element; its content stands at the position."""
+        """Encode the element, given the position of its content."""
         return LEAF_ELEMENT.pack(self.is_bucket, position, len(self.key), len(self.value))
 
 
@@ -67,49 +68,49 @@ class Child(NamedTuple):
     """An element of a branch."""
 
     key: bytes
-    """The first key below."""
+    """The first key in the child's subtree."""
     page: int
 
     @property
     def size(self) -> int:
-        """How many bytes it takes in its page."""
+        """The number of bytes that it occupies in its page."""
         return ELEMENT_BYTES + len(self.key)
 
     @property
     def content(self) -> tuple[bytes, ...]:
-        """What stands behind the elements of the page."""
+        """The data stored after the page's array of elements."""
         return (self.key,)
 
     def packed(self, position: int) -> bytes:
-        """The element; its content stands at the position."""
+        """Encode the element, given the position of its content."""
         return BRANCH_ELEMENT.pack(position, len(self.key), self.page)
 
 
-# --- as it was read -----------------------------------------------------------------------------
+# --- raw pages ----------------------------------------------------------------------------------
 
 
 class Page:
-    """The bytes of a page, with those of its overflow."""
+    """The bytes of a page, including its overflow pages."""
 
     __slots__ = ("_data", "count", "kind", "number", "offset", "overflow", "path")
 
     def __init__(self, data: bytes, path: str, offset: int) -> None:
-        """Take the bytes, and the place where they stand for a complaint."""
+        """Wrap a page's bytes. `path` and `offset` are used in error messages."""
         self.path, self.offset, self._data = path, offset, data
         if len(data) < HEADER.size:
             raise self.refused("the file ends here, and should have another page")
         self.number, self.kind, self.count, self.overflow = HEADER.unpack_from(data)
 
     def refused(self, reason: str) -> DataRefused:
-        """What is wrong with this page."""
+        """Create an error that refers to this page."""
         return DataRefused(self.path, self.offset, reason)
 
     def place(self, key: bytes) -> int:
-        """The place of the last element whose key is not behind this one; 0 if all are."""
+        """The index of the last element whose key is at most `key`, or 0 if there is none."""
         return max(bisect_right(range(self.count), key, key=self._key) - 1, 0)
 
     def elements(self, first: int = 0) -> Iterator[Pair | Child]:
-        """The elements from a place on."""
+        """Iterate over the elements, starting at index `first`."""
         read = self._pair if self.kind == LEAF else self._child
         return map(read, range(first, self.count))
 
@@ -119,7 +120,7 @@ class Page:
         return (self._pair(place) for place, flag in enumerate(flags) if flag & BUCKET)
 
     def free_list(self) -> tuple[int, ...]:
-        """The numbers in a list of free pages."""
+        """The page numbers in a free list page."""
         if self.kind != FREE_LIST:
             raise self.refused(f"this should be the list of free pages, and is of kind {self.kind}")
         room = (len(self._data) - HEADER.size) // 8
@@ -142,7 +143,7 @@ class Page:
         return Child(self._content(key, key + key_bytes), page)
 
     def _element(self, layout: Struct, place: int) -> tuple[int, tuple[int, ...]]:
-        """Where an element stands, and what it says."""
+        """An element's offset and its unpacked fields."""
         at = HEADER.size + place * ELEMENT_BYTES
         if at + ELEMENT_BYTES > len(self._data):
             raise self.refused(f"this page has no room for its {self.count} elements")
@@ -154,65 +155,65 @@ class Page:
         return self._data[begin:end]
 
 
-# --- as it can be changed -----------------------------------------------------------------------
+# --- editable pages -----------------------------------------------------------------------------
 
 Element = TypeVar("Element", bound=Pair | Child)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Node(Generic[Element]):
-    """The elements of a page that has no number yet. There may be too many for one page."""
+    """The elements of a page that is not yet allocated. They may not all fit in one page."""
 
     kind: ClassVar[int]
     elements: Sequence[Element]
 
     @property
     def sizes(self) -> list[int]:
-        """How many bytes each element takes."""
+        """The size of each element in bytes."""
         return [element.size for element in self.elements]
 
     @property
     def size(self) -> int:
-        """How many bytes all of it takes."""
+        """The total size in bytes, including the header."""
         return HEADER.size + sum(self.sizes)
 
     def part(self, begin: int, end: int) -> Self:
-        """Some of the elements."""
+        """A node with a slice of the elements."""
         return type(self)(self.elements[begin:end])
 
     def joined(self, right: Node[Any]) -> Self:
-        """This one and its neighbour of the same kind."""
+        """Merge this node with its right sibling, which must be of the same kind."""
         assert self.kind == right.kind, "all leaves are at the same depth"
         return type(self)([*self.elements, *right.elements])
 
     def packed(self, number: int = 0, overflow: int = 0) -> bytes:
-        """The bytes of the page."""
+        """Encode the page."""
         parts = [HEADER.pack(number, self.kind, len(self.elements), overflow)]
         position = len(self.elements) * ELEMENT_BYTES
         for element in self.elements:
             parts.append(element.packed(position))
-            position += element.size - 2 * ELEMENT_BYTES  # the next one counts from a later byte
+            position += element.size - 2 * ELEMENT_BYTES  # relative to the next element's start
         for element in self.elements:
             parts += element.content
         return b"".join(parts)
 
 
 class Leaf(Node[Pair]):
-    """The end of a way through the tree."""
+    """A node that holds keys and values."""
 
     __slots__ = ()
     kind = LEAF
 
 
 class Branch(Node[Child]):
-    """A page that leads to others."""
+    """A node that points to child pages."""
 
     __slots__ = ()
     kind = BRANCH
 
 
 def node(page: Page) -> Leaf | Branch:
-    """The elements of a page, to change them."""
+    """Decode a page into an editable node."""
     elements = list(page.elements())
     if page.kind == LEAF:
         return Leaf([one for one in elements if isinstance(one, Pair)])

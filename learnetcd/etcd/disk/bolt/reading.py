@@ -1,17 +1,17 @@
-"""Reading: all buckets as they were after one commit, while other commits follow.
+"""Reading: a consistent view of all buckets as of one commit, unaffected by later commits.
 
-    reading.root                     the tree with the names of the buckets
-      .bucket(b"key")                a tree in this tree
+    reading.root                     the tree of bucket names
+      .bucket(b"key")                a nested tree
         .get(key), .items(a, b)
 
-A bucket is a value in its parent's tree: the number of its own root page and a sequence, 8 bytes
-each. A small bucket has no page of its own. Its number is then 0, and its only leaf follows at
-once, inside the parent's value:
+A bucket is stored as a value in its parent's tree, consisting of its root page number and a
+sequence number, 8 bytes each. A small bucket is stored *inline*: its root page number is 0, and its
+only leaf follows immediately, within the same value:
 
     "key"  ->  root 4, sequence 0                  pages 4 ...
     "auth" ->  root 0, sequence 0, [a leaf]        inline
 
-A bucket that is not there reads like an empty one.
+A missing bucket behaves like an empty one.
 
 Source: bbolt's bucket.go, cursor.go, tx.go (`WriteTo`); etcd 3.4 etcdctl's snapshot status.
 """
@@ -30,12 +30,12 @@ from learnetcd.etcd.disk.bolt.page import BRANCH, LEAF, Child, Leaf, Page, Pair
 from learnetcd.etcd.disk.errors import DataRefused
 
 BUCKET = Struct("<QQ")
-"""The root page of a bucket, and its sequence, which etcd does not use."""
+"""A bucket's root page and its sequence number, which etcd does not use."""
 
 EMPTY_LEAF = Leaf(()).packed()
 
 DEEPEST = 64
-"""No tree has so many levels: each has at least twice the pages of the one above."""
+"""No valid tree is this deep, because each level has at least twice as many pages as the last."""
 
 PIECE_BYTES = 32 * 1024
 
@@ -45,19 +45,19 @@ def _nothing() -> None:
 
 
 class Reading:
-    """The file as of one commit. `close` it: until then the pages of that time are kept."""
+    """A view of the file as of one commit. Its pages cannot be reused until it is closed."""
 
     def __init__(
         self, file: Readable, path: str, meta: Meta, when_closed: Callable[[], None] = _nothing
     ) -> None:
-        """Use `Database.read`, unless nothing is ever committed to the file."""
+        """Use `Database.read` instead, unless the file is never modified."""
         self.meta = meta
         self.path = path
         self._file = file
         self._when_closed = when_closed
 
     def __enter__(self) -> Self:
-        """Use it in a `with`."""
+        """Enter a `with` block."""
         return self
 
     def __exit__(
@@ -66,28 +66,28 @@ class Reading:
         error: BaseException | None,
         traceback: TracebackType | None,
     ) -> None:
-        """Close it."""
+        """Close the view."""
         self.close()
 
     def close(self) -> None:
-        """Let later commits use the pages that only this reading needed."""
+        """Allow later commits to reuse the pages that only this view needed."""
         self._when_closed()
 
     # --- keys ------------------------------------------------------------------------------------
 
     @property
     def root(self) -> Bucket:
-        """The tree with all buckets."""
+        """The tree that contains all buckets."""
         return Bucket(self, self.root_page)
 
     @property
     def root_page(self) -> Page:
-        """The page where it begins."""
+        """The root page of that tree."""
         root = self.meta.root
         return self.page(root) if root else Page(EMPTY_LEAF, self.path, 0)
 
     def bucket(self, name: bytes) -> Bucket:
-        """One of them."""
+        """The top-level bucket with this name."""
         return self.root.bucket(name)
 
     def hash(self) -> int:
@@ -103,11 +103,11 @@ class Reading:
 
     @property
     def size(self) -> int:
-        """How many bytes a copy has."""
+        """The size of a copy in bytes."""
         return self.meta.high_water * self.meta.page_bytes
 
     def page(self, number: int) -> Page:
-        """Read a page of a tree, with its overflow."""
+        """Read a branch or leaf page, including its overflow pages."""
         page = self.any_page(number)
         if page.kind not in (BRANCH, LEAF):
             raise page.refused(f"page {number} should be in a tree, and is of kind {page.kind}")
@@ -131,8 +131,8 @@ class Reading:
         return page
 
     def copy(self) -> Iterator[bytes]:
-        """The bytes of a file that holds the same, in pieces: a snapshot for an operator."""
-        # Two meta pages that lead to one tree: the pages of the commit before may be gone.
+        """Yield an equivalent database file in chunks, as a snapshot for an operator."""
+        # Point both meta pages at this tree, because the previous tree may have been overwritten.
         metas = self.meta, replace(self.meta, txid=self.meta.txid + 1)
         for meta in sorted(metas, key=lambda meta: meta.offset):
             yield meta.packed().ljust(meta.page_bytes, b"\0")
@@ -141,7 +141,7 @@ class Reading:
 
 
 class Bucket:
-    """A tree of keys and values, and of further buckets."""
+    """A tree of keys and values, which may include nested buckets."""
 
     def __init__(self, reading: Reading, root: Page) -> None:
         """Use `Reading.bucket`."""
@@ -149,12 +149,12 @@ class Bucket:
         self._root = root
 
     def get(self, key: bytes) -> bytes | None:
-        """The value of a key."""
+        """The value of `key`, or None if it is missing."""
         found = next(self.pairs(key), None)
         return None if found is None or found.key != key or found.is_bucket else found.value
 
     def items(self, start: bytes = b"", end: bytes | None = None) -> Iterator[tuple[bytes, bytes]]:
-        """All keys from `start` on and before `end`, in order, with their values."""
+        """Yield the keys and values with `start <= key < end`, in key order."""
         for key, value, is_bucket in self.pairs(start):
             if end is not None and key >= end:
                 return
@@ -162,28 +162,28 @@ class Bucket:
                 yield key, value
 
     def bucket(self, name: bytes) -> Bucket:
-        """A bucket in this one."""
+        """The nested bucket with this name."""
         return Bucket(self._reading, self.find(name)[1])
 
     def buckets(self) -> Iterator[tuple[bytes, Bucket]]:
-        """All buckets in this one, by name."""
+        """Yield each nested bucket with its name."""
         for name, value, is_bucket in self.pairs():
             if is_bucket:
                 yield name, Bucket(self._reading, root_of(self._reading, value, self._root)[1])
 
     def find(self, name: bytes) -> tuple[int, Page]:
-        """The sequence and the root page of a bucket in this one."""
+        """The sequence number and root page of a nested bucket."""
         found = next(self.pairs(name), None)
         if found is None or found.key != name or not found.is_bucket:
             return 0, Page(EMPTY_LEAF, self._root.path, self._root.offset)
         return root_of(self._reading, found.value, self._root)
 
     def pairs(self, start: bytes = b"") -> Iterator[Pair]:
-        """All pairs from a key on, also those that are buckets."""
+        """Iterate over the pairs starting at `start`, including those that are buckets."""
         return self._below(self._root, start, 0)
 
     def _below(self, page: Page, start: bytes, depth: int) -> Iterator[Pair]:
-        """Go down to a key, and on from there."""
+        """Descend to `start`, and yield every pair from there onward."""
         if depth > DEEPEST:
             raise page.refused("the branches above this page lead round in a circle")
         for element in page.elements(page.place(start)):
@@ -194,7 +194,7 @@ class Bucket:
 
 
 def root_of(reading: Reading, value: bytes, parent: Page) -> tuple[int, Page]:
-    """What the value of a bucket says: its sequence, and the page where its tree begins."""
+    """Decode a bucket's value into its sequence number and root page."""
     if len(value) < BUCKET.size:
         raise parent.refused("a bucket in this page has no root")
     root, sequence = BUCKET.unpack_from(value)

@@ -1,25 +1,25 @@
-"""Writing: the pages of one commit. A page that changes is written anew in another place.
+"""Writing: the pages of one commit. A modified page is always written to a new location.
 
-    before      branch 8   "a" -> 9   "f" -> 4       to set "f", the changes are parted among the
-                               |          |          children: only leaf 4 has some
+    before      branch 8   "a" -> 9   "f" -> 4       to set "f", the changes are divided among the
+                               |          |          children: only leaf 4 is affected
                             leaf 9     leaf 4
                                |
-                               |       leaf 5        its elements, changed, get another page
+                               |       leaf 5        its updated elements go to a new page,
     after       branch 6   "a" -> 9   "f" -> 5       then the branch, and so on up to the root
 
-On the way back up, each branch looks after its changed children:
+On the way back up, each branch rebalances its modified children:
 
-- One that became empty is left out.
-- One of less than a quarter of a page is joined with its right neighbour.
-- A branch with one child only is joined with a neighbour, too, on either side.
-- One that is too large for a page is cut into several of about the same size.
+- An empty child is dropped.
+- A child smaller than a quarter of a page is merged with its right sibling.
+- A branch with only one child is merged with a sibling on either side.
+- A child that is too large for a page is split into pages of roughly equal size.
 
-The last child is treated differently. etcd's keys are revisions, which only grow, so each new one
-is put at the end of the tree. There, pages are filled to the brim, and a small one may stay: it
-will grow.
+The last child is a special case. etcd's keys are revisions, which only increase, so new keys are
+always added at the end of the tree. Pages there are filled completely, and the last may be small,
+because it will grow.
 
-Differs: bbolt joins a small page with its left neighbour, too, and fills pages up to a share that
-its caller sets. The trees hold the same, and each program goes on with those of the other.
+Differs: bbolt also merges a small page with its left sibling, and fills pages to a percentage set
+by the caller. The trees hold the same data, and each program can continue from the other's.
 
 Source: bbolt's node.go (`split`, `spill`, `rebalance`), bucket.go (`inlineable`).
 """
@@ -38,41 +38,41 @@ from learnetcd.etcd.disk.files import File
 LONGEST_KEY = 32_768
 
 FIRST_BYTES, STEP_BYTES = 32 * 1024, 16 * 1024 * 1024
-"""The file is doubled from the first length on, and later grows by steps."""
+"""The file doubles in size from `FIRST_BYTES` to `STEP_BYTES`, then grows in fixed steps."""
 
 FEWEST_CHILDREN = 2
-"""etcd ends with an error when it deletes keys below a branch that has only one child."""
+"""etcd exits with an error if it deletes keys under a branch that has only one child."""
 
 Changes = Sequence[tuple[bytes, Pair | None]]
-"""Sorted keys, each with its new pair, or None if it is to go."""
+"""Sorted keys, each with its new pair, or with None if it is to be deleted."""
 
 
 class Writing:
-    """The pages that one commit writes, and those that it leaves behind."""
+    """The pages that one commit writes, and the pages that they replace."""
 
     def __init__(self, reading: Reading, free: FreePages) -> None:
-        """Begin with the tree of the last commit."""
+        """Start from the tree of the previous commit."""
         self.high_water = reading.meta.high_water
         self.left: list[tuple[int, int]] = []
-        """Runs of pages that the new tree doesn't need: the first page, and how many."""
+        """The runs of pages that the new tree no longer uses, as (first page, length)."""
         self._new: dict[int, Leaf | Branch] = {}
-        """What will be written, by the number of the page."""
+        """The nodes to be written, keyed by page number."""
         self._reading = reading
         self._free = free
         self._page_bytes = reading.meta.page_bytes
-        if reading.meta.free_list != NOT_STORED:  # and it won't be from now on
+        if reading.meta.free_list != NOT_STORED:  # we never store the free list
             self._leave(reading.any_page(reading.meta.free_list))
 
     # --- buckets ---------------------------------------------------------------------------------
 
     def root(self, buckets: Mapping[bytes, Mapping[bytes, bytes | None]]) -> int:
-        """Change some buckets; give the new root page of the file."""
+        """Apply changes to some buckets, and return the file's new root page."""
         changes = [(name, self._bucket(name, buckets[name])) for name in sorted(buckets)]
         root = self._taken(self._reading.root_page)
         return self._top(self._lowered(self._edited(root, changes)))
 
     def _bucket(self, name: bytes, changes: Mapping[bytes, bytes | None]) -> Pair:
-        """Change a bucket; give its pair in the root."""
+        """Apply changes to one bucket, and return its pair for the root tree."""
         sequence, page = self._reading.root.find(name)
         pairs = [(key, _pair(key, changes[key])) for key in sorted(changes)]
         tree = self._lowered(self._edited(self._taken(page), pairs))
@@ -81,7 +81,7 @@ class Writing:
         return Pair(name, BUCKET.pack(self._top(tree), sequence), is_bucket=True)
 
     def _is_inline(self, tree: Leaf | Branch) -> bool:
-        """Whether a bucket is so small that it lies in its parent."""
+        """Whether a bucket is small enough to be stored inline in its parent."""
         return (
             isinstance(tree, Leaf)
             and tree.size <= self._page_bytes // 4
@@ -89,22 +89,22 @@ class Writing:
         )
 
     def _lowered(self, tree: Leaf | Branch) -> Leaf | Branch:
-        """The same tree without branches at its top that lead to one page only."""
+        """Remove any single-child branches from the top of a tree."""
         while isinstance(tree, Branch) and len(tree.elements) == 1:
             tree = self._taken_by_number(tree.elements[0].page)
         return tree if tree.elements else Leaf(())
 
     def _top(self, tree: Leaf | Branch) -> int:
-        """Put the top of a tree into pages, with as many branches above it as it needs."""
+        """Allocate pages for a tree's top node, adding levels until there is a single root."""
         children = self._put([tree])
         while len(children) > 1:
             children = self._put([Branch(children)])
         return children[0].page
 
-    # --- down: what has to change ----------------------------------------------------------------
+    # --- descending: applying the changes --------------------------------------------------------
 
     def _edited(self, tree: Leaf | Branch, changes: Changes) -> Leaf | Branch:
-        """A page after the changes in it and below it. It has no place yet, those below it have."""
+        """Apply changes to a subtree. Its descendants are given pages, but its top node is not."""
         if isinstance(tree, Leaf):
             pairs: dict[bytes, Pair | None] = {pair.key: pair for pair in tree.elements}
             pairs.update(changes)
@@ -123,17 +123,17 @@ class Writing:
         return Branch(self._put(below))
 
     def _is_small(self, one: Child | Leaf | Branch) -> bool:
-        """Whether a changed page should be joined with its neighbour."""
+        """Whether a modified node should be merged with its sibling."""
         if isinstance(one, Child):
             return False
         return one.size < self._page_bytes // 4 or _is_lone(one)
 
     def _joined(self, one: Child | Leaf | Branch, other: Child | Leaf | Branch) -> Leaf | Branch:
-        """Two neighbours as one page."""
+        """Merge two siblings into one node."""
         left, right = self._node(one), self._node(other)
         if not (_is_lone(left) or _is_lone(right)):
             return left.joined(right)
-        # A lone child had no neighbour that it could be joined with. Now it has.
+        # An only child had no sibling to merge with, but now it does.
         assert isinstance(left, Branch), "only branches have children"
         assert isinstance(right, Branch), "all leaves are at the same depth"
         between = self._joined(left.elements[-1], right.elements[0])
@@ -143,25 +143,25 @@ class Writing:
         return self._taken_by_number(one.page) if isinstance(one, Child) else one
 
     def _taken_by_number(self, number: int) -> Leaf | Branch:
-        """Take a page out of the tree, to write it anew."""
+        """Remove a page from the tree so that it can be rewritten."""
         if number not in self._new:
             return self._taken(self._reading.page(number))
-        tree = self._new.pop(number)  # this very commit has put it there
+        tree = self._new.pop(number)  # allocated earlier in this commit
         self._free.give(number, self._length(tree))
         return tree
 
     def _taken(self, page: Page) -> Leaf | Branch:
-        if page.number:  # a small bucket has no page of its own
+        if page.number:  # an inline bucket has no page of its own
             self._leave(page)
         return node(page)
 
     def _leave(self, page: Page) -> None:
         self.left.append((page.number, 1 + page.overflow))
 
-    # --- up: new pages ---------------------------------------------------------------------------
+    # --- ascending: allocating pages -------------------------------------------------------------
 
     def _put(self, below: Sequence[Child | Leaf | Branch]) -> list[Child]:
-        """Give each changed page its place, or several; give what the branch above must say."""
+        """Allocate pages for the modified nodes, and return the parent branch's new elements."""
         children = []
         for one in below:
             if isinstance(one, Child):
@@ -171,7 +171,7 @@ class Writing:
         return children
 
     def _cut(self, tree: Leaf | Branch, is_last: bool) -> Iterator[Leaf | Branch]:
-        """Cut what is too large for a page."""
+        """Split a node that is too large for one page."""
         room = self._page_bytes
         enough = room if is_last else tree.size // self._length(tree)
         fewest = 1 if isinstance(tree, Leaf) else FEWEST_CHILDREN
@@ -187,7 +187,7 @@ class Writing:
         yield tree.part(begin, len(tree.elements))
 
     def _placed(self, tree: Leaf | Branch) -> Child:
-        """Give a page its number: a free one, or the next one at the end of the file."""
+        """Allocate pages for a node, from the free list or else at the end of the file."""
         length = self._length(tree)
         number = self._free.take(length)
         if number is None:
@@ -197,11 +197,11 @@ class Writing:
         return Child(tree.elements[0].key if tree.elements else b"", number)
 
     def _length(self, tree: Leaf | Branch) -> int:
-        """How many pages it takes."""
+        """The number of pages that a node occupies."""
         return -(-tree.size // self._page_bytes)
 
     def write(self, file: File) -> None:
-        """Write all new pages; they are not safe yet."""
+        """Write all new pages, without syncing them."""
         end = self.high_water * self._page_bytes
         if end > file.size():
             file.preallocate(_room(end))
@@ -222,7 +222,7 @@ def _pair(key: bytes, value: bytes | None) -> Pair | None:
 
 
 def _parted(children: Sequence[Child], changes: Changes) -> Iterator[tuple[Child, Changes]]:
-    """Each child with the changes from its first key on. What is before all keys goes first."""
+    """Pair each child with the changes in its key range. The first also gets all smaller keys."""
     keys = [key for key, _ in changes]
     ends = [bisect_left(keys, child.key) for child in children[1:]]
     for child, begin, end in zip(children, [0, *ends], [*ends, len(keys)], strict=True):
@@ -230,7 +230,7 @@ def _parted(children: Sequence[Child], changes: Changes) -> Iterator[tuple[Child
 
 
 def _room(size: int) -> int:
-    """How long the file is made when it has to grow."""
+    """The length to which the file grows when it needs at least `size` bytes."""
     if size > STEP_BYTES:
         return -(-size // STEP_BYTES) * STEP_BYTES
     return max(FIRST_BYTES, 1 << (size - 1).bit_length())
