@@ -1,9 +1,9 @@
-r"""Code generation: a fast reader and a fast writer, made from the table of a message.
+r"""Code generation: a fast decoder and encoder, generated from a message's field table.
 
-`protobuf` reads any message: it looks at the key, finds the row of the table and checks that the
-row comes in its place. But nearly every message has all its fields in order, so the keys are known
-beforehand. This page makes a function from a table, once, that expects exactly these keys. For
-`HardState` with its fields 1, 2 and 3 it is
+`protobuf` can decode any message: it reads each key, looks up the field, and checks that the field
+is in order. However, nearly every message contains all of its fields in order, so the keys are
+known in advance. For each table, this module generates a function that expects exactly those keys.
+For `HardState`, with fields 1, 2 and 3, it is:
 
     def read(data, end):
         if data[0] != 0x08: return None
@@ -14,12 +14,13 @@ beforehand. This page makes a function from a table, once, that expects exactly 
         ...
         return term, vote, commit
 
-None, or an error, only means "not as expected". Then `protobuf` reads the message again, and says
-what is wrong and where. So this page adds nothing to reading but speed: a log of 100,000 writes is
-300,000 messages. It leaves lists and nested messages to `protobuf`.
+If the function returns None or raises, the input was merely not what it expected. `protobuf` then
+decodes the message again, and reports what is wrong and where. The generated decoders are thus
+purely an optimization, which matters because a log of 100,000 writes contains 300,000 messages.
+They leave repeated fields and nested messages to `protobuf`.
 
-All messages are written by functions made here. Most fields of most messages are 0 or empty, and
-their bytes are known beforehand:
+All messages are encoded by generated functions. Most fields are 0 or empty, and their encoding is
+also known in advance:
 
     def write(message):
         out = bytearray()
@@ -34,7 +35,7 @@ their bytes are known beforehand:
         ...
         return bytes(out)
 
-Source: the method is that of `dataclasses` and of Go's protobuf compiler: programs write programs.
+Source: `dataclasses` and Go's protobuf compiler generate code in the same way.
 """
 
 from __future__ import annotations
@@ -48,15 +49,15 @@ if TYPE_CHECKING:
     from learnetcd.core.wire.protobuf import Field
 
 Reader: TypeAlias = Callable[[bytes, int], "tuple[Any, ...] | None"]
-"""From a message and its length to the values of its fields."""
+"""A function that takes an encoded message and its length, and returns the field values."""
 Writer: TypeAlias = Callable[[Any], bytes]
-"""From a message, whose attributes have the names of the fields, to its bytes."""
+"""A function that encodes a message whose attributes are named after the fields."""
 
 # --- reading ------------------------------------------------------------------------------------
 
 
 def straight_reader(fields: tuple[Field, ...]) -> Reader | None:
-    """Make a function that reads a message of these fields; None if they are not simple enough."""
+    """Generate a decoder for these fields, or return None if any is repeated or nested."""
     if any(field.is_list or field.kind.nested is not None for field in fields):
         return None
     names: dict[str, Any] = {"varint": varint.read}
@@ -66,18 +67,18 @@ def straight_reader(fields: tuple[Field, ...]) -> Reader | None:
     for place, field in enumerate(fields):
         if place and fields[place - 1].has_length and not field.has_length:
             lines += lines_for_nothing_more(fields, place)
-        # The names that the lines of this field use end in its number.
+        # The names in a field's generated code end with its field number.
         names[f"unpack{field.number}"] = field.kind.unpack
         lines += lines_for(field)
     values = "".join(f"value{field.number}, " for field in fields)
     lines.append(f" return ({values}) if at == end else None")
-    exec("\n".join(lines), names)  # our own lines, about our own tables
+    exec("\n".join(lines), names)  # the source is generated from our own tables
     reader: Reader = names["read"]
     return reader
 
 
 def lines_for_nothing_more(fields: tuple[Field, ...], place: int) -> Iterator[str]:
-    """Where the text of a request ends, nothing but zeros follows, nearly always: be done then."""
+    """Generate a shortcut for the common case that only zeros follow a request's strings."""
     rest = [field for field in fields[place:] if not field.may_miss]
     if rest and all(field.kind.has_zero for field in rest):
         zeros = b"".join(varint.write(field.key) + varint.write(0) for field in rest)
@@ -87,7 +88,7 @@ def lines_for_nothing_more(fields: tuple[Field, ...], place: int) -> Iterator[st
 
 
 def lines_for(field: Field) -> Iterator[str]:
-    """Read one field, if it is there; if it must be and is not, give up."""
+    """Generate code that decodes one field, and gives up if a required field is missing."""
     key = varint.write(field.key)
     found = f"data[at] == {key[0]}" if len(key) == 1 else f"data[at:at+{len(key)}] == {key!r}"
     if field.may_miss:
@@ -100,7 +101,7 @@ def lines_for(field: Field) -> Iterator[str]:
 
 
 def lines_for_value(field: Field, key_size: int) -> Iterator[str]:
-    """Read what follows a key."""
+    """Generate code that decodes the value after a key."""
     yield f"number = data[at+{key_size}]"
     yield f"at += {key_size + 1}"
     yield "if number > 127: number, at = varint(data, at - 1, end)"
@@ -121,20 +122,20 @@ def lines_for_value(field: Field, key_size: int) -> Iterator[str]:
 
 
 def straight_writer(fields: tuple[Field, ...]) -> Writer:
-    """Make a function that writes a message of these fields."""
+    """Generate an encoder for these fields."""
     names: dict[str, Any] = {f"pack{field.number}": field.kind.pack for field in fields}
     names["varint"] = varint.write
     lines = ["def write(message):", " out = bytearray()"]
     for field in fields:
         lines += lines_to_write(field)
     lines.append(" return bytes(out)")
-    exec("\n".join(lines), names)  # our own lines, about our own tables
+    exec("\n".join(lines), names)  # the source is generated from our own tables
     writer: Writer = names["write"]
     return writer
 
 
 def lines_to_write(field: Field) -> Iterator[str]:
-    """Write one field: each item of a list, or the value if there is one, or else a zero."""
+    """Generate code that encodes one field: each list item, the value, or a zero."""
     value = f"message.{field.name}"
     if field.is_list:
         yield f" for value in {value}:"
@@ -147,7 +148,7 @@ def lines_to_write(field: Field) -> Iterator[str]:
 
 
 def lines_to_write_value(field: Field) -> Iterator[str]:
-    """Write a key and what follows it."""
+    """Generate code that encodes a key and its value."""
     yield f"out += {varint.write(field.key)!r}"
     if field.has_length:
         yield f"data = pack{field.number}(value)"

@@ -1,18 +1,18 @@
-"""CRC-32C: the checksum that tells a whole record from a damaged one.
+"""CRC-32C: the checksum that detects corrupt records.
 
-A checksum is the remainder of a division: the data, read as one long binary number, by a fixed
-33-bit one, without carrying. A change of up to 32 neighbouring bits always changes the remainder;
-any other change goes unnoticed once in four thousand million times.
+A CRC is the remainder of a carry-less division of the data, read as one long binary number, by a
+fixed 33-bit divisor. Any change confined to 32 consecutive bits alters the remainder; other changes
+go undetected about once in four billion times.
 
-    extend(0, b"123456789")                      0xe3069283, the check value in every manual
-    extend(extend(0, b"1234"), b"56789")         the same: a sum can be continued
+    extend(0, b"123456789")                      0xe3069283, the standard check value
+    extend(extend(0, b"1234"), b"56789")         the same: a CRC can be computed incrementally
 
-etcd uses the divisor of Castagnoli (1993), which is not the one of zip files and `zlib.crc32`;
-processors have an instruction for it. The standard library has not: we take the C code of the
-package `google-crc32c`, and where that is missing, as in a browser, the table below, which does
-some megabytes a second. Both give the same numbers.
+etcd uses Castagnoli's polynomial (1993), which differs from the one in zip files and `zlib.crc32`.
+Processors have an instruction for it, but Python's standard library does not support it. We use the
+C implementation in `google-crc32c` if it is available. Otherwise, as in a browser, we use the table
+below, which handles a few megabytes per second. Both give the same results.
 
-Left out: protection against changes on purpose. A CRC is no signature.
+Left out: protection against deliberate tampering. A CRC is not a signature.
 
 Source: RFC 3720 appendix B.4; Go's hash/crc32, `Castagnoli`; etcd pkg/crc.
 """
@@ -23,7 +23,7 @@ from collections.abc import Callable
 from importlib import import_module
 
 DIVISOR = 0x82F63B78
-"""Castagnoli's, with its bits in reverse order: the lowest bit comes first on the wire."""
+"""Castagnoli's polynomial, bit-reversed because the lowest bit is transmitted first."""
 
 ALL_ONES = 0xFFFFFFFF
 
@@ -36,12 +36,12 @@ def _remainder(byte: int) -> int:
 
 
 REMAINDERS = tuple(map(_remainder, range(256)))
-"""Eight steps of the division at once."""
+"""A lookup table that performs eight steps of the division at once."""
 
 
 def extend_in_python(crc: int, data: bytes) -> int:
-    """Continue a checksum with more data."""
-    # Inverted at both ends: otherwise zero bytes at the beginning would not count.
+    """Extend a checksum with more data."""
+    # Invert before and after, so that leading zero bytes affect the result.
     crc ^= ALL_ONES
     for byte in data:
         crc = crc >> 8 ^ REMAINDERS[(crc ^ byte) & 0xFF]
@@ -49,7 +49,7 @@ def extend_in_python(crc: int, data: bytes) -> int:
 
 
 def fastest() -> Callable[[int, bytes], int]:
-    """The C code, if there is some."""
+    """Return the C implementation if it is installed, and the Python one otherwise."""
     try:
         library = import_module("google_crc32c")
     except ImportError:
@@ -59,4 +59,4 @@ def fastest() -> Callable[[int, bytes], int]:
 
 
 extend = fastest()
-"""Continue a checksum with more data; begin with 0."""
+"""Extend a checksum with more data. The initial value is 0."""

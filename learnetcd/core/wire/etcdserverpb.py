@@ -1,15 +1,15 @@
-"""etcdserverpb: a client's request on its way through the log, and the identity of a member.
+"""etcdserverpb: v2 requests as stored in the log, and a member's identity.
 
 A write to `/v2/keys/greeting` becomes the data of a log entry in this form, and every member
-applies the very same bytes:
+applies exactly the same bytes:
 
-    08 81 d6 ...     ID, unique in the cluster: the member that took the request waits for it
+    08 81 d6 ...     ID, unique in the cluster: the member that received the request waits on it
     12 03 50 55 54   Method "PUT"
-    1a 0b 2f 31 ...  Path "/1/greeting": clients' keys lie below /1, the cluster's own below /0
+    1a 0b 2f 31 ...  Path "/1/greeting": client keys are under /1, cluster metadata under /0
     22 02 68 69      Val "hi"
-    28 00 32 00 ...  all other fields, written although they are empty
+    28 00 32 00 ...  all other fields, encoded even though they are empty
 
-Two fields have three cases: `prev_exist` and `refresh` may be true, false or not given.
+`prev_exist` and `refresh` have three states: true, false and unset.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/etcdserver.proto.
 """
@@ -33,7 +33,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Metadata(Protobuf):
-    """Whose data directory this is: the second record of every file of the write-ahead log."""
+    """Identifies a data directory's owner. It is the second record of every WAL segment."""
 
     node_id: int = 0
     cluster_id: int = 0
@@ -50,24 +50,24 @@ class Request(Protobuf):
 
     id: int = 0
     method: str = ""
-    """PUT, POST, DELETE, QGET (a read through the log) or SYNC (let expired keys go)."""
+    """PUT, POST, DELETE, QGET (a quorum read through the log) or SYNC (remove expired keys)."""
     path: str = ""
     val: str = ""
     dir: bool = False
     prev_value: str = ""
-    """Compare with this value first; "" means that it was not given."""
+    """The value that the key must currently have, or "" for no condition."""
     prev_index: int = 0
-    """Compare with this index first; 0 means that it was not given."""
+    """The modified index that the key must currently have, or 0 for no condition."""
     prev_exist: bool | None = None
     expiration: int = 0
-    """When the key expires, in nanoseconds since 1970; 0 for never."""
+    """When the key expires, in nanoseconds since the Unix epoch, or 0 for never."""
     wait: bool = False
     since: int = 0
     recursive: bool = False
     sorted: bool = False
     quorum: bool = False
     time: int = 0
-    """SYNC only: the leader's clock, in nanoseconds since 1970."""
+    """For SYNC only: the leader's time, in nanoseconds since the Unix epoch."""
     stream: bool = False
     refresh: bool | None = None
 

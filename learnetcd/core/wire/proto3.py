@@ -1,4 +1,4 @@
-r"""Messages of the v3 API: a dataclass whose fields know their numbers.
+r"""v3 API messages: dataclasses whose fields carry their protobuf field numbers.
 
     @fast_dataclass(frozen=True, slots=True)
     class Compare(Message):
@@ -8,21 +8,22 @@ r"""Messages of the v3 API: a dataclass whose fields know their numbers.
 
     Compare(key=b"a", version=0).encode()       1a 01 61  20 00
 
-The class is the table: its fields say the number and the type that travel. Functions that read and
-write a message are made of it when the first one comes by.
+The class doubles as the schema, because each field declares its number and type. A message's
+encoder and decoder are generated from the class on first use.
 
-The API is written in version 3 of the language of Protocol Buffers, etcd's files in version 2, so
-the rules differ from those of `protobuf`:
+The API is defined in proto3, whereas etcd's file formats use proto2, so the rules differ from those
+in `protobuf`:
 
-**What is zero is not written**: neither 0, false, nothing, nor the first name of an enum. A message
-that isn't there is None. Of a union, at most one field is there, and it is written even if it is 0.
+**Default values are omitted.** These are 0, false, an empty string, and an enum's first value. An
+absent nested message is None. At most one field of a union (a `oneof`) is set, and that field is
+encoded even if it is 0.
 
-**Readers forgive.** Clients of other versions send other fields. So unknown ones are skipped, any
-order is taken, the last of two equal fields wins, and a number that an enum doesn't know stays a
-number. Only what can't be read at all is `Malformed`.
+**Decoding is lenient**, because other client versions send different fields. Unknown fields are
+skipped, fields may come in any order, the last occurrence of a field wins, and an unknown enum
+value is kept as a number. Only input that cannot be parsed at all raises `Malformed`.
 
-Differs: of two equal fields that hold messages, the last wins as well. etcd would merge them; no
-client sends two.
+Differs: if a field that holds a message occurs twice, the last occurrence wins here too. etcd would
+merge the two, but clients never send both.
 
 Source: the Protocol Buffers encoding guide; etcd 3.4 etcdserverpb/rpc.pb.go.
 """
@@ -40,30 +41,30 @@ from learnetcd.core.wire.protobuf import VARINT, WITH_LENGTH, Malformed
 from learnetcd.fast_dataclass import fast_dataclass
 
 MOST_NESTED = 300
-"""How deep messages may lie in one another: 128 transactions, the most that etcd takes, fit."""
+"""The maximum nesting depth. It allows for 128 nested transactions, the most that etcd accepts."""
 
-# --- what a field is made of --------------------------------------------------------------------
+# --- declaring fields ---------------------------------------------------------------------------
 
 Value = TypeVar("Value")
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Scalar(Generic[Value]):
-    """A type that is no message and no enum. Its two expressions go into the made functions."""
+    """A type other than a message or enum. Its two expressions are used in generated code."""
 
     name: str
     wire_type: int
     zero: Value
     read: str
-    """From `number`, or from `content`, to our value."""
+    """An expression that converts `number` or `content` to a Python value."""
     write: str = "value"
-    """From `value` to a number below 2^64, or to bytes."""
+    """An expression that converts `value` to a number below 2^64, or to bytes."""
 
 
 LARGEST = (1 << 64) - 1
 
 BYTES = Scalar("bytes", WITH_LENGTH, b"", "content")
-# surrogateescape: a client may send any bytes as text, and they must come back.
+# surrogateescape: a client may send arbitrary bytes as text, and they must round-trip.
 STRING = Scalar(
     "string",
     WITH_LENGTH,
@@ -74,23 +75,23 @@ STRING = Scalar(
 BOOL = Scalar("bool", VARINT, False, "number != 0")
 UINT64 = Scalar("uint64", VARINT, 0, "number")
 UINT32 = Scalar("uint32", VARINT, 0, "number & 0xffffffff")
-# A negative number is written as its two's complement, so it takes all ten bytes.
+# A negative number is encoded in two's complement, so it takes all ten bytes.
 INT64 = Scalar("int64", VARINT, 0, "number - (number >> 63 << 64)", f"value & {LARGEST}")
 
 
 class Presence(Enum):
-    """How often a field may be there."""
+    """How many times a field may occur."""
 
     ONCE = 1
     UNION = "|"
-    """At most one field of the message's union is there; the others are None."""
+    """At most one field of the message's union is set; the others are None."""
     REPEATED = "*"
     """A tuple."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Row:
-    """What a message knows of one of its fields."""
+    """The description of one field of a message."""
 
     number: int
     name: str
@@ -99,7 +100,7 @@ class Row:
 
 
 def declared(number: int, kind: object, presence: Presence, zero: object) -> Any:  # noqa: ANN401
-    """Make a field for `dataclasses` that remembers its row of the table."""
+    """Create a dataclass field whose metadata holds its number, type and presence."""
     return dataclasses.field(default=zero, metadata={"row": (number, kind, presence)})
 
 
@@ -114,7 +115,7 @@ def field(number: int, kind: type[Name]) -> Name: ...
 @overload
 def field(number: int, kind: type[Some]) -> Some | None: ...
 def field(number: int, kind: Any) -> Any:
-    """Declare a field. Its default is zero; for a message it is None."""
+    """Declare a field. Its default is the type's zero value, or None for a message."""
     if isinstance(kind, Scalar):
         return declared(number, kind, Presence.ONCE, kind.zero)
     return declared(number, kind, Presence.ONCE, kind(0) if issubclass(kind, IntEnum) else None)
@@ -127,7 +128,7 @@ def union(number: int, kind: type[Some]) -> Some | None: ...
 @overload
 def union(number: int, kind: str) -> Any: ...  # noqa: ANN401
 def union(number: int, kind: Any) -> Any:
-    """Declare a field of the union. A message that stands further down is given by its name."""
+    """Declare a field of the union. Refer to a message that is defined later by its name."""
     return declared(number, kind, Presence.UNION, None)
 
 
@@ -136,12 +137,12 @@ def repeated(number: int, kind: Scalar[Value]) -> tuple[Value, ...]: ...
 @overload
 def repeated(number: int, kind: type[Value]) -> tuple[Value, ...]: ...
 def repeated(number: int, kind: Any) -> Any:
-    """Declare a field that may be there any number of times."""
+    """Declare a field that may occur any number of times."""
     return declared(number, kind, Presence.REPEATED, ())
 
 
 def rows_of(message: type[Message]) -> Iterator[Row]:
-    """The table of a message, in the order in which its fields are written."""
+    """Yield a message's fields in encoding order."""
     for each in dataclasses.fields(message):  # type: ignore[arg-type]  # each message is one
         number, kind, presence = each.metadata["row"]
         if isinstance(kind, str):
@@ -153,17 +154,17 @@ def rows_of(message: type[Message]) -> Iterator[Row]:
 
 
 class Message:
-    """A frozen dataclass whose fields are made by `field`, `union` and `repeated`."""
+    """A frozen dataclass whose fields are declared with `field`, `union` and `repeated`."""
 
     __slots__ = ()
 
     def encode(self) -> bytes:
-        """The bytes that travel."""
+        """Encode the message."""
         return CODECS[type(self)].write(self)
 
     @classmethod
     def decode(cls, data: bytes) -> Self:
-        """Read a message; or `Malformed`."""
+        """Decode a message, or raise `Malformed`."""
         try:
             read: Self = CODECS[cls].read(data, 0, len(data), 0)
         except IndexError:
@@ -174,7 +175,7 @@ class Message:
 
 
 class Unreadable(ValueError):
-    """Where a message stops making sense, and why. `Message.decode` says in which one."""
+    """The offset and cause of a decoding error. `Message.decode` adds the message's name."""
 
     def __init__(self, offset: int, reason: str) -> None:
         super().__init__(offset, reason)
@@ -183,10 +184,10 @@ class Unreadable(ValueError):
 
 
 class Codec:
-    """The two functions of one class. They are made when one of them is first called.
+    """The encoder and decoder for one class, generated when either is first called.
 
-    So a program that only asks for one key doesn't wait for the other ninety messages, and two
-    messages may lie in each other, as transactions do.
+    Because generation is lazy, a program that reads a single key does not pay for the other ninety
+    messages, and messages can be mutually recursive, as transactions are.
     """
 
     __slots__ = ("message", "read", "rows", "write")
@@ -198,17 +199,17 @@ class Codec:
         self.write: Callable[[Any], bytes] = self.first_write
 
     def first_read(self, data: bytes, at: int, end: int, depth: int) -> Any:  # noqa: ANN401
-        """Make the functions, then read."""
+        """Generate the functions, then decode."""
         self.make()
         return self.read(data, at, end, depth)
 
     def first_write(self, message: Message) -> bytes:
-        """Make the functions, then write."""
+        """Generate the functions, then encode."""
         self.make()
         return self.write(message)
 
     def make(self) -> None:
-        """Make the functions out of the table."""
+        """Generate the functions from the field table."""
         names: dict[str, Any] = {
             "made": self.message,
             "long": long_varint,
@@ -224,15 +225,15 @@ class Codec:
             else:
                 names[f"codec{row.number}"] = CODECS[row.type]
         lines = [*lines_to_read(self.rows), *lines_to_write(self.rows)]
-        exec("\n".join(lines), names)  # our own lines, about our own tables
+        exec("\n".join(lines), names)  # the source is generated from our own tables
         self.read, self.write = names["read"], names["write"]
 
 
 class Codecs(dict[type[Message], Codec]):
-    """The codec of each class that was asked for."""
+    """The codec for each message class, created on demand."""
 
     def __missing__(self, message: type[Message]) -> Codec:
-        """Begin with a class."""
+        """Create and cache a class's codec."""
         self[message] = made = Codec(message)
         return made
 
@@ -243,7 +244,7 @@ CODECS = Codecs()
 
 
 def long_varint(data: bytes, at: int) -> tuple[int, int]:
-    """Read a number of any length up to ten bytes, also one that has a shorter form."""
+    """Decode a varint of up to ten bytes, even if it is not in its shortest form."""
     number = shift = 0
     for at in range(at, at + varint.MAX_BYTES):  # noqa: B020  # the offset itself moves on
         byte = data[at]
@@ -255,7 +256,7 @@ def long_varint(data: bytes, at: int) -> tuple[int, int]:
 
 
 def skip(data: bytes, key: int, at: int) -> int:
-    """Go past an old kind of field, which etcd has none of: fixed numbers, and groups of fields."""
+    """Skip a field of a wire type that etcd does not use: a fixed-width number or a group."""
     groups = 0
     while True:
         match key & 7:
@@ -280,7 +281,7 @@ def skip(data: bytes, key: int, at: int) -> int:
 
 
 def lines_to_read(table: tuple[Row, ...]) -> Iterator[str]:
-    """The function that reads a message: a loop over what is there."""
+    """Generate a message's decoder, which loops over the fields that are present."""
     yield "def read(data, at, end, depth):"
     yield f" if depth > {MOST_NESTED}: raise Unreadable(at, 'messages lie too deep in one another')"
     for row in table:
@@ -316,7 +317,7 @@ def lines_to_read(table: tuple[Row, ...]) -> Iterator[str]:
 
 
 def zero(row: Row) -> str:
-    """What a reader begins with, as an expression: the value of a field that is not there."""
+    """An expression for a field's value when it is absent."""
     if row.presence is Presence.REPEATED:
         return "[]"
     if row.presence is Presence.UNION:
@@ -327,19 +328,19 @@ def zero(row: Row) -> str:
 
 
 def wire_type(row: Row) -> int:
-    """How a field's value lies on the wire."""
+    """The field's wire type."""
     if isinstance(row.type, Scalar):
         return row.type.wire_type
     return VARINT if issubclass(row.type, IntEnum) else WITH_LENGTH
 
 
 def is_packed(row: Row) -> bool:
-    """Whether its numbers are written as one field, one after the other."""
+    """Whether the field is a list of numbers that is encoded as a single packed field."""
     return row.presence is Presence.REPEATED and wire_type(row) == VARINT
 
 
 def lines_to_keep(table: tuple[Row, ...], row: Row) -> Iterator[str]:
-    """Keep a value that was read."""
+    """Generate code that stores a decoded value."""
     if row.presence is Presence.REPEATED:
         yield f"value{row.number}.append({value_read(row)})"
         return
@@ -350,7 +351,7 @@ def lines_to_keep(table: tuple[Row, ...], row: Row) -> Iterator[str]:
 
 
 def value_read(row: Row) -> str:
-    """One value of a field, as an expression."""
+    """An expression that decodes one value of a field."""
     if isinstance(row.type, Scalar):
         return row.type.read.replace("content", "data[start:at]")
     if issubclass(row.type, IntEnum):
@@ -362,7 +363,7 @@ def value_read(row: Row) -> str:
 
 
 def lines_to_write(table: tuple[Row, ...]) -> Iterator[str]:
-    """The function that writes a message: field after field, if there is something in it."""
+    """Generate a message's encoder, which writes each field that has a non-default value."""
     yield "def write(message):"
     yield " out = bytearray()"
     for row in table:
@@ -390,7 +391,7 @@ def lines_to_write(table: tuple[Row, ...]) -> Iterator[str]:
 
 
 def value_written(row: Row) -> str:
-    """The number or the bytes that stand for `value`, as an expression."""
+    """An expression for the number or bytes that represent `value`."""
     if isinstance(row.type, Scalar):
         return row.type.write
     if issubclass(row.type, IntEnum):
@@ -399,7 +400,7 @@ def value_written(row: Row) -> str:
 
 
 def lines_to_write_data(row: Row) -> Iterator[str]:
-    """Write a key, a length, and `data`."""
+    """Generate code that writes a key, a length and `data`."""
     yield f"out += {varint.write(row.number << 3 | WITH_LENGTH)!r}"
     yield "number = len(data)"
     yield "if number < 128: out.append(number)"

@@ -1,10 +1,10 @@
-"""Spans of the messages of the v3 API: which bytes are which field.
+"""Spans of v3 API messages: which bytes belong to which field.
 
     0a 01 78     key      x
     12 01 31     value    1
 
-`protobuf.spans` does the same for etcd's older messages. Readers of these forgive more, and so does
-this page: it names what it doesn't know by its number.
+`protobuf.spans` does the same for etcd's proto2 messages. Like the proto3 decoder, this module
+tolerates unknown fields, which it labels with their field number.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from learnetcd.core.wire.protobuf import VARINT, WITH_LENGTH, Span
 
 
 def spans(message: type[Message], data: bytes, start: int = 0, path: str = "") -> Iterator[Span]:
-    """Each field in the order of the bytes; a message in it is opened. `start`: its offset."""
+    """Yield a span for each field, including nested ones. `start` is the offset of `data`."""
     rows = {row.number: row for row in CODECS[message].rows}
     at = 0
     while at < len(data):
@@ -44,7 +44,7 @@ def spans(message: type[Message], data: bytes, start: int = 0, path: str = "") -
 
 
 def value_of(kind: object, number: int) -> object:
-    """The value of a number on the wire."""
+    """Convert a decoded varint to a value of the field's type."""
     if isinstance(kind, type) and issubclass(kind, IntEnum):
         return next((name for name in kind if name == number), number)
     if isinstance(kind, Scalar) and kind.name == "bool":

@@ -3,13 +3,13 @@
     Entry      08 00 10 02 18 05 22 02 68 69      NORMAL, term 2, index 5, data "hi"
     HardState  08 02 10 00 18 04                  term 2, no vote, committed up to 4
 
-etcd has one wide `Message` for everything that Raft sends. The meaning of a field depends on the
-type, and unused fields are 0. `learnetcd/core/raft/messages.py` has a class for each kind instead;
-this page has the form that travels.
+etcd uses a single `Message` type for everything that Raft sends. The meaning of each field depends
+on the message type, and unused fields are 0. This module defines that wire format, whereas
+`learnetcd/core/raft/messages.py` has a separate class for each kind of message.
 
-Two things to know when looking at bytes. A leader's first entry has *no* data field, which is not
-the same as an empty one. And every message carries a snapshot, nearly always the one
-that stands for none: `4a 0a 12 08 0a 02 28 00 10 00 18 00`.
+Two details are worth knowing when reading raw bytes. A leader's first (no-op) entry has *no* data
+field, which is different from an empty one. And every message includes a snapshot field, which
+nearly always holds the empty snapshot: `4a 0a 12 08 0a 02 28 00 10 00 18 00`.
 
 Source: etcd 3.4 raft/raftpb/raft.proto.
 """
@@ -35,10 +35,10 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class EntryType(IntEnum):
-    """What an entry's data is."""
+    """The kind of data that an entry holds."""
 
     NORMAL = 0
-    """Something for the state machine, or nothing."""
+    """A command for the state machine, or a no-op."""
     CONF_CHANGE = 1
     """A `ConfChange`."""
     CONF_CHANGE_V2 = 2
@@ -47,7 +47,7 @@ class EntryType(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class Entry(Protobuf):
-    """One entry of the log."""
+    """A log entry."""
 
     type: EntryType = EntryType.NORMAL
     term: int = 0
@@ -64,7 +64,7 @@ class Entry(Protobuf):
 
 @fast_dataclass(frozen=True, slots=True)
 class HardState(Protobuf):
-    """What a member must remember besides its log."""
+    """The state that a member must persist in addition to its log."""
 
     term: int = 0
     vote: int = 0
@@ -79,7 +79,7 @@ class HardState(Protobuf):
 
 @fast_dataclass(frozen=True, slots=True)
 class ConfState(Protobuf):
-    """The members at the index of a snapshot. etcd writes the ids in ascending order."""
+    """The membership as of a snapshot's index. etcd writes the IDs in ascending order."""
 
     voters: tuple[int, ...] = ()
     learners: tuple[int, ...] = ()
@@ -98,7 +98,7 @@ class ConfState(Protobuf):
 
 @fast_dataclass(frozen=True, slots=True)
 class SnapshotMetadata(Protobuf):
-    """Which entries a snapshot stands for, and the members at that time."""
+    """The last entry that a snapshot covers, and the membership at that point."""
 
     conf_state: ConfState = ConfState()
     index: int = 0
@@ -113,7 +113,7 @@ class SnapshotMetadata(Protobuf):
 
 @fast_dataclass(frozen=True, slots=True)
 class Snapshot(Protobuf):
-    """The state machine at one index; in etcd the v2 store, as JSON."""
+    """The state machine as of one index. In etcd, this is the v2 store as JSON."""
 
     data: bytes | None = None
     metadata: SnapshotMetadata = SnapshotMetadata()
@@ -124,11 +124,11 @@ class Snapshot(Protobuf):
     )
 
 
-# --- changes of members -------------------------------------------------------------------------
+# --- membership changes -------------------------------------------------------------------------
 
 
 class ConfChangeType(IntEnum):
-    """What is done to a member."""
+    """The kind of membership change."""
 
     ADD_NODE = 0
     REMOVE_NODE = 1
@@ -138,10 +138,10 @@ class ConfChangeType(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class ConfChange(Protobuf):
-    """One change, the only form that etcd 3.4 uses."""
+    """A single membership change, which is the only form that etcd 3.4 uses."""
 
     id: int = 0
-    """The request that asked for it: the member finds the waiting client by it."""
+    """The ID of the originating request, which the member uses to find the waiting client."""
     type: ConfChangeType = ConfChangeType.ADD_NODE
     node_id: int = 0
     context: bytes | None = None
@@ -195,10 +195,10 @@ class ConfChangeV2(Protobuf):
 
 
 class MessageType(IntEnum):
-    """What a message says. The ones marked stay inside a process."""
+    """The kind of message. Those marked "local" are never sent over the network."""
 
-    HUP = 0  # stays inside
-    BEAT = 1  # stays inside
+    HUP = 0  # local
+    BEAT = 1  # local
     PROP = 2
     APP = 3
     APP_RESP = 4
@@ -207,9 +207,9 @@ class MessageType(IntEnum):
     SNAP = 7
     HEARTBEAT = 8
     HEARTBEAT_RESP = 9
-    UNREACHABLE = 10  # stays inside
-    SNAP_STATUS = 11  # stays inside
-    CHECK_QUORUM = 12  # stays inside
+    UNREACHABLE = 10  # local
+    SNAP_STATUS = 11  # local
+    CHECK_QUORUM = 12  # local
     TRANSFER_LEADER = 13
     TIMEOUT_NOW = 14
     READ_INDEX = 15
@@ -220,17 +220,18 @@ class MessageType(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class Message(Protobuf):
-    """Any message from one member's Raft to another's."""
+    """A Raft message from one member to another."""
 
     type: MessageType = MessageType.HUP
     to: int = 0
     from_: int = 0
-    """`from` is a word of Python."""
+    """The sender. `from` is a Python keyword."""
     term: int = 0
     log_term: int = 0
     """The term of the entry at `index`."""
     index: int = 0
-    """Of the entry before `entries`; in answers, of the last one that matches."""
+    """The index of the entry before `entries`. In a successful response, the last matching index.
+    """
     entries: tuple[Entry, ...] = ()
     commit: int = 0
     snapshot: Snapshot = Snapshot()

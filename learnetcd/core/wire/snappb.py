@@ -1,9 +1,9 @@
-"""snappb: the wrapping of a snapshot file.
+"""snappb: the envelope of a snapshot file.
 
     08 9a dd c0 91 09  12 d4 e6 05 ...
     |                  |
     |                  data: a raftpb.Snapshot
-    crc of the data, from 0: a snapshot file stands alone
+    crc of the data, starting from 0 because each snapshot file is self-contained
 
 Source: etcd 3.4 etcdserver/api/snap/snappb/snap.proto.
 """
@@ -18,7 +18,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Snapshot(Protobuf):
-    """All of a `.snap` file."""
+    """The entire contents of a `.snap` file."""
 
     crc: int = 0
     data: bytes | None = None

@@ -1,29 +1,30 @@
-"""Varints: whole numbers in as few bytes as they need.
+"""Varints: a variable-length encoding that uses fewer bytes for smaller integers.
 
-Seven bits a byte, the lowest first; the top bit of a byte says that more follow:
+Each byte holds seven bits, least significant first. Its top bit is set if more bytes follow:
 
     5       00000101                                05
     300     10101100 00000010                       ac 02      300 = 0101100 + 10 * 128
     2^64-1                                          ff ff ff ff ff ff ff ff ff 01
 
-Member ids are 64 random bits, so they take nine or ten bytes; terms and indexes one to three.
+Member IDs are 64 random bits, so they take nine or ten bytes. Terms and indexes typically take one
+to three.
 
-A number has one shortest form, and etcd writes no other. `read` refuses the longer ones (`85 00` is
-5 as well), for a reason that `protobuf` gives.
+Every number has a unique shortest encoding, which is the only one that etcd writes. `read` rejects
+longer ones (such as `85 00` for 5), for the reason given in `protobuf`.
 
 Source: the Protocol Buffers encoding guide.
 """
 
 MAX_BYTES = 10
-"""What 64 bits need."""
+"""The number of bytes needed for 64 bits."""
 
 
 class BadVarint(ValueError):
-    """The bytes are no varint: the reason."""
+    """The bytes are not a valid varint. The message gives the reason."""
 
 
 def write(number: int) -> bytes:
-    """Give a number's shortest form."""
+    """Encode a number in its shortest form."""
     assert 0 <= number < 1 << 64, f"{number} has no place in 64 bits"
     if number < 0x80:
         return bytes((number,))
@@ -36,8 +37,8 @@ def write(number: int) -> bytes:
 
 
 def read(data: bytes, at: int, end: int) -> tuple[int, int]:
-    """Read the number at `at`, and say where it ends; nothing from `end` on is looked at."""
-    if at < end and data[at] < 0x80:  # one byte: by far the most common
+    """Decode the varint at `at` without reading past `end`. Return it and its end offset."""
+    if at < end and data[at] < 0x80:  # one byte is by far the most common case
         return data[at], at + 1
     number = 0
     for count, byte in enumerate(data[at : min(end, at + MAX_BYTES)]):

@@ -1,4 +1,4 @@
-"""walpb: the records of the write-ahead log, and the marker that a snapshot leaves in it.
+"""walpb: write-ahead log records, and the marker that records a snapshot in the log.
 
     08 05  10 ce e2 8c f8 01  1a 04 08 00 10 00
     |      |                  |
@@ -6,7 +6,7 @@
     |      crc 1f03314e
     type 5: a snapshot marker
 
-`learnetcd/etcd/disk/` explains the types, and which bytes the checksum covers.
+`learnetcd/etcd/disk/` explains the record types and which bytes the checksum covers.
 
 Source: etcd 3.4 wal/walpb/record.proto.
 """
@@ -30,10 +30,10 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Record(Protobuf):
-    """One record: what its data is, the checksum, the data."""
+    """A WAL record: a type, a checksum and data."""
 
     type: int = 0
-    """A plain number: a reader must be able to say that it doesn't know it."""
+    """An integer rather than an enum, so that a reader can report an unknown type."""
     crc: int = 0
     data: bytes | None = None
 
@@ -46,9 +46,9 @@ class Record(Protobuf):
 
 @fast_dataclass(frozen=True, slots=True)
 class Snapshot(Protobuf):
-    """The marker: a snapshot file of this index and term is complete and on disk.
+    """A marker that says that the snapshot file with this index and term is durable.
 
-    etcd 3.5 adds a third field, the members; 3.4 has none.
+    etcd 3.5 adds a third field for the membership, which 3.4 does not have.
     """
 
     index: int = 0

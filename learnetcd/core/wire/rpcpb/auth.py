@@ -1,4 +1,4 @@
-"""The service Auth: users, their roles, and the keys that a role may read or write.
+"""The Auth service: users, their roles, and the keys that each role may read or write.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto, auth/authpb/auth.proto.
 """
@@ -11,7 +11,7 @@ from learnetcd.core.wire.proto3 import BOOL, BYTES, STRING, Message, field, repe
 from learnetcd.core.wire.rpcpb.values import ResponseHeader
 from learnetcd.fast_dataclass import fast_dataclass
 
-# --- what the database holds --------------------------------------------------------------------
+# --- database records ---------------------------------------------------------------------------
 
 
 class PermissionType(IntEnum):
@@ -24,7 +24,7 @@ class PermissionType(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class Permission(Message):
-    """The range is given as in `RangeRequest`."""
+    """Access to a key range, which is specified as in `RangeRequest`."""
 
     permType: PermissionType = field(1, PermissionType)
     key: bytes = field(2, BYTES)
@@ -33,61 +33,61 @@ class Permission(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class UserAddOptions(Message):
-    """How a user shows who it is."""
+    """How a user authenticates."""
 
     no_password: bool = field(1, BOOL)
-    """By the name in its certificate alone."""
+    """Whether the user is identified only by the name in a client certificate."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class User(Message):
-    """A record of the bucket `authUsers`."""
+    """A record in the `authUsers` bucket."""
 
     name: bytes = field(1, BYTES)
     password: bytes = field(2, BYTES)
-    """Hashed by bcrypt."""
+    """The bcrypt hash of the password."""
     roles: tuple[str, ...] = repeated(3, STRING)
     options: UserAddOptions | None = field(4, UserAddOptions)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Role(Message):
-    """A record of the bucket `authRoles`."""
+    """A record in the `authRoles` bucket."""
 
     name: bytes = field(1, BYTES)
     keyPermission: tuple[Permission, ...] = repeated(2, Permission)
 
 
-# --- requests and answers -----------------------------------------------------------------------
+# --- requests and responses ---------------------------------------------------------------------
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthEnableRequest(Message):
-    """Demand a user and a password from now on."""
+    """Enable authentication."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthEnableResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthDisableRequest(Message):
-    """Let every client in again."""
+    """Disable authentication."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthDisableResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthenticateRequest(Message):
-    """Get a token for a name and a password."""
+    """Exchange a user name and password for a token."""
 
     name: str = field(1, STRING)
     password: str = field(2, STRING)
@@ -109,26 +109,26 @@ class AuthUserAddRequest(Message):
     password: str = field(2, STRING)
     options: UserAddOptions | None = field(3, UserAddOptions)
     hashedPassword: str = field(4, STRING)
-    """In base64. Written by the server, as from etcd 3.5 on; etcd 3.4 passes over it."""
+    """Base64-encoded and set by the server, as in etcd 3.5 and later. etcd 3.4 ignores it."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserAddResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserGetRequest(Message):
-    """Ask for the roles of a user."""
+    """Get a user's roles."""
 
     name: str = field(1, STRING)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserGetResponse(Message):
-    """The roles of the user."""
+    """The user's roles."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     roles: tuple[str, ...] = repeated(2, STRING)
@@ -136,7 +136,7 @@ class AuthUserGetResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserListRequest(Message):
-    """Ask for the names of all users."""
+    """List the names of all users."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -156,14 +156,14 @@ class AuthUserDeleteRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserDeleteResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserChangePasswordRequest(Message):
-    """Give a user a new password."""
+    """Change a user's password."""
 
     name: str = field(1, STRING)
     password: str = field(2, STRING)
@@ -173,14 +173,14 @@ class AuthUserChangePasswordRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserChangePasswordResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserGrantRoleRequest(Message):
-    """Give a user a role."""
+    """Grant a role to a user."""
 
     user: str = field(1, STRING)
     role: str = field(2, STRING)
@@ -188,14 +188,14 @@ class AuthUserGrantRoleRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserGrantRoleResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserRevokeRoleRequest(Message):
-    """Take a role from a user."""
+    """Revoke a role from a user."""
 
     name: str = field(1, STRING)
     role: str = field(2, STRING)
@@ -203,7 +203,7 @@ class AuthUserRevokeRoleRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthUserRevokeRoleResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
@@ -217,21 +217,21 @@ class AuthRoleAddRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleAddResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleGetRequest(Message):
-    """Ask for the permissions of a role."""
+    """Get a role's permissions."""
 
     role: str = field(1, STRING)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleGetResponse(Message):
-    """The permissions of the role."""
+    """The role's permissions."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     perm: tuple[Permission, ...] = repeated(2, Permission)
@@ -239,7 +239,7 @@ class AuthRoleGetResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleListRequest(Message):
-    """Ask for the names of all roles."""
+    """List the names of all roles."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -259,14 +259,14 @@ class AuthRoleDeleteRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleDeleteResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleGrantPermissionRequest(Message):
-    """Let the users of a role read or write a range of keys."""
+    """Grant a role permission to read or write a key range."""
 
     name: str = field(1, STRING)
     perm: Permission | None = field(2, Permission)
@@ -274,14 +274,14 @@ class AuthRoleGrantPermissionRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleGrantPermissionResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleRevokePermissionRequest(Message):
-    """Take a permission from a role: the one for exactly this range."""
+    """Revoke a role's permission for exactly this key range."""
 
     role: str = field(1, STRING)
     key: bytes = field(2, BYTES)
@@ -290,6 +290,6 @@ class AuthRoleRevokePermissionRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRoleRevokePermissionResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)

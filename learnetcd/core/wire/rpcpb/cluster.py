@@ -1,4 +1,4 @@
-"""The service Cluster: list the members, and change which ones there are.
+"""The Cluster service: list and change the cluster's members.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto.
 """
@@ -12,7 +12,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Member(Message):
-    """One member. Its name and `clientURLs` are missing until it has started."""
+    """A cluster member. Its name and `clientURLs` are empty until it has started."""
 
     ID: int = field(1, UINT64)
     name: str = field(2, STRING)
@@ -23,7 +23,7 @@ class Member(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class MemberAddRequest(Message):
-    """Let a new member in, which will be reached at these addresses."""
+    """Add a member with these peer URLs."""
 
     peerURLs: tuple[str, ...] = repeated(1, STRING)
     isLearner: bool = field(2, BOOL)
@@ -40,14 +40,14 @@ class MemberAddResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class MemberRemoveRequest(Message):
-    """Remove a member for good."""
+    """Remove a member permanently."""
 
     ID: int = field(1, UINT64)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class MemberRemoveResponse(Message):
-    """The members that are left."""
+    """The remaining members."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     members: tuple[Member, ...] = repeated(2, Member)
@@ -55,7 +55,7 @@ class MemberRemoveResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class MemberUpdateRequest(Message):
-    """Change the addresses of a member."""
+    """Change a member's peer URLs."""
 
     ID: int = field(1, UINT64)
     peerURLs: tuple[str, ...] = repeated(2, STRING)
@@ -71,7 +71,7 @@ class MemberUpdateResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class MemberPromoteRequest(Message):
-    """Let a learner vote."""
+    """Promote a learner to a voting member."""
 
     ID: int = field(1, UINT64)
 
@@ -86,7 +86,7 @@ class MemberPromoteResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class MemberListRequest(Message):
-    """Ask for all members."""
+    """List all members."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""The service Election: one client at a time leads, and says so with a value.
+"""The Election service: one client at a time is the leader and publishes a value.
 
 Source: etcd 3.4 etcdserver/api/v3election/v3electionpb/v3election.proto.
 """
@@ -12,12 +12,12 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaderKey(Message):
-    """What a leader has to show for it."""
+    """A client's proof of leadership."""
 
     name: bytes = field(1, BYTES)
-    """That of the election."""
+    """The name of the election."""
     key: bytes = field(2, BYTES)
-    """It exists as long as the client leads."""
+    """A key that exists for as long as the client is the leader."""
     rev: int = field(3, INT64)
     """The revision at which the key was created."""
     lease: int = field(4, INT64)
@@ -25,17 +25,17 @@ class LeaderKey(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class CampaignRequest(Message):
-    """Stand for election. The answer comes when the client leads."""
+    """Campaign for leadership. The response is sent once the client has been elected."""
 
     name: bytes = field(1, BYTES)
     lease: int = field(2, INT64)
-    """The client leads as long as this lease lives; 0 for a new one."""
+    """Leadership ends when this lease does. If 0, a new lease is granted."""
     value: bytes = field(3, BYTES)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class CampaignResponse(Message):
-    """The client leads."""
+    """The client is now the leader."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     leader: LeaderKey | None = field(2, LeaderKey)
@@ -51,21 +51,21 @@ class ProclaimRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class ProclaimResponse(Message):
-    """It is changed."""
+    """The leader's value has been changed."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaderRequest(Message):
-    """Ask who leads, once or from now on."""
+    """Get the current leader, or observe changes of leadership."""
 
     name: bytes = field(1, BYTES)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaderResponse(Message):
-    """The key of the leader, with its value."""
+    """The leader's key and value."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     kv: KeyValue | None = field(2, KeyValue)
@@ -73,13 +73,13 @@ class LeaderResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class ResignRequest(Message):
-    """Lead no longer."""
+    """Give up leadership."""
 
     leader: LeaderKey | None = field(1, LeaderKey)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class ResignResponse(Message):
-    """The next candidate leads."""
+    """The client has resigned, so the next candidate becomes the leader."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)

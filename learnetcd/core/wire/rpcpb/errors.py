@@ -1,9 +1,9 @@
-"""How a call of the v3 API ends when it can't be done: a code of gRPC and a text of etcd.
+"""v3 API errors: a failed call ends with a gRPC status code and an etcd error message.
 
     raise Refused(errors.KEY_NOT_PROVIDED)      grpc-status 3
                                                 grpc-message "etcdserver: key is not provided"
 
-Clients tell errors apart by their texts, so these are etcd's to the letter.
+Clients identify errors by their messages, so ours match etcd's exactly.
 
 Source: etcd 3.4 etcdserver/api/v3rpc/rpctypes/error.go; gRPC's status codes.
 """
@@ -16,7 +16,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class Code(IntEnum):
-    """What kind of error it is, for all of gRPC."""
+    """The standard gRPC status codes."""
 
     OK = 0
     CANCELED = 1
@@ -39,26 +39,26 @@ class Code(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class Status:
-    """The end of a call."""
+    """The outcome of a call."""
 
     code: Code
     message: str = ""
 
 
 class Refused(Exception):
-    """The call ends with this status."""
+    """The call fails with this status."""
 
     def __init__(self, status: Status) -> None:
         super().__init__(status)
         self.status = status
 
     def __str__(self) -> str:
-        """The text that the client gets."""
+        """The message that the client receives."""
         return self.status.message
 
 
 def etcds(code: Code, text: str) -> Status:
-    """An error of etcd's server."""
+    """Create a status whose message has etcd's `etcdserver:` prefix."""
     return Status(code, f"etcdserver: {text}")
 
 
@@ -68,7 +68,7 @@ DONE = Status(Code.OK)
 
 KEY_NOT_PROVIDED = etcds(Code.INVALID_ARGUMENT, "key is not provided")
 KEY_NOT_FOUND = etcds(Code.INVALID_ARGUMENT, "key not found")
-"""A put keeps the value or the lease of a key that isn't there. Also: an empty operation."""
+"""A put tried to keep the value or lease of a missing key. Also used for an empty operation."""
 VALUE_PROVIDED = etcds(Code.INVALID_ARGUMENT, "value is provided")
 LEASE_PROVIDED = etcds(Code.INVALID_ARGUMENT, "lease is provided")
 TOO_MANY_OPERATIONS = etcds(Code.INVALID_ARGUMENT, "too many operations in txn request")
@@ -108,7 +108,7 @@ NOT_LEADER = etcds(Code.FAILED_PRECONDITION, "not leader")
 LEADER_CHANGED = etcds(Code.UNAVAILABLE, "leader changed")
 BAD_LEADER_TRANSFEREE = etcds(Code.FAILED_PRECONDITION, "bad leader transferee")
 NOT_CAPABLE = etcds(Code.UNAVAILABLE, "not capable")
-"""The version of the cluster isn't known yet."""
+"""The cluster version is not known yet."""
 STOPPED = etcds(Code.UNAVAILABLE, "server stopped")
 TIMEOUT = etcds(Code.UNAVAILABLE, "request timed out")
 TIMEOUT_LEADER_FAILED = etcds(

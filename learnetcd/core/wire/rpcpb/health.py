@@ -1,4 +1,4 @@
-"""The service Health, which every gRPC server may have: load balancers ask it.
+"""The Health service: the standard gRPC health check, as used by load balancers.
 
 Source: gRPC's health checking protocol, grpc/health/v1/health.proto.
 """
@@ -12,7 +12,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class ServingStatus(IntEnum):
-    """Whether a service answers."""
+    """Whether a service is handling requests."""
 
     UNKNOWN = 0
     SERVING = 1
@@ -22,13 +22,13 @@ class ServingStatus(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class HealthCheckRequest(Message):
-    """Ask for a service; without a name, for the whole server."""
+    """Check a service's health, or the whole server's if the name is empty."""
 
     service: str = field(1, STRING)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class HealthCheckResponse(Message):
-    """The answer."""
+    """The result of the health check."""
 
     status: ServingStatus = field(1, ServingStatus)

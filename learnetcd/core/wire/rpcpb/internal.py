@@ -1,11 +1,11 @@
-"""A request on its way through the log: the data of an entry that the v3 API made.
+"""A v3 request as stored in the log: the data of an entry created by the v3 API.
 
     22 06 0a 01 61 12 01 31   a2 06 0a 08 87 c8 da a3 9d d1 e8 f7 3e
     put                       header
           0a 01 61 12 01 31         08 87 c8 ...
-          key a    value 1          ID, by which the member finds the client that waits
+          key a    value 1          ID, which the member uses to find the waiting client
 
-Exactly one request is set. An entry of the v2 API begins with 08, which this message never does.
+Exactly one request field is set. A v2 entry always starts with 08, and this message never does.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/raft_internal.proto.
 """
@@ -36,12 +36,12 @@ class RequestHeader(Message):
     ID: int = field(1, UINT64)
     username: str = field(2, STRING)
     auth_revision: int = field(3, UINT64)
-    """What the member knew of users and roles when it let the request in."""
+    """The revision of the member's auth store when it accepted the request."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class InternalAuthenticateRequest(Message):
-    """Every member learns the token that a client got. The password stays out of the log."""
+    """Replicates a client's new token to every member. The password is kept out of the log."""
 
     name: str = field(1, STRING)
     password: str = field(2, STRING)
@@ -50,12 +50,12 @@ class InternalAuthenticateRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class InternalRaftRequest(Message):
-    """The data of the entry."""
+    """The data of a v3 log entry."""
 
     ID: int = field(1, UINT64)
     """Not written by etcd 3.4: see `header`."""
     v2: bytes | None = union(2, BYTES)
-    """A request of the v2 API, encoded. Not written by etcd 3.4."""
+    """An encoded v2 request. Not written by etcd 3.4."""
     range: kv.RangeRequest | None = union(3, kv.RangeRequest)
     """Not written by etcd 3.4."""
     put: kv.PutRequest | None = union(4, kv.PutRequest)
@@ -100,10 +100,10 @@ FIELDS: dict[type[Message], str] = {
     for row in rows_of(InternalRaftRequest)
     if row.presence is Presence.UNION and not isinstance(row.type, Scalar | EnumMeta)
 }
-"""The field in which each request stands."""
+"""The name of the field that holds each type of request."""
 
 
 def content(written: InternalRaftRequest) -> Message | None:
-    """The request; None if this release does not know it."""
+    """The wrapped request, or None if this version does not recognize it."""
     found = (getattr(written, name) for name in FIELDS.values())
     return next((one for one in found if one is not None), None)

@@ -1,4 +1,4 @@
-"""The service KV: read, write and delete keys, one by one or in a transaction.
+"""The KV service: read, write and delete keys, individually or in a transaction.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto.
 """
@@ -15,7 +15,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class SortOrder(IntEnum):
-    """In which direction the keys of an answer are sorted."""
+    """The direction in which results are sorted."""
 
     NONE = 0
     ASCEND = 1
@@ -23,7 +23,7 @@ class SortOrder(IntEnum):
 
 
 class SortTarget(IntEnum):
-    """By what the keys of an answer are sorted."""
+    """The field by which results are sorted."""
 
     KEY = 0
     VERSION = 1
@@ -34,18 +34,18 @@ class SortTarget(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class RangeRequest(Message):
-    """Read a key, or all keys from `key` up to `range_end`, without that one."""
+    """Read one key, or the keys in the half-open range [`key`, `range_end`)."""
 
     key: bytes = field(1, BYTES)
     range_end: bytes = field(2, BYTES)
-    """Empty: only `key`. One zero byte: all keys from `key` on."""
+    """If empty, read only `key`. If a single zero byte, read all keys starting at `key`."""
     limit: int = field(3, INT64)
     revision: int = field(4, INT64)
-    """Read the keys as they were then; 0 for now."""
+    """The revision at which to read, or 0 for the latest."""
     sort_order: SortOrder = field(5, SortOrder)
     sort_target: SortTarget = field(6, SortTarget)
     serializable: bool = field(7, BOOL)
-    """This member's state will do, however old."""
+    """Read from the member's local state, which may be stale."""
     keys_only: bool = field(8, BOOL)
     count_only: bool = field(9, BOOL)
     min_mod_revision: int = field(10, INT64)
@@ -61,9 +61,9 @@ class RangeResponse(Message):
     header: ResponseHeader | None = field(1, ResponseHeader)
     kvs: tuple[KeyValue, ...] = repeated(2, KeyValue)
     more: bool = field(3, BOOL)
-    """`limit` cut some off."""
+    """Whether `limit` truncated the results."""
     count: int = field(4, INT64)
-    """All keys in the range, also those that a filter or `limit` kept out of the answer."""
+    """The number of keys in the range, including those excluded by a filter or by `limit`."""
 
 
 # --- writing ------------------------------------------------------------------------------------
@@ -77,16 +77,16 @@ class PutRequest(Message):
     value: bytes = field(2, BYTES)
     lease: int = field(3, INT64)
     prev_kv: bool = field(4, BOOL)
-    """Answer with what was there before."""
+    """Return the previous key-value pair."""
     ignore_value: bool = field(5, BOOL)
-    """Keep the value that the key has."""
+    """Keep the key's current value."""
     ignore_lease: bool = field(6, BOOL)
-    """Keep the lease that the key has. Without this, a put takes the key away from its lease."""
+    """Keep the key's current lease. Otherwise, a put detaches the key from that lease."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class PutResponse(Message):
-    """The key is written."""
+    """The key has been written."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     prev_kv: KeyValue | None = field(2, KeyValue)
@@ -94,7 +94,7 @@ class PutResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class DeleteRangeRequest(Message):
-    """Delete the keys of a range, given as in `RangeRequest`."""
+    """Delete the keys in a range, which is specified as in `RangeRequest`."""
 
     key: bytes = field(1, BYTES)
     range_end: bytes = field(2, BYTES)
@@ -103,7 +103,7 @@ class DeleteRangeRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class DeleteRangeResponse(Message):
-    """How many keys are deleted."""
+    """The number of keys that were deleted."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     deleted: int = field(2, INT64)
@@ -114,7 +114,7 @@ class DeleteRangeResponse(Message):
 
 
 class CompareResult(IntEnum):
-    """How what the store has must stand to what the request says."""
+    """The comparison operator, with the stored value on the left and the request's on the right."""
 
     EQUAL = 0
     GREATER = 1
@@ -123,7 +123,7 @@ class CompareResult(IntEnum):
 
 
 class CompareTarget(IntEnum):
-    """What of a key is compared."""
+    """The field of the key-value pair to compare."""
 
     VERSION = 0
     CREATE = 1
@@ -134,7 +134,7 @@ class CompareTarget(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class Compare(Message):
-    """A condition on one key, or on every key of a range."""
+    """A condition on one key, or on every key in a range."""
 
     result: CompareResult = field(1, CompareResult)
     target: CompareTarget = field(2, CompareTarget)
@@ -149,7 +149,7 @@ class Compare(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class RequestOp(Message):
-    """One operation of a transaction: exactly one of these."""
+    """One operation in a transaction. Exactly one field is set."""
 
     request_range: RangeRequest | None = union(1, RangeRequest)
     request_put: PutRequest | None = union(2, PutRequest)
@@ -159,7 +159,7 @@ class RequestOp(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class ResponseOp(Message):
-    """The answer of one operation: exactly one of these."""
+    """The response to one operation. Exactly one field is set."""
 
     response_range: RangeResponse | None = union(1, RangeResponse)
     response_put: PutResponse | None = union(2, PutResponse)
@@ -169,7 +169,7 @@ class ResponseOp(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class TxnRequest(Message):
-    """If all conditions hold, do `success`, else `failure`."""
+    """Atomically execute `success` if all comparisons are true, and `failure` otherwise."""
 
     compare: tuple[Compare, ...] = repeated(1, Compare)
     success: tuple[RequestOp, ...] = repeated(2, RequestOp)
@@ -178,7 +178,7 @@ class TxnRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class TxnResponse(Message):
-    """Which of the two was done, and the answer of each operation."""
+    """Which branch was executed, and the response to each of its operations."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     succeeded: bool = field(2, BOOL)
@@ -190,15 +190,15 @@ class TxnResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class CompactionRequest(Message):
-    """Forget what keys were like before a revision."""
+    """Discard the history of all keys before a revision."""
 
     revision: int = field(1, INT64)
     physical: bool = field(2, BOOL)
-    """Answer only when the old values have left the database."""
+    """Respond only after the old values have been removed from the database."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class CompactionResponse(Message):
-    """The past is forgotten."""
+    """The history has been compacted."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)

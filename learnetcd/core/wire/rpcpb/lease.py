@@ -1,4 +1,4 @@
-"""The service Lease: keys that end unless a client keeps their lease alive.
+"""The Lease service: keys that expire unless a client keeps their lease alive.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto, lease/leasepb/lease.proto.
 """
@@ -12,16 +12,16 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseGrantRequest(Message):
-    """Make a lease that lives for so many seconds."""
+    """Create a lease with a time to live (TTL) in seconds."""
 
     TTL: int = field(1, INT64)
     ID: int = field(2, INT64)
-    """0: the member chooses."""
+    """The lease ID, or 0 to let the member choose one."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseGrantResponse(Message):
-    """The lease, with the time that it really got."""
+    """The new lease, with the TTL that was actually granted."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     ID: int = field(2, INT64)
@@ -31,28 +31,28 @@ class LeaseGrantResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseRevokeRequest(Message):
-    """End a lease, and its keys with it."""
+    """Revoke a lease and delete its keys."""
 
     ID: int = field(1, INT64)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseRevokeResponse(Message):
-    """The lease has ended."""
+    """The lease has been revoked."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseKeepAliveRequest(Message):
-    """Give a lease its whole time again."""
+    """Renew a lease, resetting it to its full TTL."""
 
     ID: int = field(1, INT64)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseKeepAliveResponse(Message):
-    """The time that the lease has now; 0 if there is no such lease."""
+    """The lease's new TTL, or 0 if the lease does not exist."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     ID: int = field(2, INT64)
@@ -61,7 +61,7 @@ class LeaseKeepAliveResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseTimeToLiveRequest(Message):
-    """Ask how long a lease will live, and for its keys."""
+    """Get a lease's remaining TTL and, optionally, its keys."""
 
     ID: int = field(1, INT64)
     keys: bool = field(2, BOOL)
@@ -69,7 +69,7 @@ class LeaseTimeToLiveRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseTimeToLiveResponse(Message):
-    """The seconds that are left, and those that were granted; -1 if there is no such lease."""
+    """The remaining and granted TTLs in seconds. `TTL` is -1 if the lease does not exist."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     ID: int = field(2, INT64)
@@ -80,12 +80,12 @@ class LeaseTimeToLiveResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseLeasesRequest(Message):
-    """Ask for all leases."""
+    """List all leases."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseStatus(Message):
-    """One of them."""
+    """One lease in a `LeaseLeasesResponse`."""
 
     ID: int = field(1, INT64)
 
@@ -98,12 +98,12 @@ class LeaseLeasesResponse(Message):
     leases: tuple[LeaseStatus, ...] = repeated(2, LeaseStatus)
 
 
-# --- not for clients ----------------------------------------------------------------------------
+# --- internal messages --------------------------------------------------------------------------
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseCheckpoint(Message):
-    """How long a lease will live: a leader tells the others, in case one of them takes over."""
+    """A lease's remaining TTL, which the leader replicates in case another member takes over."""
 
     ID: int = field(1, INT64)
     remaining_TTL: int = field(2, INT64)
@@ -111,14 +111,14 @@ class LeaseCheckpoint(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseCheckpointRequest(Message):
-    """Several of them, in one log entry."""
+    """A batch of checkpoints in one log entry."""
 
     checkpoints: tuple[LeaseCheckpoint, ...] = repeated(1, LeaseCheckpoint)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Lease(Message):
-    """A lease as the database holds it, in the bucket `lease`."""
+    """A lease as stored in the database's `lease` bucket."""
 
     ID: int = field(1, INT64)
     TTL: int = field(2, INT64)
@@ -127,13 +127,13 @@ class Lease(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseInternalRequest(Message):
-    """A follower passes a client's question on to the leader."""
+    """A client's request, forwarded by a follower to the leader."""
 
     time_to_live: LeaseTimeToLiveRequest | None = field(1, LeaseTimeToLiveRequest)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseInternalResponse(Message):
-    """The leader's answer."""
+    """The leader's response to a forwarded request."""
 
     time_to_live: LeaseTimeToLiveResponse | None = field(1, LeaseTimeToLiveResponse)

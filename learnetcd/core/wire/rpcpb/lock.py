@@ -1,4 +1,4 @@
-"""The service Lock: one client at a time holds a lock.
+"""The Lock service: distributed locks, each held by one client at a time.
 
 Source: etcd 3.4 etcdserver/api/v3lock/v3lockpb/v3lock.proto.
 """
@@ -12,11 +12,11 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class LockRequest(Message):
-    """Ask for a lock. The answer comes when the client holds it."""
+    """Acquire a lock. The response is sent once the client holds it."""
 
     name: bytes = field(1, BYTES)
     lease: int = field(2, INT64)
-    """The lock is free again when this lease ends; 0 for a new one."""
+    """The lock is released when this lease ends. If 0, a new lease is granted."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -25,18 +25,18 @@ class LockResponse(Message):
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     key: bytes = field(2, BYTES)
-    """It exists as long as the client holds the lock."""
+    """A key that exists for as long as the client holds the lock."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class UnlockRequest(Message):
-    """Give a lock up."""
+    """Release a lock."""
 
     key: bytes = field(1, BYTES)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class UnlockResponse(Message):
-    """The lock is free."""
+    """The lock has been released."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)

@@ -1,4 +1,4 @@
-"""The service Maintenance: alarms, the state of one member, its database.
+"""The Maintenance service: alarms, member status and database operations.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto.
 """
@@ -33,13 +33,13 @@ class AlarmAction(IntEnum):
 
 
 class AlarmType(IntEnum):
-    """Why writes are refused."""
+    """The reason why writes are rejected."""
 
     NONE = 0
     NOSPACE = 1
     """The database has reached its quota."""
     CORRUPT = 2
-    """The members disagree."""
+    """The members' data is inconsistent."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -51,13 +51,13 @@ class AlarmMember(Message):
 
 
 def alarm_in_words(alarm: AlarmMember) -> str:
-    """`memberID:7 alarm:NOSPACE `. A client may have raised a number that has no name."""
+    """Format as `memberID:7 alarm:NOSPACE `. A client may have raised an unnamed alarm type."""
     return f"memberID:{alarm.memberID} alarm:{getattr(alarm.alarm, 'name', alarm.alarm)} "
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AlarmRequest(Message):
-    """List the alarms, raise one or end one."""
+    """List the alarms, or activate or deactivate one."""
 
     action: AlarmAction = field(1, AlarmAction)
     memberID: int = field(2, UINT64)
@@ -66,29 +66,29 @@ class AlarmRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class AlarmResponse(Message):
-    """The alarms that the request was about."""
+    """The alarms that the request listed or changed."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     alarms: tuple[AlarmMember, ...] = repeated(2, AlarmMember)
 
 
-# --- the state of a member ----------------------------------------------------------------------
+# --- member status ------------------------------------------------------------------------------
 
 
 @fast_dataclass(frozen=True, slots=True)
 class StatusRequest(Message):
-    """Ask a member how it is."""
+    """Get a member's status."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class StatusResponse(Message):
-    """What the member knows of itself and of its leader."""
+    """The member's status, including its view of who the leader is."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     version: str = field(2, STRING)
     dbSize: int = field(3, INT64)
     leader: int = field(4, UINT64)
-    """0 if it knows none."""
+    """The leader's ID, or 0 if the member knows of no leader."""
     raftIndex: int = field(5, UINT64)
     raftTerm: int = field(6, UINT64)
     raftAppliedIndex: int = field(7, UINT64)
@@ -99,7 +99,7 @@ class StatusResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class HashRequest(Message):
-    """Ask for a checksum of the whole database."""
+    """Get a checksum of the whole database."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -112,7 +112,7 @@ class HashResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class HashKVRequest(Message):
-    """Ask for a checksum of all keys up to a revision: it is the same on every member."""
+    """Get a checksum of all keys up to a revision, which should be the same on every member."""
 
     revision: int = field(1, INT64)
 
@@ -131,24 +131,24 @@ class HashKVResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class DefragmentRequest(Message):
-    """Write the database anew, without the space that is free."""
+    """Rewrite the database to reclaim its free space."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class DefragmentResponse(Message):
-    """Done."""
+    """An acknowledgment that the request succeeded."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class SnapshotRequest(Message):
-    """Ask for the whole database."""
+    """Download a copy of the whole database."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class SnapshotResponse(Message):
-    """A piece of the database; the last one is the SHA-256 of all others."""
+    """One chunk of the database. The last chunk is the SHA-256 hash of all the others."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     remaining_bytes: int = field(2, UINT64)
@@ -160,13 +160,13 @@ class SnapshotResponse(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class MoveLeaderRequest(Message):
-    """Ask the leader to hand over to another member."""
+    """Ask the leader to transfer leadership to another member."""
 
     targetID: int = field(1, UINT64)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class MoveLeaderResponse(Message):
-    """The other member leads."""
+    """Leadership has been transferred."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)

@@ -1,4 +1,4 @@
-"""What many answers have in them: the header, a key with its value, an event.
+"""Messages that many responses share: the header, the key-value pair and the event.
 
 Source: etcd 3.4 mvcc/mvccpb/kv.proto, etcdserver/etcdserverpb/rpc.proto.
 """
@@ -13,29 +13,29 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class ResponseHeader(Message):
-    """Which member answered, and how far it was."""
+    """Identifies the responding member, and gives its revision and term."""
 
     cluster_id: int = field(1, UINT64)
     member_id: int = field(2, UINT64)
     revision: int = field(3, INT64)
-    """The store's revision, also when an older one was read."""
+    """The store's current revision, even if the request read an older one."""
     raft_term: int = field(4, UINT64)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class KeyValue(Message):
-    """A key as it was at one revision. Bucket `key` of the database holds the same bytes."""
+    """A key-value pair at one revision. The database's `key` bucket uses the same encoding."""
 
     key: bytes = field(1, BYTES)
     create_revision: int = field(2, INT64)
-    """The first put since the key last did not exist."""
+    """The revision at which the key was most recently created."""
     mod_revision: int = field(3, INT64)
-    """The last put."""
+    """The revision of the most recent put."""
     version: int = field(4, INT64)
     """The number of puts since the key was created."""
     value: bytes = field(5, BYTES)
     lease: int = field(6, INT64)
-    """The lease that the key ends with; 0 for none."""
+    """The ID of the lease that the key is attached to, or 0 for none."""
 
 
 class EventType(IntEnum):
@@ -47,10 +47,10 @@ class EventType(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class Event(Message):
-    """One change of one key, as watchers get it."""
+    """A change to one key, as delivered to watchers."""
 
     type: EventType = field(1, EventType)
     kv: KeyValue | None = field(2, KeyValue)
-    """After the change. Of a deleted key only `key` and `mod_revision`."""
+    """The pair after the change. For a deletion, only `key` and `mod_revision` are set."""
     prev_kv: KeyValue | None = field(3, KeyValue)
-    """Before the change, if the watcher asked for it and compaction left it."""
+    """The pair before the change, if the watcher requested it and it has not been compacted."""

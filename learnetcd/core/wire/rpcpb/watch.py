@@ -1,4 +1,4 @@
-"""The service Watch: one stream of requests and answers carries any number of watchers.
+"""The Watch service: any number of watchers, multiplexed on one bidirectional stream.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto.
 """
@@ -22,7 +22,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class FilterType(IntEnum):
-    """Events that a watcher doesn't want."""
+    """The types of event that a watcher can filter out."""
 
     NOPUT = 0
     NODELETE = 1
@@ -30,37 +30,37 @@ class FilterType(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class WatchCreateRequest(Message):
-    """Watch the keys of a range, given as in `RangeRequest`."""
+    """Watch the keys in a range, which is specified as in `RangeRequest`."""
 
     key: bytes = field(1, BYTES)
     range_end: bytes = field(2, BYTES)
     start_revision: int = field(3, INT64)
-    """The first revision whose events are sent; 0 for the next one."""
+    """The first revision whose events are sent, or 0 to start with the next revision."""
     progress_notify: bool = field(4, BOOL)
-    """Say now and then how far the store is, also when nothing happens."""
+    """Periodically report the store's revision, even when there are no events."""
     filters: tuple[FilterType, ...] = repeated(5, FilterType)
     prev_kv: bool = field(6, BOOL)
     watch_id: int = field(7, INT64)
-    """0: the member chooses."""
+    """The watcher's ID, or 0 to let the member choose one."""
     fragment: bool = field(8, BOOL)
-    """Cut large answers into several."""
+    """Allow large responses to be split into fragments."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class WatchCancelRequest(Message):
-    """End one watcher."""
+    """Cancel one watcher."""
 
     watch_id: int = field(1, INT64)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class WatchProgressRequest(Message):
-    """Say how far the store is."""
+    """Request a progress notification with the store's current revision."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class WatchRequest(Message):
-    """What a client sends on the stream: exactly one of these."""
+    """A client's message on the stream. Exactly one field is set."""
 
     create_request: WatchCreateRequest | None = union(1, WatchCreateRequest)
     cancel_request: WatchCancelRequest | None = union(2, WatchCancelRequest)
@@ -69,15 +69,15 @@ class WatchRequest(Message):
 
 @fast_dataclass(frozen=True, slots=True)
 class WatchResponse(Message):
-    """What the member sends: a watcher was created or canceled, or there are events for it."""
+    """Reports that a watcher was created or canceled, or delivers its events."""
 
     header: ResponseHeader | None = field(1, ResponseHeader)
     watch_id: int = field(2, INT64)
     created: bool = field(3, BOOL)
     canceled: bool = field(4, BOOL)
     compact_revision: int = field(5, INT64)
-    """The watcher asked for older events than this revision, which are forgotten."""
+    """If set, the watcher requested events before this revision, which have been compacted."""
     cancel_reason: str = field(6, STRING)
     fragment: bool = field(7, BOOL)
-    """More events of the same revision follow."""
+    """Whether more events from the same revision follow."""
     events: tuple[Event, ...] = repeated(11, Event)
