@@ -253,5 +253,5 @@ def test_a_client_speaks_v3_too():
     assert client.v3_txn("mod(x)=2 and version(y)=0", "put x=2, put y=1")
     assert not client.v3_txn("mod(x)=2", "put x=3")
     assert client.v3_get("z") is None
-    with pytest.raises(UserError, match="no operation"):
+    with pytest.raises(UserError, match="not a valid operation"):
         client.v3_txn("mod(x)=3", "set x=3")
