@@ -230,8 +230,7 @@ class Message(Protobuf):
     log_term: int = 0
     """The term of the entry at `index`."""
     index: int = 0
-    """The index of the entry before `entries`. In a successful response, the last matching index.
-    """
+    """The index before `entries`; in a successful response, the last matching index."""
     entries: tuple[Entry, ...] = ()
     commit: int = 0
     snapshot: Snapshot = Snapshot()
