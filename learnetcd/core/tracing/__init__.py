@@ -1,14 +1,15 @@
-"""Trace events, by which a run explains itself, and rules that can explain their verdict.
+"""Trace events, which describe a run as it happens, and rules that can explain their decisions.
 
-A *trace event* is a fact in the past tense ("S3 refused its vote for S2"). The code emits one, by
-one line, after each change that a teacher would point out. A *rule* is a tuple of named clauses.
-The decision and its explanation evaluate the same tuple, so they can't contradict each other.
+A *trace event* records something that happened ("S3 refused its vote for S2"). The code emits one,
+in a single line, after every state change that a teacher would point out. A *rule* is a tuple of
+named clauses. A decision and its explanation evaluate the same clauses, so they cannot contradict
+each other.
 
-This package is the ground floor: it imports only the standard library, and every other package may
-import it.
+This package is the lowest layer: it depends on no other package, and every other package may import
+it.
 
-Pages, in reading order: `rule`, `event`, then the vocabulary: `elections`, `replication`,
-`membership`, `storage`, `clients`, `v3`, `guard`.
+Modules, in reading order: `rule`, `event`, then the event types: `elections`, `replication`,
+`membership`, `storage`, `clients`, `v3`; and `guard`.
 """
 
 from learnetcd.core.tracing.event import TraceEvent, Tracer, discard, member_name

@@ -1,4 +1,4 @@
-"""Trace events about clients: their requests, their answers, and the events that they watch."""
+"""Trace events about clients: their requests, responses and watches."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(slots=True)
 class RequestReceived(TraceEvent):
-    """A client asks for something, and waits."""
+    """A client sent a request and is waiting for the response."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:submit"
     citation: ClassVar[str] = "Raft §8: client interaction"
     request_id: int
     request: object
-    """A value with words of its own: the event makes no text of it."""
+    """An object that can describe itself. It is only converted to text when displayed."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return f"{me} is asked by a client (request {self.request_id}): {self.request}."
@@ -25,7 +25,7 @@ class RequestReceived(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ProposalHeld(TraceEvent):
-    """What a client asks is not proposed yet."""
+    """A client's request cannot be proposed yet."""
 
     source: ClassVar[str] = "learnetcd.core.member.proposing:propose"
     citation: ClassVar[str] = "etcd/raft node.go: no proposals without a leader; Thesis §10.2.2"
@@ -38,7 +38,7 @@ class ProposalHeld(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ReadAnswerWaits(TraceEvent):
-    """The read index is known, but the store of this member is not there yet."""
+    """The read index is known, but this member has not yet applied that far."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:take_read_index"
     citation: ClassVar[str] = "Thesis §6.4, step 4"
@@ -55,7 +55,7 @@ class ReadAnswerWaits(TraceEvent):
 
 @fast_dataclass(slots=True)
 class RequestAnswered(TraceEvent):
-    """A client was told what came of its request."""
+    """A response was sent to a client."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:reply"
     citation: ClassVar[str] = "Raft §5.3: the result is returned once the entry is applied"
@@ -70,7 +70,7 @@ class RequestAnswered(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LocalReadAnswered(RequestAnswered):
-    """A client was told what this member's own store holds. No other member was asked."""
+    """A read was served from this member's local store, without contacting other members."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:submit"
     citation: ClassVar[str] = "etcd v2: a plain GET may be old"
@@ -78,7 +78,7 @@ class LocalReadAnswered(RequestAnswered):
 
 @fast_dataclass(slots=True)
 class WatchBegan(TraceEvent):
-    """A client waits for something to happen to a key."""
+    """A client started watching a key."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:watch"
     citation: ClassVar[str] = "etcd v2: wait=true"
@@ -91,7 +91,7 @@ class WatchBegan(TraceEvent):
 
 @fast_dataclass(slots=True)
 class WatcherTold(TraceEvent):
-    """A watching client was told of an event."""
+    """A watcher was notified of an event."""
 
     source: ClassVar[str] = "learnetcd.core.member.watching:tell_one"
     citation: ClassVar[str] = "etcd v2: a watcher is told once, a stream again and again"
@@ -110,7 +110,7 @@ class WatcherTold(TraceEvent):
 
 @fast_dataclass(slots=True)
 class WatchLost(TraceEvent):
-    """A watcher missed events that the history has forgotten."""
+    """A watcher missed events that are no longer in the history."""
 
     source: ClassVar[str] = "learnetcd.core.member.watching:catch_one_up"
     citation: ClassVar[str] = "etcd v2: the last 1000 events are kept; error 401"
@@ -128,7 +128,7 @@ class WatchLost(TraceEvent):
 
 @fast_dataclass(slots=True)
 class RequestForgotten(TraceEvent):
-    """A client went away before it was told all."""
+    """A client disconnected before its request was complete."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:forget"
     citation: ClassVar[str] = "Raft §8: what it asked for may happen all the same"
@@ -140,12 +140,12 @@ class RequestForgotten(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ExpiryProposed(TraceEvent):
-    """The leader told the cluster the time, for keys to expire."""
+    """The leader proposed its current time, so that keys can expire."""
 
     source: ClassVar[str] = "learnetcd.core.member.expiry:propose_if_due"
     citation: ClassVar[str] = "etcd: SYNC, every 500 ms by the leader"
     deadlines: int
-    """How many keys may expire one day."""
+    """The number of keys that have a deadline."""
     aside: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
@@ -157,7 +157,7 @@ class ExpiryProposed(TraceEvent):
 
 @fast_dataclass(slots=True)
 class RequestTimedOut(TraceEvent):
-    """A client waited too long."""
+    """A client's request timed out."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:expire"
     citation: ClassVar[str] = "etcd: error 300, request timed out"

@@ -1,4 +1,4 @@
-"""Trace events about elections: timers, votes, terms, roles."""
+"""Trace events about leader election: timers, votes, terms and roles."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ Name = Callable[[int], str]
 
 @fast_dataclass(slots=True)
 class ElectionTimerDrawn(TraceEvent):
-    """A member will stand for election unless it hears from a leader in time."""
+    """A member will start an election unless it hears from a leader before this timeout."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:draw_timeout"
     citation: ClassVar[str] = "Raft §5.2: randomised election timeouts"
@@ -27,7 +27,7 @@ class ElectionTimerDrawn(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ElectionStarted(TraceEvent):
-    """A member asks for votes."""
+    """A member started an election and requested votes."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:campaign"
     citation: ClassVar[str] = "Raft §5.2; Figure 2, rules for candidates"
@@ -44,7 +44,7 @@ class ElectionStarted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class BecameCandidate(TraceEvent):
-    """A follower is a candidate now."""
+    """A follower became a candidate."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:become_candidate"
     citation: ClassVar[str] = "Raft §5.2"
@@ -57,7 +57,7 @@ class BecameCandidate(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ElectionNotStarted(TraceEvent):
-    """The timer fired and nothing came of it."""
+    """The election timer fired, but the member did not start an election."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:start_election"
     citation: ClassVar[str] = "etcd/raft hup"
@@ -69,7 +69,7 @@ class ElectionNotStarted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class VoteGranted(TraceEvent):
-    """A voter said yes; the answer leaves when the vote is on disk."""
+    """A member granted its vote. The response is sent once the vote is durable."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:answer_vote_request"
     citation: ClassVar[str] = "Raft §5.2, §5.4.1"
@@ -87,7 +87,7 @@ class VoteGranted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class VoteRefused(TraceEvent):
-    """A voter said no."""
+    """A member rejected a vote request."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:answer_vote_request"
     citation: ClassVar[str] = "Raft §5.2, §5.4.1"
@@ -103,7 +103,7 @@ class VoteRefused(TraceEvent):
 
 @fast_dataclass(slots=True)
 class VoteCounted(TraceEvent):
-    """A candidate heard from a voter."""
+    """A candidate received a voter's response."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:count_vote"
     citation: ClassVar[str] = "Raft §5.2"
@@ -120,7 +120,7 @@ class VoteCounted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class BecameLeader(TraceEvent):
-    """A candidate won."""
+    """A candidate won the election."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:become_leader"
     citation: ClassVar[str] = "Raft §5.2; Figure 2, rules for candidates"
@@ -135,7 +135,7 @@ class BecameLeader(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ElectionLost(TraceEvent):
-    """A quorum said no."""
+    """A candidate received too many rejections to win."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:count_vote"
     citation: ClassVar[str] = "Raft §5.2"
@@ -164,7 +164,7 @@ class TermRaised(TraceEvent):
 
 @fast_dataclass(slots=True)
 class CandidateGaveUp(TraceEvent):
-    """A candidate is a follower again."""
+    """A candidate reverted to follower."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:become_follower"
     citation: ClassVar[str] = "Raft §5.2"
@@ -176,7 +176,7 @@ class CandidateGaveUp(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LeaderSteppedDown(TraceEvent):
-    """A leader is a follower again."""
+    """A leader stepped down and became a follower."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:become_follower"
     citation: ClassVar[str] = "Raft §5.1"
@@ -191,7 +191,7 @@ class LeaderSteppedDown(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LeaderLearned(TraceEvent):
-    """A member knows the leader of its term now."""
+    """A member learned who the leader of its term is."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:follow"
     citation: ClassVar[str] = "Raft §5.2"
@@ -205,7 +205,7 @@ class LeaderLearned(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LeaderForgot(TraceEvent):
-    """A follower was told to forget its leader."""
+    """A follower was instructed to forget its leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.transfer:forget_leader"
     citation: ClassVar[str] = "etcd/raft ForgetLeader"
@@ -217,7 +217,7 @@ class LeaderForgot(TraceEvent):
 
 @fast_dataclass(slots=True)
 class CandidateIgnored(TraceEvent):
-    """A vote request that could only do harm."""
+    """A vote request was ignored, because it would only disrupt an active leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.raft:Raft.step"
     citation: ClassVar[str] = "Raft §6; Thesis §4.2.3"
@@ -237,7 +237,7 @@ class CandidateIgnored(TraceEvent):
 
 @fast_dataclass(slots=True)
 class OldTermIgnored(TraceEvent):
-    """A message of an older term."""
+    """A message from an earlier term was ignored or rejected."""
 
     source: ClassVar[str] = "learnetcd.core.raft.raft:Raft.answer_old_term"
     citation: ClassVar[str] = "Raft §5.1"
@@ -257,7 +257,7 @@ class OldTermIgnored(TraceEvent):
 
 @fast_dataclass(slots=True)
 class QuorumChecked(TraceEvent):
-    """A leader counted the members that answered it during the last election timeout."""
+    """A leader counted the members that responded during the last election timeout."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:check_quorum"
     citation: ClassVar[str] = "Thesis §6.2"
@@ -271,7 +271,7 @@ class QuorumChecked(TraceEvent):
 
 @fast_dataclass(slots=True)
 class TransferStarted(TraceEvent):
-    """A leader hands over."""
+    """A leader started a leadership transfer."""
 
     source: ClassVar[str] = "learnetcd.core.raft.transfer:transfer_to"
     citation: ClassVar[str] = "Thesis §3.10"
@@ -283,7 +283,7 @@ class TransferStarted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class TransferEnded(TraceEvent):
-    """A hand-over was given up."""
+    """A leadership transfer was aborted."""
 
     source: ClassVar[str] = "learnetcd.core.raft.transfer:abort_transfer"
     citation: ClassVar[str] = "Thesis §3.10"
@@ -295,7 +295,7 @@ class TransferEnded(TraceEvent):
 
 @fast_dataclass(slots=True)
 class TimeoutNowSent(TraceEvent):
-    """The target of a hand-over holds the whole log."""
+    """The target of a leadership transfer is up to date, so the leader sent it TimeoutNow."""
 
     source: ClassVar[str] = "learnetcd.core.raft.transfer:send_timeout_now"
     citation: ClassVar[str] = "Thesis §3.10"

@@ -1,18 +1,18 @@
-"""The base of all trace events, and the tracer that receives them.
+"""The base class of all trace events, and the tracer that receives them.
 
-A trace event is an observation: what happened, at which member, with enough numbers in it to say
-it in one sentence. It never blocks and never changes anything:
+A trace event is an observation: it says what happened at a member, with enough detail to describe
+it in one sentence. Emitting one never blocks and never changes any state:
 
     self.trace(VoteGranted(candidate=2, term=5, pre_vote=False))
-    # the tracer was called with (member id, the event); the TUI prints
+    # the tracer is called with (member ID, event), and the TUI prints
     # "S3 voted for S2 in term 5."                                   Raft §5.2, §5.4.1
 
-Each kind is an ordinary slotted dataclass (a frozen one costs 3-5 times as much to build). The
-class, not the object, carries what is the same for all events of a kind: where in our code it
-happens, and which sentence of the paper or which behaviour of etcd it belongs to.
+Each event type is an ordinary slotted dataclass (a frozen one takes 3-5 times as long to
+construct). Class attributes hold what all events of a type have in common: where our code emits
+them, and which part of the paper or of etcd's behavior they illustrate.
 
-Left out: ids and causes. An event's id is (member, input number, ordinal) and its cause is the
-input that it was part of; the driver knows both, so no event carries them.
+Left out: IDs and causes. An event is identified by (member, input number, ordinal), and its cause
+is the input being processed. The driver knows both, so events do not need to carry them.
 """
 
 from __future__ import annotations
@@ -26,36 +26,36 @@ from learnetcd.fast_dataclass import fast_dataclass
 def member_name(member: int) -> str:
     """Name a member as the simulator and the lessons do: S1, S2, ...
 
-    The ids of real members are numbers of 64 bits, and four digits of them are enough for people:
-    8e9e05c52164694d is called S8e9e.
+    Real members have 64-bit IDs, which are abbreviated to their first four hexadecimal digits:
+    8e9e05c52164694d becomes S8e9e.
     """
     return f"S{member}" if member < 1 << 32 else f"S{member:016x}"[:5]
 
 
 @fast_dataclass(slots=True)
 class TraceEvent:
-    """A fact about a run, in the past tense."""
+    """A record of something that happened during a run."""
 
     source: ClassVar[str]
-    """The symbol of our code in which it happens, as `module:qualified.name`."""
+    """The code that emits the event, as `module:qualified.name`."""
 
     citation: ClassVar[str]
-    """The sentence of the paper, the thesis or etcd's behaviour that it shows."""
+    """The part of the paper, the thesis or etcd's behavior that the event illustrates."""
 
     landmark: ClassVar[bool] = False
     """True for the few events at which `Session.forward(NEXT_CHANGE)` stops."""
 
     aside: ClassVar[bool] = False
-    """True for events that say how, not what: they are left out first where room is short."""
+    """True for minor details, which are the first to be omitted when space is limited."""
 
     def sentence(self, me: str, name: Callable[[int], str] = member_name) -> str:
-        """Say it in one short sentence; `me` is the member at which it happened."""
+        """Describe the event in one short sentence. `me` names the member where it happened."""
         raise AssertionError(f"{type(self).__name__} has no sentence")
 
 
 Tracer = Callable[[int, TraceEvent], None]
-"""Receives (member id, event). It only watches: nothing that it does may change behaviour."""
+"""Called with (member ID, event). A tracer only observes, and must not affect the run."""
 
 
 def discard(member: int, event: TraceEvent) -> None:
-    """Do nothing: the tracer of a member that is not watched."""
+    """Do nothing. This is the tracer for a member that is not being observed."""

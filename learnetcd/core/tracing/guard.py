@@ -1,8 +1,9 @@
-"""The guard between a member and its tracer: tracers only watch.
+"""The guard between a member and its tracer, which keeps a faulty tracer from affecting a run.
 
-A tracer is code of a screen, a lesson or a test. When it raises, the member must go on as if
-nothing had happened, or watching would change the run. So the guard drops the tracer, and keeps its
-exception for a report. (trio does the same with its instruments.)
+A tracer belongs to the TUI, a lesson or a test. If it raises an exception, the member must continue
+as if nothing had happened, because otherwise observing a run would change it. The guard therefore
+disables the tracer and saves the exception to be reported later. (trio handles its instruments in
+the same way.)
 """
 
 from __future__ import annotations
@@ -16,10 +17,10 @@ class GuardedTracer:
     __slots__ = ("failure", "tracer")
 
     def __init__(self, tracer: Tracer) -> None:
-        """Pass all trace events on to `tracer`, until it raises."""
+        """Forward trace events to `tracer` until it raises an exception."""
         self.tracer = tracer
         self.failure: Exception | None = None
-        """What it raised."""
+        """The exception that the tracer raised, if any."""
 
     def __call__(self, member: int, event: TraceEvent) -> None:
         try:

@@ -1,4 +1,4 @@
-"""Trace events about changes of members, and about read indexes."""
+"""Trace events about membership changes and read indexes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(slots=True)
 class ChangeProposed(TraceEvent):
-    """A change of members is in the log; it acts when it is applied."""
+    """A membership change was appended to the log. It takes effect when it is applied."""
 
     source: ClassVar[str] = "learnetcd.core.raft.membership:checked_payload"
     citation: ClassVar[str] = "etcd/raft: a change acts when applied; Thesis §4.1 when stored"
@@ -25,7 +25,7 @@ class ChangeProposed(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ChangeRefused(TraceEvent):
-    """A change of members was replaced by an empty entry."""
+    """A membership change was rejected and replaced by an empty entry."""
 
     source: ClassVar[str] = "learnetcd.core.raft.membership:checked_payload"
     citation: ClassVar[str] = "Thesis §4.1; etcd/raft stepLeader"
@@ -38,7 +38,7 @@ class ChangeRefused(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ConfigurationChanged(TraceEvent):
-    """A change of members was applied."""
+    """A membership change was applied."""
 
     source: ClassVar[str] = "learnetcd.core.raft.membership:change_applied"
     citation: ClassVar[str] = "Raft §6; Thesis §4.3"
@@ -52,7 +52,7 @@ class ConfigurationChanged(TraceEvent):
 
 @fast_dataclass(slots=True)
 class JointLeft(TraceEvent):
-    """A leader leaves a joint configuration by itself."""
+    """A leader automatically proposed leaving a joint configuration."""
 
     source: ClassVar[str] = "learnetcd.core.raft.membership:leave_joint_when_applied"
     citation: ClassVar[str] = "Raft §6; Thesis §4.3"
@@ -64,7 +64,7 @@ class JointLeft(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ReadForwarded(TraceEvent):
-    """A follower asks its leader for a read index."""
+    """A follower requested a read index from its leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.reads:ask"
     citation: ClassVar[str] = "Thesis §6.4"
@@ -76,7 +76,7 @@ class ReadForwarded(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ReadDropped(TraceEvent):
-    """There is no leader to ask for a read index."""
+    """A read index request was dropped because there is no known leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.reads:ask"
     citation: ClassVar[str] = "etcd/raft stepFollower"
@@ -87,7 +87,7 @@ class ReadDropped(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ReadWaits(TraceEvent):
-    """A read index can't be given out yet."""
+    """The leader cannot provide a read index yet."""
 
     source: ClassVar[str] = "learnetcd.core.raft.reads:ask_leader"
     citation: ClassVar[str] = "Raft §8; Thesis §6.4"
@@ -100,7 +100,7 @@ class ReadWaits(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ReadIndexGiven(TraceEvent):
-    """A read may be answered once this index is applied."""
+    """A read may be served once this index has been applied."""
 
     source: ClassVar[str] = "learnetcd.core.raft.reads:give_out"
     citation: ClassVar[str] = "Thesis §6.4"

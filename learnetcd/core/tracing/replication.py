@@ -1,4 +1,4 @@
-"""Trace events about the log: what is stored, sent, acknowledged, committed, removed."""
+"""Trace events about log replication: appending, sending, acknowledging and committing entries."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 def span(first: int, last: int) -> str:
-    """Say which entries: "entry 4", "entries 4 to 7", or "no entry"."""
+    """Describe a range of entries: "entry 4", "entries 4 to 7", or "no entry"."""
     if last < first:
         return "no entry"
     return f"entry {first}" if first == last else f"entries {first} to {last}"
@@ -19,7 +19,7 @@ def span(first: int, last: int) -> str:
 
 @fast_dataclass(slots=True)
 class LeaderAppended(TraceEvent):
-    """A leader put entries into its own log."""
+    """A leader appended entries to its own log."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:append_as_leader"
     citation: ClassVar[str] = "Raft §5.3; Figure 2, rules for leaders"
@@ -38,7 +38,7 @@ class LeaderAppended(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ProposalForwarded(TraceEvent):
-    """A follower passed a proposal on."""
+    """A follower forwarded a proposal to its leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:propose"
     citation: ClassVar[str] = "etcd/raft stepFollower; Raft §8"
@@ -51,7 +51,7 @@ class ProposalForwarded(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ProposalDropped(TraceEvent):
-    """A proposal went nowhere; its client will wait in vain."""
+    """A proposal was dropped and will never be committed."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:propose"
     citation: ClassVar[str] = "etcd/raft ErrProposalDropped"
@@ -63,7 +63,7 @@ class ProposalDropped(TraceEvent):
 
 @fast_dataclass(slots=True)
 class AppendSent(TraceEvent):
-    """A leader sent entries, or a probe, or news of its commit index."""
+    """A leader sent AppendEntries: new entries, a probe, or an updated commit index."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:send_append"
     citation: ClassVar[str] = "Raft §5.3"
@@ -86,7 +86,7 @@ class AppendSent(TraceEvent):
 
 @fast_dataclass(slots=True)
 class HeartbeatsSent(TraceEvent):
-    """A leader told all members that it is there."""
+    """A leader sent a heartbeat to every other member."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:broadcast_heartbeat"
     citation: ClassVar[str] = "Raft §5.2"
@@ -101,7 +101,7 @@ class HeartbeatsSent(TraceEvent):
 
 @fast_dataclass(slots=True)
 class HeartbeatHeard(TraceEvent):
-    """A follower heard its leader."""
+    """A follower received a heartbeat from its leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:accept_heartbeat"
     citation: ClassVar[str] = "Raft §5.2"
@@ -114,7 +114,7 @@ class HeartbeatHeard(TraceEvent):
 
 @fast_dataclass(slots=True)
 class EntriesAccepted(TraceEvent):
-    """The previous entry matched; the acknowledgement leaves when the entries are durable."""
+    """The previous entry matched. The acknowledgment is sent once the entries are durable."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:accept_entries"
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries"
@@ -139,7 +139,7 @@ class EntriesAccepted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class EntriesRemoved(TraceEvent):
-    """A follower's own tail differed from its leader's log."""
+    """A follower removed entries that conflicted with its leader's log."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:accept_entries"
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries step 3"
@@ -154,7 +154,7 @@ class EntriesRemoved(TraceEvent):
 
 @fast_dataclass(slots=True)
 class AppendRefused(TraceEvent):
-    """The previous entry did not match."""
+    """A follower rejected AppendEntries because the previous entry did not match."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:accept_entries"
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries step 2"
@@ -171,7 +171,7 @@ class AppendRefused(TraceEvent):
 
 @fast_dataclass(slots=True)
 class AppendNotNeeded(TraceEvent):
-    """An append reached below what is committed here."""
+    """AppendEntries was ignored because it started before the follower's commit index."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:accept_entries"
     citation: ClassVar[str] = "etcd/raft handleAppendEntries"
@@ -186,7 +186,7 @@ class AppendNotNeeded(TraceEvent):
 
 @fast_dataclass(slots=True)
 class NextIndexMovedBack(TraceEvent):
-    """A leader looks for the place where the logs agree."""
+    """A leader lowered a follower's next index to find the point where their logs match."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:take_append_reply"
     citation: ClassVar[str] = "Raft §5.3"
@@ -203,7 +203,7 @@ class NextIndexMovedBack(TraceEvent):
 
 @fast_dataclass(slots=True)
 class MatchAdvanced(TraceEvent):
-    """A member acknowledged entries: it holds them durably."""
+    """A member acknowledged that it has stored entries durably."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:take_append_reply"
     citation: ClassVar[str] = "Raft §5.3; Figure 2, matchIndex"
@@ -218,7 +218,7 @@ class MatchAdvanced(TraceEvent):
 
 @fast_dataclass(slots=True)
 class ModeChanged(TraceEvent):
-    """A leader sends to a member in another way."""
+    """A leader changed a member's replication mode: probe, replicate or snapshot."""
 
     source: ClassVar[str] = "learnetcd.core.raft.progress:Progress"
     citation: ClassVar[str] = "etcd/raft design.md, Progress"
@@ -238,7 +238,7 @@ class ModeChanged(TraceEvent):
 
 @fast_dataclass(slots=True)
 class EntryCommitted(TraceEvent):
-    """A leader found that a quorum holds entries: they will never be removed."""
+    """A leader committed entries that a quorum has stored. They can no longer be lost."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:advance_commit"
     citation: ClassVar[str] = "Raft §5.3, §5.4.2"
@@ -253,7 +253,7 @@ class EntryCommitted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class CommitHeldBack(TraceEvent):
-    """A quorum holds an entry, and yet it is not committed."""
+    """A quorum has stored an entry, but the leader cannot commit it yet."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:advance_commit"
     citation: ClassVar[str] = "Raft §5.4.2, Figure 8"
@@ -267,7 +267,7 @@ class CommitHeldBack(TraceEvent):
 
 @fast_dataclass(slots=True)
 class CommitLearned(TraceEvent):
-    """A follower heard from its leader how far the log is committed."""
+    """A follower learned a new commit index from its leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.replication:learn_commit"
     citation: ClassVar[str] = "Raft §5.3; Figure 2, AppendEntries step 5"
@@ -283,7 +283,7 @@ class CommitLearned(TraceEvent):
 
 @fast_dataclass(slots=True)
 class EntriesDurable(TraceEvent):
-    """The disk holds entries: a crash of this member can't lose them any more."""
+    """Entries became durable and will now survive a crash of this member."""
 
     source: ClassVar[str] = "learnetcd.core.raft.send_after_sync:saved"
     citation: ClassVar[str] = "Raft Figure 2: log[] is persistent"
@@ -296,7 +296,7 @@ class EntriesDurable(TraceEvent):
 
 @fast_dataclass(slots=True)
 class SnapshotSent(TraceEvent):
-    """A follower needs entries that the leader has no more."""
+    """A leader sent a snapshot, because it has compacted entries that a follower needs."""
 
     source: ClassVar[str] = "learnetcd.core.raft.compaction:send_snapshot"
     citation: ClassVar[str] = "Raft §7"
@@ -314,7 +314,7 @@ class SnapshotSent(TraceEvent):
 
 @fast_dataclass(slots=True)
 class SnapshotHeldBack(TraceEvent):
-    """A snapshot is needed, but the member was not heard of lately."""
+    """A snapshot was withheld because the follower has not responded recently."""
 
     source: ClassVar[str] = "learnetcd.core.raft.compaction:send_snapshot"
     citation: ClassVar[str] = "etcd/raft maybeSendSnapshot"
@@ -326,7 +326,7 @@ class SnapshotHeldBack(TraceEvent):
 
 @fast_dataclass(slots=True)
 class SnapshotAccepted(TraceEvent):
-    """A snapshot took the place of the whole log."""
+    """A follower replaced its entire log with a snapshot from the leader."""
 
     source: ClassVar[str] = "learnetcd.core.raft.compaction:accept_snapshot"
     citation: ClassVar[str] = "Raft §7; Figure 13"
@@ -343,7 +343,7 @@ class SnapshotAccepted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class SnapshotNotNeeded(TraceEvent):
-    """A snapshot brought nothing new."""
+    """A follower already had everything in a snapshot that it received."""
 
     source: ClassVar[str] = "learnetcd.core.raft.compaction:accept_snapshot"
     citation: ClassVar[str] = "Raft Figure 13, steps 5 and 6"

@@ -1,13 +1,13 @@
-"""A rule of the protocol as a tuple of named clauses.
+"""A protocol rule, expressed as a tuple of named clauses.
 
     GRANT_VOTE = Rule("grant a vote", ..., clauses=(FREE_TO_VOTE, LOG_IS_UP_TO_DATE))
 
-    GRANT_VOTE.allows(facts)     # the decision: every clause holds
-    GRANT_VOTE.verdict(facts)    # the explanation: each clause, held or not, in words
-    GRANT_VOTE.without("log is up to date")   # the broken rule, for a lesson
+    GRANT_VOTE.allows(facts)     # the decision: does every clause hold?
+    GRANT_VOTE.verdict(facts)    # the explanation: why each clause does or does not hold
+    GRANT_VOTE.without("log is up to date")   # a deliberately broken rule, for a lesson
 
-`facts` is a small value that holds exactly what the clauses look at. So a rule can also judge a
-state that never was: *why not* changes one fact and evaluates the rule again.
+`facts` is a small value containing only what the clauses examine. A rule can therefore evaluate
+hypothetical states too: the *why not* feature changes one fact and evaluates the rule again.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ Facts = TypeVar("Facts")
 
 @fast_dataclass(frozen=True, slots=True)
 class Clause(Generic[Facts]):
-    """One condition of a rule, with its words for both outcomes."""
+    """One condition of a rule, with an explanation for each outcome."""
 
     name: str
     """What must hold, in a few words: "log is up to date"."""
@@ -32,15 +32,15 @@ class Clause(Generic[Facts]):
     """The condition itself."""
 
     met: Callable[[Facts], str]
-    """The sentence when it holds, without a full stop: "its last entry 3@2 is not behind 2@2"."""
+    """The explanation if it holds, without a period: "its last entry 3@2 is not behind 2@2"."""
 
     unmet: Callable[[Facts], str]
-    """The sentence when it does not hold, saying what was found and what was needed."""
+    """The explanation if it does not hold, stating what was found and what was required."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Verdict(Generic[Facts]):
-    """What a rule said about some facts, clause by clause."""
+    """The result of evaluating a rule on some facts, clause by clause."""
 
     rule: Rule[Facts]
     facts: Facts
@@ -52,11 +52,11 @@ class Verdict(Generic[Facts]):
 
     @property
     def unmet(self) -> tuple[Clause[Facts], ...]:
-        """The clauses that stand in the way, in the order in which the rule asks them."""
+        """The clauses that do not hold, in evaluation order."""
         return tuple(clause for clause in self.rule.clauses if not clause.holds(self.facts))
 
     def reasons(self) -> tuple[tuple[bool, str], ...]:
-        """Each clause as (held, sentence)."""
+        """A (holds, explanation) pair for each clause."""
         return tuple(
             (True, clause.met(self.facts))
             if clause.holds(self.facts)
@@ -65,20 +65,20 @@ class Verdict(Generic[Facts]):
         )
 
     def because(self) -> str:
-        """The deciding clauses in words: those unmet if it was refused, else all of them."""
+        """Explain the decision: the unmet clauses if it is a rejection, otherwise all of them."""
         sentences = "; ".join(text for held, text in self.reasons() if held == self.allowed)
-        return sentences or "no rule asks for a reason"  # all its clauses are switched off
+        return sentences or "no rule asks for a reason"  # all its clauses are disabled
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Rule(Generic[Facts]):
-    """A rule: it allows what all its clauses allow."""
+    """A rule, which allows an action only if all of its clauses hold."""
 
     name: str
-    """The act that it guards, as a verb: "grant a vote"."""
+    """The action that it guards, as a verb phrase: "grant a vote"."""
 
     source: str
-    """The symbol that asks it, as `module:qualified.name`."""
+    """The code that evaluates it, as `module:qualified.name`."""
 
     citation: str
     """Where the rule comes from."""
@@ -86,14 +86,14 @@ class Rule(Generic[Facts]):
     clauses: tuple[Clause[Facts], ...]
 
     def allows(self, facts: Facts) -> bool:
-        """Decide: does every clause hold?"""
+        """Whether every clause holds."""
         for clause in self.clauses:  # noqa: SIM110 (a loop is twice as fast as all() of a generator here)
             if not clause.holds(facts):
                 return False
         return True
 
     def verdict(self, facts: Facts) -> Verdict[Facts]:
-        """Explain: the same tuple, kept with the facts."""
+        """Pair the rule with the facts, so that its decision can be explained."""
         return Verdict(self, facts)
 
     def clause(self, name: str) -> Clause[Facts]:
@@ -101,7 +101,7 @@ class Rule(Generic[Facts]):
         return next(clause for clause in self.clauses if clause.name == name)
 
     def without(self, *names: str) -> Rule[Facts]:
-        """Make the broken rule that forgets the named clauses."""
+        """Return a deliberately broken copy of the rule that omits the named clauses."""
         unknown = set(names) - {clause.name for clause in self.clauses}
         assert not unknown, f"rule {self.name!r} has no clause {sorted(unknown)}"
         return replace(self, clauses=tuple(c for c in self.clauses if c.name not in names))

@@ -1,4 +1,4 @@
-"""Trace events about the disk and the store: written, synced, applied, snapshot, forgotten."""
+"""Trace events about the disk and the store: writes, syncs, applied entries and snapshots."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(slots=True)
 class MemberStarted(TraceEvent):
-    """A member begins with what its disk holds."""
+    """A member started and loaded its persistent state from disk."""
 
     source: ClassVar[str] = "learnetcd.core.member.member:Member.__init__"
     citation: ClassVar[str] = "Raft Figure 2, persistent state"
@@ -32,16 +32,16 @@ class MemberStarted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LogWritten(TraceEvent):
-    """Records went to the write-ahead log. Written is not yet durable."""
+    """Records were written to the write-ahead log. They are not durable until they are synced."""
 
     source: ClassVar[str] = "learnetcd.core.member.saving:save"
     citation: ClassVar[str] = "Raft Figure 2, persistent state; etcd wal.Save"
     batch: int
     first: int
-    """The entries: first to last; none if first is above last."""
+    """The entries run from `first` to `last`. There are none if `first` exceeds `last`."""
     last: int
     term: int
-    """The hard state, if it is among the records; else the term is 0."""
+    """The hard state's term, or 0 if the records include no hard state."""
     vote: int
     commit_index: int
     must_sync: bool
@@ -62,7 +62,7 @@ class LogWritten(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LogSynced(TraceEvent):
-    """All that was written up to a batch survives a crash."""
+    """Everything written up to and including this batch is now durable."""
 
     source: ClassVar[str] = "learnetcd.core.member.saving:synced"
     citation: ClassVar[str] = "Raft Figure 2: updated on stable storage before responding to RPCs"
@@ -75,14 +75,14 @@ class LogSynced(TraceEvent):
 
 @fast_dataclass(slots=True)
 class EntryApplied(TraceEvent):
-    """The store executed a committed entry."""
+    """A committed entry was applied to the store."""
 
     source: ClassVar[str] = "learnetcd.core.member.apply:apply_entry"
     citation: ClassVar[str] = "Raft Figure 2: rules for all servers, lastApplied"
     index: int
     term: int
     command: object
-    """A request, the words of a change of members, or None for an empty entry."""
+    """A request, a description of a membership change, or None for an empty entry."""
     result: object
     """The store's event, or its error."""
 
@@ -102,7 +102,7 @@ class DeadlineSet(TraceEvent):
     citation: ClassVar[str] = "etcd v2: ttl"
     key: str
     seconds: int
-    """How long it has left, by this member's clock."""
+    """The time remaining, according to this member's clock."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         left = f"in {self.seconds} s" if self.seconds > 0 else "already"
@@ -111,14 +111,14 @@ class DeadlineSet(TraceEvent):
 
 @fast_dataclass(slots=True)
 class KeysExpired(TraceEvent):
-    """Keys went because their time was up: by the clock of the leader, if that rule is on."""
+    """Keys expired according to the leader's clock, unless that rule is disabled."""
 
     source: ClassVar[str] = "learnetcd.core.member.expiry:apply"
     citation: ClassVar[str] = "etcd v2: expiry goes through the log, so all members agree"
     keys: tuple[str, ...]
     etcd_index: int
     by_entry: bool = True
-    """Whether an entry of the leader said what time it is; else only the member's own clock did."""
+    """Whether the time came from a leader's entry rather than from the member's local clock."""
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
@@ -131,7 +131,7 @@ class KeysExpired(TraceEvent):
 
 @fast_dataclass(slots=True)
 class EntriesSkipped(TraceEvent):
-    """Entries that waited to be applied are part of a snapshot that came."""
+    """Entries waiting to be applied were skipped, because a received snapshot covers them."""
 
     source: ClassVar[str] = "learnetcd.core.member.snapshots:receive"
     citation: ClassVar[str] = "Raft §7: the snapshot replaces what the state machine would get"
@@ -148,7 +148,7 @@ class EntriesSkipped(TraceEvent):
 
 @fast_dataclass(slots=True)
 class StoreRestored(TraceEvent):
-    """A snapshot from the leader took the store's place."""
+    """The store was replaced by a snapshot from the leader."""
 
     source: ClassVar[str] = "learnetcd.core.member.snapshots:restore"
     citation: ClassVar[str] = "Raft §7; Figure 13, step 8"
@@ -165,14 +165,14 @@ class StoreRestored(TraceEvent):
 
 @fast_dataclass(slots=True)
 class SnapshotTaken(TraceEvent):
-    """A member made a picture of its own store."""
+    """A member took a snapshot of its own store."""
 
     source: ClassVar[str] = "learnetcd.core.member.snapshots:take_if_due"
     citation: ClassVar[str] = "Raft §7; etcd --snapshot-count"
     index: int
     term: int
     entries: int
-    """How many entries were applied since the last one."""
+    """The number of entries applied since the previous snapshot."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
@@ -183,7 +183,7 @@ class SnapshotTaken(TraceEvent):
 
 @fast_dataclass(slots=True)
 class SnapshotSaved(TraceEvent):
-    """A member's own snapshot is on disk."""
+    """A snapshot that the member took is now durable."""
 
     source: ClassVar[str] = "learnetcd.core.member.snapshots:saved"
     citation: ClassVar[str] = "Raft §7"
@@ -196,12 +196,12 @@ class SnapshotSaved(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LogCompacted(TraceEvent):
-    """A member forgot entries that a snapshot replaces."""
+    """A member discarded log entries that a snapshot covers."""
 
     source: ClassVar[str] = "learnetcd.core.member.snapshots:saved"
     citation: ClassVar[str] = "Raft §7"
     first_index: int
-    """The first entry that is left."""
+    """The index of the first remaining entry."""
     snapshot_index: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
@@ -213,7 +213,7 @@ class LogCompacted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class MemberPanicked(TraceEvent):
-    """A member found itself in a state that can't be, and stopped rather than go on."""
+    """A member detected an impossible state and stopped."""
 
     source: ClassVar[str] = "learnetcd.simulator.world:World.feed"
     citation: ClassVar[str] = "etcd/raft panics likewise"

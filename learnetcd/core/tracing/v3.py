@@ -1,4 +1,4 @@
-"""Trace events about the v3 store: transactions, leases, compactions, and their watchers."""
+"""Trace events about the v3 store: transactions, leases, compactions and watchers."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import id_text, printable
 
 MOST_KEYS = 8
-"""So many keys are named in a sentence."""
+"""The maximum number of keys listed in a sentence."""
 
 
 def in_words(keys: tuple[bytes, ...]) -> str:
-    """`a, b`; of many keys, `a, b ... and 12 more`."""
+    """List keys as `a, b`, ending a long list with `and 12 more`."""
     names = (printable(key.decode("utf-8", "backslashreplace")) for key in keys[:MOST_KEYS])
     more = f" and {len(keys) - MOST_KEYS} more" if len(keys) > MOST_KEYS else ""
     return ", ".join(names) + more
@@ -22,12 +22,12 @@ def in_words(keys: tuple[bytes, ...]) -> str:
 
 @fast_dataclass(slots=True)
 class BranchTaken(TraceEvent):
-    """A transaction compared, and chose what to do."""
+    """A transaction evaluated its comparisons and selected a branch."""
 
     source: ClassVar[str] = "learnetcd.core.mvcc.transaction:choose"
     citation: ClassVar[str] = "etcd 3.4 etcdserver/apply.go, compareToPath"
     comparisons: tuple[tuple[bool, str], ...]
-    """What became of each: whether it held, and in words."""
+    """For each comparison, whether it was true, and a description."""
     succeeded: bool
 
     @property
@@ -44,16 +44,16 @@ class BranchTaken(TraceEvent):
 
 @fast_dataclass(slots=True)
 class KeysCompacted(TraceEvent):
-    """The past of all keys was forgotten, up to a revision."""
+    """The history of all keys was compacted up to a revision."""
 
     source: ClassVar[str] = "learnetcd.core.mvcc.mvcc:Mvcc.compact"
     citation: ClassVar[str] = "etcd 3.4 mvcc/kvstore.go, Compact"
     revision: int
     current: int
     keys: tuple[bytes, ...] = ()
-    """The deleted keys of which nothing is left."""
+    """The deleted keys whose history was removed entirely."""
     records: int = 0
-    """How many old versions and tombstones went."""
+    """The number of old versions and tombstones that were removed."""
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
@@ -66,7 +66,7 @@ class KeysCompacted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LeaseClockStarted(TraceEvent):
-    """A new leader measures the time of the leases from now on."""
+    """A new leader restarted the timers of all leases."""
 
     source: ClassVar[str] = "learnetcd.core.member.leases:begin_if_elected"
     citation: ClassVar[str] = "etcd 3.4 lease/lessor.go, Promote"
@@ -82,13 +82,13 @@ class LeaseClockStarted(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LeaseTimeUp(TraceEvent):
-    """The leader found that no client has kept a lease alive."""
+    """The leader found that a lease has expired because no client renewed it."""
 
     source: ClassVar[str] = "learnetcd.core.member.leases:end_what_is_due"
     citation: ClassVar[str] = "etcd 3.4 etcdserver/server.go, run: expired leases"
     lease: int
     keys: int
-    """How many keys it has."""
+    """The number of keys attached to the lease."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
@@ -99,7 +99,7 @@ class LeaseTimeUp(TraceEvent):
 
 @fast_dataclass(slots=True)
 class LeaseEnded(TraceEvent):
-    """A lease went, and its keys with it."""
+    """A lease was revoked, and its keys were deleted."""
 
     source: ClassVar[str] = "learnetcd.core.mvcc.mvcc:Mvcc.revoke"
     citation: ClassVar[str] = "etcd 3.4 lease/lessor.go, Revoke"
@@ -119,13 +119,13 @@ class LeaseEnded(TraceEvent):
 
 @fast_dataclass(slots=True)
 class V3WatcherTold(TraceEvent):
-    """A client that watches keys of the v3 store was told something."""
+    """A notification was sent to a v3 watcher."""
 
     source: ClassVar[str] = "learnetcd.core.member.v3_watching:tell_one"
     citation: ClassVar[str] = "etcd 3.4 mvcc/watchable_store.go, notify"
     request_id: int
     told: str
-    """In words."""
+    """A description of the notification."""
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
