@@ -1,19 +1,19 @@
-"""etcd's peer protocol: the HTTP requests between members, as values.
+"""etcd's peer protocol: the HTTP requests between members, represented as plain values.
 
-The network may lose, delay and reorder messages. Raft is built for that, so the transport can be
-simple. etcd uses HTTP, and each pair of members has four ways:
+Raft tolerates a network that loses, delays and reorders messages, so the transport can be simple.
+etcd uses HTTP, and a member can send messages to a peer in four ways:
 
-    POST /raft                    one message, one request: always works, costs the most
-    GET  /raft/stream/message     an endless response that the *other* side writes messages into
-    GET  /raft/stream/msgapp      the same, for appends only, in fewer bytes
+    POST /raft                    one message per request: always available, but the most expensive
+    GET  /raft/stream/message     a long-lived response, to which the *responder* writes messages
+    GET  /raft/stream/msgapp      the same, with a compact encoding for AppendEntries only
     POST /raft/snapshot           a whole snapshot, with its database
 
-And a follower asks the leader what only that one knows: how long leases of the v3 API live, and
-whether a learner may vote.
+Followers also forward requests that depend on information only the leader has: the remaining TTL of
+a v3 lease, and whether a learner is ready to be promoted.
 
-These pages encode and decode the messages, and decide which requests are refused. They open no
-socket: `learnetcd.server.transport.peers` does.
+These modules encode and decode the messages and decide which requests to reject. They do no I/O;
+the sockets are in `learnetcd.server.transport.peers`.
 
-Pages, in reading order: `messages`, `streams`, `delivery`, `handshake`, `leases`, `promotion`,
+Modules, in reading order: `messages`, `streams`, `delivery`, `handshake`, `leases`, `promotion`,
 `endpoints`.
 """

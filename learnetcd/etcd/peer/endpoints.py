@@ -1,25 +1,25 @@
-"""Endpoints: what a member answers on its peer port.
+"""Endpoints: the requests that a member serves on its peer port.
 
     POST /raft                        a message                       -> Delivery, then 204
-    GET  /raft/stream/message/ID      "send me your messages"         -> Attachment: 200, endless
-    GET  /raft/stream/msgapp/ID       "send me your appends"          -> Attachment: 200, endless
-    POST /raft/snapshot               a snapshot, with its database   -> Parcel, then the same
-    GET  /raft/probing                are you there? what time is it?
-    GET  /members                     the members: for a new one that joins
-    GET  /version                     as on the port for clients
-    POST /leases                      how long does a lease live?     -> the member is asked
-    POST /members/promote/ID          let a learner vote              -> the members are asked
-    ...  what else etcd's v3 interface has there: 501
+    GET  /raft/stream/message/ID      "send me your messages"         -> Attachment: 200, streamed
+    GET  /raft/stream/msgapp/ID       "send me your appends"          -> Attachment: 200, streamed
+    POST /raft/snapshot               a snapshot, with its database   -> Parcel, then Delivery
+    GET  /raft/probing                liveness and the current time
+    GET  /members                     the member list, for a joining member
+    GET  /version                     the same as on the client port
+    POST /leases                      renew a lease or get its TTL    -> submitted to the member
+    POST /members/promote/ID          promote a learner               -> proposed to the cluster
+    ...  etcd's other v3 peer endpoints: 501
 
-The member that opens a stream *receives* messages by it, and the ID in the path is its own. So
-between two members there are four streams, two in each direction.
+The member that opens a stream *receives* messages on it, and puts its own ID in the path. Each pair
+of members therefore has four streams, two in each direction.
 
 Source: etcd 3.4 etcdserver/api/rafthttp/http.go, etcdserver/api/etcdhttp/peer.go.
 
-Differs: a removed member that sends a message gets the answer 403, so that it knows the reason and
-stops. etcd 3.4 answers 500.
+Differs: a message from a removed member is rejected with status 403, so that the sender learns the
+reason and stops. etcd 3.4 responds with 500.
 
-Left out: `/members/hashkv`, by which etcds compare their v3 stores if they are told to.
+Left out: `/members/hashkv`, which etcd members can be configured to use to compare their v3 stores.
 """
 
 from __future__ import annotations
@@ -55,30 +55,30 @@ V3 = ("/members/promote/", "/members/hashkv")
 
 @fast_dataclass(frozen=True, slots=True)
 class Delivery:
-    """A message for the member. The response only says that it arrived."""
+    """A message to pass to the member. The response only confirms that it arrived."""
 
     message: Message | None
-    """None for the heartbeat of a link."""
+    """None for a link heartbeat."""
     response: HttpResponse
     database: bytes = b""
-    """The database that came with a snapshot."""
+    """The database sent with a snapshot."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Parcel:
-    """A snapshot as it came. `Endpoints.unpack` reads it: in a thread, because it may be large."""
+    """An undecoded snapshot. It may be large, so call `Endpoints.unpack` in a thread."""
 
     body: bytes
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Attachment:
-    """A stream that another member has opened, to be written to for as long as it lasts."""
+    """A stream opened by a peer, to which this member writes messages until it closes."""
 
     kind: StreamKind
     receiver: int
     response: HttpResponse
-    """Its head."""
+    """The response's status and headers."""
 
 
 Answered = HttpResponse | Submission | Delivery | Parcel | Attachment
@@ -90,12 +90,12 @@ class Endpoints:
     __slots__ = ("local", "member")
 
     def __init__(self, member: Member, local: Local) -> None:
-        """Answer for a member."""
+        """Serve peer requests on behalf of `member`."""
         self.member = member
         self.local = local
 
     def handle(self, request: HttpRequest) -> Answered:
-        """Answer a request, or return the message for the member."""
+        """Return the response to a request, or the work to pass on to the member."""
         path = request.path
         if path.startswith(STREAM):
             return self._only("GET", request) or self._stream(request)
@@ -139,7 +139,7 @@ class Endpoints:
         return Parcel(request.body)
 
     def unpack(self, parcel: Parcel) -> HttpResponse | Delivery:
-        """Read a snapshot: the message for the member, or the refusal."""
+        """Decode a snapshot into a message for the member, or return an error response."""
         try:
             install = delivery.unpacked(parcel.body)
         except Malformed as error:
@@ -182,7 +182,7 @@ class Endpoints:
         body = json.dumps(listed, separators=(",", ":"), ensure_ascii=False)
         return HttpResponse(200, (responses.JSON, *self._headers()), f"{body}\n".encode())
 
-    # -- small things -------------------------------------------------------------------------
+    # -- helpers ------------------------------------------------------------------------------
 
     def _check(self, checks: tuple[Check, ...], caller: Caller) -> HttpResponse | None:
         refused = refusal(checks, caller)
@@ -196,7 +196,7 @@ class Endpoints:
 
 
 def read_members(body: bytes) -> tuple[ClusterMember, ...]:
-    """Read another member's response to `GET /members`; ValueError if it is something else."""
+    """Parse a peer's response to `GET /members`. Raises ValueError if it is invalid."""
     document = json.loads(body)
     if not isinstance(document, list):
         raise ValueError(f"a list of members was expected, not {body[:60]!r}")
@@ -216,4 +216,4 @@ def read_members(body: bytes) -> tuple[ClusterMember, ...]:
 
 
 described = cluster.described
-"""Its old place, for programs that import it."""
+"""An alias for programs that import `described` from its former location."""

@@ -1,19 +1,19 @@
-"""The handshake: with every request, members check that they belong to the same cluster.
+"""The handshake: on every request, members verify that they belong to the same cluster.
 
     X-Server-From            23c0dcfaee251701      the sender
-    X-Raft-To                541c5a6eabd4d647      the receiver that it expects (streams only)
-    X-Etcd-Cluster-ID        47dc6eb88d49713a      the cluster of the sender
-    X-Server-Version         3.4.23                its version
-    X-Min-Cluster-Version    3.0.0                 ... and the oldest that it understands
+    X-Raft-To                541c5a6eabd4d647      the intended receiver (streams only)
+    X-Etcd-Cluster-ID        47dc6eb88d49713a      the sender's cluster
+    X-Server-Version         3.4.23                the sender's version
+    X-Min-Cluster-Version    3.0.0                 the oldest version that it supports
     X-PeerURLs               http://127.0.0.1:24415
 
-A wrong address in one configuration file is enough to connect two clusters. Their logs have nothing
-in common, and a member would count a vote or an acknowledgement from the other cluster like one of
-its own. So the receiver checks each request first, and refuses by a status that says what is wrong.
-The checks are a table, in etcd's order.
+One wrong address in a configuration file is enough to connect two clusters. Their logs are
+unrelated, yet a member would count the other cluster's votes and acknowledgments as its own. The
+receiver therefore validates each request first, and rejects it with a status that identifies the
+problem. The checks are listed in a table, in the order in which etcd performs them.
 
-The refusal 410 says "you were removed", and is for good: the sender must stop. All others may be
-cured by time, so the sender tries again.
+Status 410 means "you have been removed". It is permanent, and the sender must stop. Any other
+rejection may be temporary, so the sender retries.
 
 Source: etcd 3.4 etcdserver/api/rafthttp/http.go, util.go.
 """
@@ -28,7 +28,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 MIN_CLUSTER_VERSION = "3.0.0"
 OLDEST = "2.0.0"
-"""The version of a member that does not name any."""
+"""The version assumed for a member that does not send one."""
 
 FROM = "X-Server-From"
 TO = "X-Raft-To"
@@ -39,7 +39,7 @@ PEER_URLS = "X-PeerURLs"
 
 
 def id_of(text: str) -> int | None:
-    """Read an id; None if it is none."""
+    """Parse a hexadecimal ID, or return None if it is invalid."""
     digits = text.lower()
     if not digits or len(digits) > 16 or any(one not in "0123456789abcdef" for one in digits):
         return None
@@ -48,14 +48,14 @@ def id_of(text: str) -> int | None:
 
 @fast_dataclass(frozen=True, slots=True)
 class Local:
-    """This member, as it introduces itself to other members."""
+    """This member's identity, as presented to its peers."""
 
     member_id: int
     cluster_id: int
     peer_urls: tuple[str, ...]
 
     def headers(self, receiver: int | None = None) -> dict[str, str]:
-        """The headers of every request; `receiver` for those that open a stream."""
+        """The headers of every request. Pass `receiver` when opening a stream."""
         said = {
             FROM: name_of(self.member_id),
             VERSION: SERVER_VERSION,
@@ -74,36 +74,36 @@ class Local:
 
     @property
     def stream_headers(self) -> dict[str, str]:
-        """The headers of a response that opens a stream. etcd needs the version in them."""
-        # It must be three numbers: at anything else, etcd panics.
+        """The headers of a response that opens a stream. etcd requires the version header."""
+        # The version must have three components, or etcd panics.
         return {**self.answer_headers, VERSION: SERVER_VERSION}
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Refusal:
-    """An answer that says no."""
+    """The status and reason with which a request is rejected."""
 
     status: int
     reason: str
 
     @property
     def body(self) -> bytes:
-        """The text, as Go's http.Error writes it."""
+        """The response body, formatted as by Go's http.Error."""
         return f"{self.reason}\n".encode()
 
 
-# --- what is checked ------------------------------------------------------------------------------
+# --- the checks -----------------------------------------------------------------------------------
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Caller:
-    """The sender of a request, and what it is checked against."""
+    """The sender of a request, and the local state that it is checked against."""
 
     headers: Mapping[str, str]
-    """By lower-case name."""
+    """The request headers, keyed by lowercase name."""
     local: Local
     sender: int | None = None
-    """The id in the path of a stream's request; None if that is no id."""
+    """The member ID in a stream request's path, or None if it is invalid."""
     members: Collection[int] = ()
     removed: Collection[int] = ()
 
@@ -113,11 +113,11 @@ class Caller:
 
 
 Check = tuple[Callable[[Caller], bool], Refusal]
-"""Whether the caller is refused, and by what."""
+"""A predicate that is true if the caller must be rejected, and the rejection to send."""
 
 
 def speaks_another_version(caller: Caller) -> bool:
-    """Whether one of the two is too old for the other."""
+    """Whether either member's version is too old for the other."""
     theirs = release(caller.said(VERSION, OLDEST))
     their_oldest = release(caller.said(MIN_VERSION, OLDEST))
     too_old = theirs is None or theirs < release_of_ours(MIN_CLUSTER_VERSION)
@@ -125,12 +125,12 @@ def speaks_another_version(caller: Caller) -> bool:
 
 
 def is_of_another_cluster(caller: Caller) -> bool:
-    """Whether it names another cluster than ours."""
+    """Whether the caller's cluster ID differs from ours."""
     return caller.said(CLUSTER) != name_of(caller.local.cluster_id)
 
 
 def means_another_member(caller: Caller) -> bool:
-    """Whether it expects another member here."""
+    """Whether the request is addressed to a different member."""
     return caller.said(TO) != name_of(caller.local.member_id)
 
 
@@ -138,7 +138,7 @@ REQUEST_CHECKS: tuple[Check, ...] = (
     (speaks_another_version, Refusal(412, "incompatible version")),
     (is_of_another_cluster, Refusal(412, "cluster ID mismatch")),
 )
-"""For every request that carries a message."""
+"""The checks for every request that carries a message."""
 
 STREAM_CHECKS: tuple[Check, ...] = (
     *REQUEST_CHECKS,
@@ -147,11 +147,11 @@ STREAM_CHECKS: tuple[Check, ...] = (
     (lambda caller: caller.sender not in caller.members, Refusal(404, "error sender not found")),
     (means_another_member, Refusal(412, "to field mismatch")),
 )
-"""For a request that opens a stream, too."""
+"""The checks for a request that opens a stream."""
 
 
 def refusal(checks: tuple[Check, ...], caller: Caller) -> Refusal | None:
-    """The first refusal that applies; None if the caller may go on."""
+    """The first rejection that applies, or None if all checks pass."""
     for applies, said in checks:
         if applies(caller):
             return said
@@ -159,7 +159,7 @@ def refusal(checks: tuple[Check, ...], caller: Caller) -> Refusal | None:
 
 
 def introduced(caller: Caller) -> ClusterMember | None:
-    """The calling member with its address; None if it names neither, or is refused."""
+    """The caller's ID and peer URLs, or None if either is missing or the caller is rejected."""
     member_id, peer_urls = id_of(caller.said(FROM)), caller.said(PEER_URLS)
     if member_id is None or not peer_urls or refusal(REQUEST_CHECKS, caller):
         return None
@@ -167,7 +167,7 @@ def introduced(caller: Caller) -> ClusterMember | None:
 
 
 def release_of_ours(version: str) -> tuple[int, int]:
-    """Read one that we wrote."""
+    """Parse one of our own version constants."""
     found = release(version)
     assert found is not None, f"{version!r} is no version"
     return found

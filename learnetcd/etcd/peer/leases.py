@@ -1,13 +1,13 @@
-"""Leases: what a follower asks the leader, because only the leader knows how long leases live.
+"""Leases: requests that a follower forwards to the leader, because only it tracks lease expiry.
 
     POST /leases             LeaseKeepAliveRequest     200, LeaseKeepAliveResponse
     POST /leases/internal    LeaseInternalRequest      200, LeaseInternalResponse
 
-    404    there is no such lease: the client has lost it
-    400    ask another member: this one does not lead
-    408    ask again: this one has not caught up yet
+    404    the lease does not exist: the client has lost it
+    400    this member is not the leader: try another
+    408    this member has not caught up yet: retry
 
-The headers of these answers are empty: the member that the client has asked fills them.
+The `ResponseHeader` in these responses is empty. The member that the client contacted fills it in.
 
 Source: etcd 3.4 lease/leasehttp/http.go.
 """
@@ -35,23 +35,23 @@ RENEWAL, QUESTION = "/leases", "/leases/internal"
 PATHS = (RENEWAL, QUESTION)
 PROTOBUF = ("Content-Type", "application/protobuf")
 TIMEOUT_MS = 1000
-"""How long this member may take until it has applied what the follower may know."""
+"""How long this member may take to apply the entries that the follower may already have seen."""
 
 Question = LeaseKeepAliveRequest | LeaseTimeToLiveRequest
 Told = LeaseKeepAliveResponse | LeaseTimeToLiveResponse
 
-# --- asking -------------------------------------------------------------------------------------
+# --- on the follower ----------------------------------------------------------------------------
 
 
 def written(question: Question) -> tuple[str, bytes]:
-    """The path and the body of a question to the leader."""
+    """The path and body of a request to the leader."""
     if isinstance(question, LeaseKeepAliveRequest):
         return RENEWAL, question.encode()
     return QUESTION, LeaseInternalRequest(question).encode()
 
 
 def told_by(response: HttpResponse, question: Question) -> Told | None:
-    """What the leader says; None if another member must be asked, or this one again."""
+    """Decode the leader's response. None means that the request must be retried."""
     is_renewal = isinstance(question, LeaseKeepAliveRequest)
     if response.status == 404:
         if is_renewal:
@@ -67,11 +67,11 @@ def told_by(response: HttpResponse, question: Question) -> Told | None:
         return None
 
 
-# --- answering ----------------------------------------------------------------------------------
+# --- on the leader ------------------------------------------------------------------------------
 
 
 def submission(request: HttpRequest) -> HttpResponse | Submission:
-    """What another member asks this one; a refusal if it can't be read."""
+    """Turn a peer's request into a submission, or into an error response if it is malformed."""
     question: Question | None
     try:
         if request.path == RENEWAL:
@@ -86,14 +86,14 @@ def submission(request: HttpRequest) -> HttpResponse | Submission:
 
 
 def respond(answer: Answer) -> HttpResponse:
-    """Pass on what this member says."""
+    """Convert this member's result to an HTTP response."""
     if not isinstance(answer, V3Answer):
         return responses.refusal(408, "etcdserver: request timed out")
     match answer.response:
         case None:
             return responses.refusal(400, "not a primary lessor")
         case LeaseKeepAliveResponse(TTL=ttl) as told if ttl > 0:
-            # etcd needs a header here, and fills in what is 0.
+            # etcd requires a header here, and fills in any fields that are 0.
             body = replace(told, header=ResponseHeader()).encode()
         case LeaseTimeToLiveResponse(TTL=ttl) as told if ttl >= 0:
             body = LeaseInternalResponse(replace(told, header=ResponseHeader())).encode()

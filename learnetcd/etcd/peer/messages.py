@@ -1,19 +1,19 @@
-"""Messages: from Raft's messages to etcd's one wide form, and back.
+"""Messages: conversions between our Raft messages and etcd's single `Message` type.
 
-    learnetcd.core.raft                         etcd's Message
+    learnetcd.core.raft                    etcd's Message
     RequestVote(3, 1, term=2, 7, 1)        VOTE       from 3 to 1, term 2, index 7, logTerm 1
     RequestVoteReply(..., granted=False)   VOTE_RESP  reject
-    AppendEntries(...)                     APP        index and logTerm of the entry before, entries
-    ForwardRead(2, 1, 0, context=77)       READ_INDEX one entry, whose data are the eight bytes 77
+    AppendEntries(...)                     APP        the previous index and logTerm, entries
+    ForwardRead(2, 1, 0, context=77)       READ_INDEX one entry, whose data is 77 as eight bytes
 
-In etcd's form every message has every field, and a field has a different meaning in each type. The
-`index` of an APP is the entry before, that of an APP_RESP the last one that matches, that of a VOTE
-the end of the candidate's log. This page is the dictionary.
+In etcd, every message has every field, and a field's meaning depends on the message type. For
+example, `index` is the previous entry in an APP, the last matching entry in an APP_RESP, and the
+candidate's last entry in a VOTE. This module translates between the two representations.
 
-Three fields have a meaning that only our members know. The round of a heartbeat travels as its
-`context`, which etcd's followers echo unread. The context of a read is a number here and eight
-bytes there. And the hint of a refused append has its term in `logTerm`, as in etcd 3.5; 3.4 ignores
-it.
+Three fields have a meaning that is specific to learnetcd. A heartbeat's round is sent as its
+`context`, which etcd's followers echo without interpreting it. A read's context is a number for us,
+but eight opaque bytes for etcd. Finally, a rejected AppendEntries carries its hint's term in
+`logTerm`, as in etcd 3.5; etcd 3.4 ignores it.
 
 Source: etcd 3.4 raft/raft.go, raft/raftpb.
 """
@@ -49,21 +49,21 @@ from learnetcd.core.wire.raftpb import MessageType
 from learnetcd.etcd.disk.mapping import from_entry, from_snapshot, to_entry, to_snapshot
 
 CAMPAIGN_TRANSFER = b"CampaignTransfer"
-"""The context of a vote request that the old leader asked for."""
+"""The context of a vote request that is part of a leadership transfer."""
 
 NUMBER_BYTES = 8
 
 
 def encode(message: Message) -> bytes:
-    """Write a message as etcd does."""
+    """Encode a message as etcd does."""
     return to_wire(message).encode()
 
 
 def decode(data: bytes) -> Message | None:
-    """Read a message; None for a link's heartbeat, `Malformed` for what no member should send."""
+    """Decode a message, or return None for a link heartbeat. Raises `Malformed` if invalid."""
     try:
         return from_wire(raftpb.Message.decode(data))
-    except SavedStoreRefused as trouble:  # the snapshot in it
+    except SavedStoreRefused as trouble:  # the message's snapshot is invalid
         raise malformed(str(trouble)) from None
 
 
@@ -71,7 +71,7 @@ def decode(data: bytes) -> Message | None:
 
 
 def to_wire(message: Message) -> raftpb.Message:
-    """As etcd writes it."""
+    """Convert a message to etcd's form."""
     plain = raftpb.Message(to=message.receiver, from_=message.sender, term=message.term)
     match message:
         case RequestVote() | RequestPreVote():
@@ -120,7 +120,7 @@ def to_wire(message: Message) -> raftpb.Message:
             entries = tuple(to_entry(Entry(0, 0, payload)) for payload in message.payloads)
             return replace(plain, type=MessageType.PROP, entries=entries)
         case ForwardTransfer():
-            # etcd 3.4 raft/raft.go, stepLeader: "from" names the member that shall lead.
+            # etcd 3.4 raft/raft.go, stepLeader: "from" holds the target of the transfer.
             return replace(plain, type=MessageType.TRANSFER_LEADER, from_=message.target)
         case ForwardRead():
             return replace(plain, type=MessageType.READ_INDEX, entries=question(message.context))
@@ -132,12 +132,12 @@ def to_wire(message: Message) -> raftpb.Message:
 
 
 def to_number(number: int) -> bytes:
-    """Write a number in the eight bytes that etcd has for it, the highest first."""
+    """Encode a number as eight big-endian bytes."""
     return number.to_bytes(NUMBER_BYTES, "big")
 
 
 def question(context: int) -> tuple[raftpb.Entry, ...]:
-    """How etcd names a read: as an entry that is in no log."""
+    """Wrap a read's context as etcd does, in an entry that is never added to a log."""
     return (raftpb.Entry(data=to_number(context)),)
 
 
@@ -145,7 +145,7 @@ def question(context: int) -> tuple[raftpb.Entry, ...]:
 
 
 def from_wire(message: raftpb.Message) -> Message | None:
-    """As Raft knows it; None for a link's heartbeat, which only says that the link is alive."""
+    """Convert a message from etcd's form. None for a link heartbeat, which is only a keepalive."""
     sender, receiver, term = message.from_, message.to, message.term
     match message.type:
         case MessageType.VOTE:
@@ -197,7 +197,7 @@ def from_wire(message: raftpb.Message) -> Message | None:
 
 
 def append_from(message: raftpb.Message) -> AppendEntries:
-    """Read an append; its entries must follow the previous one, without gaps."""
+    """Convert AppendEntries, checking that its entries follow the previous index without gaps."""
     entries = tuple(map(from_entry, message.entries))
     for place, entry in enumerate(entries, message.index + 1):
         if entry.index != place:
@@ -207,22 +207,22 @@ def append_from(message: raftpb.Message) -> AppendEntries:
 
 
 def payloads_of(message: raftpb.Message) -> tuple[bytes | ConfigChange, ...]:
-    """What a forwarded proposal proposes: entries without a place yet."""
+    """The payloads of a forwarded proposal, whose entries have no index yet."""
     return tuple(from_entry(entry).payload for entry in message.entries)
 
 
 def context_of(message: raftpb.Message) -> int:
-    """Which read a question or an answer is about."""
+    """The context that identifies the read in a read index request or response."""
     if len(message.entries) != 1:
         raise malformed(f"a read has one entry, not {len(message.entries)}")
     return from_number(message.entries[0].data)
 
 
 def from_number(data: bytes | None) -> int:
-    """Read a number in eight bytes; 0 if these are none. etcd never uses 0 itself."""
+    """Decode an eight-byte number. Any other input gives 0, which etcd never uses itself."""
     return int.from_bytes(data, "big") if data and len(data) == NUMBER_BYTES else 0
 
 
 def malformed(reason: str) -> Malformed:
-    """Say what is wrong with a message whose bytes are in order."""
+    """Create the error for a message that is valid protobuf but has invalid contents."""
     return Malformed("Message", 0, reason)

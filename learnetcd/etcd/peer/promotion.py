@@ -1,12 +1,12 @@
-"""Promotion: a follower asks the leader to let a learner vote.
+"""Promotion: a follower asks the leader to promote a learner to a voting member.
 
-    POST /members/promote/1234      200, the members
-                                    412, it has too little of the log, or is no learner
+    POST /members/promote/1234      200, with the member list
+                                    412, if the member has not caught up or is not a learner
 
-Only the leader knows how much of the log a learner has.
+The request goes to the leader because only the leader tracks a learner's replication progress.
 
-Source: etcd 3.4 etcdserver/api/etcdhttp/peer.go (peerMemberPromoteHandler), etcdserver/
-cluster_util.go (promoteMemberHTTP).
+Source: etcd 3.4 etcdserver/api/etcdhttp/peer.go (peerMemberPromoteHandler),
+etcdserver/cluster_util.go (promoteMemberHTTP).
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ PREFIX = "/members/promote/"
 def submission(
     member: Member, path: str, members: Callable[[], HttpResponse]
 ) -> HttpResponse | Submission:
-    """What another member asks this one; a refusal if it can't be. `members` makes the answer."""
+    """Turn a peer's request into a submission, or reject it. `members` builds the response."""
     digits = path.removeprefix(PREFIX)
     if not re.fullmatch("[0-9]{1,20}", digits):
         return responses.refusal(404, f"member {digits} not found in cluster")
@@ -49,12 +49,12 @@ def submission(
 
 
 def promotion_of(learner_id: int) -> MembershipRequest:
-    """Ask the cluster to let a learner vote."""
+    """Create the membership request that promotes a learner."""
     return change_of(ChangeKind.ADD_VOTER, ClusterMember(learner_id), is_promotion=True)
 
 
 def respond(members: Callable[[], HttpResponse], answer: Answer) -> HttpResponse:
-    """Say what became of it."""
+    """Convert the outcome of a promotion to an HTTP response."""
     if answer.outcome is Outcome.DONE:
         return members()
     why = "" if answer.error is None else answer.error.cause
@@ -63,7 +63,7 @@ def respond(members: Callable[[], HttpResponse], answer: Answer) -> HttpResponse
 
 
 def refusal_in(response: HttpResponse) -> Status | None:
-    """Why the leader refuses; None if it is done."""
+    """The error in the leader's response, or None if the promotion succeeded."""
     if response.status == 200:
         return None
     said = response.body.decode(errors="replace")

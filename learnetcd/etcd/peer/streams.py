@@ -1,28 +1,28 @@
-"""Streams: many messages in one endless response.
+"""Streams: many messages in one long-lived HTTP response.
 
-**The message stream** is a row of lengths and messages. A link that has nothing to say sends a
-heartbeat of its own now and then, with no sender and no receiver:
+**The message stream** is a sequence of length-prefixed messages. To keep an idle connection alive,
+it periodically carries a *link heartbeat*, which has no sender and no receiver:
 
     00 00 00 00 00 00 00 1e   08 08 10 00 18 00 ...      30 bytes of Message follow
     00 00 00 00 00 00 00 2e   08 04 10 c7 ac d3 ...
 
-**The append stream** leaves out what both ends know already. A busy leader sends one append after
-the other, and each begins where the last one ended. So a frame begins with a type byte:
+**The append stream** omits what both ends already know. A busy leader sends one AppendEntries after
+another, each starting where the last one ended. Every frame begins with a type byte:
 
-    00                                                   the link's heartbeat
-    02   length, Message                                 an append, in full
-    01   count, count x (length, Entry), commit index    an append that goes on from the last one
+    00                                                   a link heartbeat
+    02   length, Message                                 a full AppendEntries
+    01   count, count x (length, Entry), commit index    a continuation of the previous one
 
-Both ends keep where the last append ended, as (term, index). An append of the short kind is from
-the same leader, its previous entry is that one, and its entries count up from there. A new commit
-index alone takes 17 bytes. All numbers are eight bytes, the highest first.
+Both ends remember the (term, index) at which the last AppendEntries ended. A continuation frame
+implicitly comes from the same leader, has that entry as its previous entry, and numbers its entries
+from there. Sending only a new commit index takes 17 bytes. All numbers are eight bytes, big-endian.
 
-HTTP delivers a stream in chunks of any size. So a decoder takes the bytes that came, and returns
-the messages that are complete by then.
+HTTP delivers a stream in chunks of arbitrary size, so a decoder buffers the bytes that it receives
+and returns each message once it is complete.
 
 Source: etcd 3.4 etcdserver/api/rafthttp/message_codec.go, msgappv2_codec.go.
 
-Left out: version 1 of the append stream, which etcd 2.0 spoke.
+Left out: version 1 of the append stream, which etcd 2.0 used.
 """
 
 from __future__ import annotations
@@ -40,48 +40,48 @@ from learnetcd.etcd.peer.messages import NUMBER_BYTES, to_number
 from learnetcd.fast_dataclass import fast_dataclass
 
 MOST_BYTES = 512 * 1024 * 1024
-"""A frame that claims to be longer is none. (etcd's limit.)"""
+"""The maximum frame length, as in etcd. Longer frames are rejected."""
 
 LINK_HEARTBEAT = raftpb.Message(type=MessageType.HEARTBEAT).encode()
 
 
 class StreamKind(Enum):
-    """The two kinds of stream, by their names in the path of the request."""
+    """The two kinds of stream, named as in the request path."""
 
     MESSAGE = "message"
     APPEND = "msgapp"
 
 
 def framed(data: bytes) -> bytes:
-    """Put its length before it."""
+    """Prefix data with its length."""
     return to_number(len(data)) + data
 
 
 class Incoming:
-    """What came in and was not read yet."""
+    """A buffer of bytes that have been received but not yet decoded."""
 
     __slots__ = ("_at", "_data")
 
     def __init__(self) -> None:
-        """Nothing came."""
+        """Create an empty buffer."""
         self._data = b""
         self._at = 0
 
     def feed(self, data: bytes) -> None:
-        """More came."""
+        """Append received bytes."""
         self._data = self._data[self._at :] + data
         self._at = 0
 
     def mark(self) -> int:
-        """Where we are, to come back to if what follows is not complete."""
+        """The current position, to rewind to if the next frame is incomplete."""
         return self._at
 
     def back_to(self, mark: int) -> None:
-        """Come back."""
+        """Rewind to a position returned by `mark`."""
         self._at = mark
 
     def take(self, count: int) -> bytes:
-        """Take so many bytes; `Incomplete` if they did not come yet."""
+        """Consume `count` bytes, or raise `Incomplete` if they have not all arrived."""
         end = self._at + count
         if end > len(self._data):
             raise Incomplete
@@ -89,11 +89,11 @@ class Incoming:
         return taken
 
     def take_number(self) -> int:
-        """Take a number."""
+        """Consume an eight-byte number."""
         return int.from_bytes(self.take(NUMBER_BYTES), "big")
 
     def take_framed(self) -> bytes:
-        """Take what has its length before it."""
+        """Consume a length-prefixed value."""
         length = self.take_number()
         if length > MOST_BYTES:
             raise messages.malformed(f"it claims to be {length} bytes long")
@@ -105,14 +105,14 @@ class Incomplete(Exception):
 
 
 class Decoder(ABC):
-    """Reads one stream, for as long as its connection lasts."""
+    """Decodes one stream for the lifetime of its connection."""
 
     def __init__(self) -> None:
-        """Begin with a new connection."""
+        """Create a decoder for a new connection."""
         self._incoming = Incoming()
 
     def feed(self, data: bytes) -> Iterator[Message | None]:
-        """Take bytes, give the messages complete by now; None for each heartbeat of the link."""
+        """Add bytes and yield each complete message, or None for a link heartbeat."""
         incoming = self._incoming
         incoming.feed(data)
         while True:
@@ -126,24 +126,24 @@ class Decoder(ABC):
 
     @abstractmethod
     def _next(self) -> Message | None:
-        """Read the next message; `Incomplete` if it did not come whole yet."""
+        """Decode the next message, or raise `Incomplete` if it has not fully arrived."""
 
 
 # --- the message stream ---------------------------------------------------------------------------
 
 
 class MessageEncoder:
-    """Writes a message stream."""
+    """Encodes a message stream."""
 
     heartbeat = framed(LINK_HEARTBEAT)
 
     def encode(self, message: Message) -> bytes:
-        """Write a message."""
+        """Encode a message as one frame."""
         return framed(messages.encode(message))
 
 
 class MessageDecoder(Decoder):
-    """Reads a message stream."""
+    """Decodes a message stream."""
 
     def _next(self) -> Message | None:
         return messages.decode(self._incoming.take_framed())
@@ -162,19 +162,19 @@ class AppendFrame(IntEnum):
 
 @fast_dataclass(frozen=True, slots=True)
 class End:
-    """Where the last append of a stream ended."""
+    """The term and index at which a stream's last AppendEntries ended."""
 
     term: int = 0
     index: int = 0
 
     @classmethod
     def of(cls, append: AppendEntries) -> End:
-        """Where an append ends."""
+        """The end of `append`."""
         return cls(append.term, append.previous_index + len(append.entries))
 
     def is_continued_by(self, append: AppendEntries) -> bool:
-        """Whether the short kind can say this append."""
-        # An append of an older term's entries has another previous term: it can't.
+        """Whether `append` can be encoded as a continuation frame."""
+        # Not if the previous entry is from an earlier term, which the frame cannot express.
         return (self.term, self.term, self.index) == (
             append.term,
             append.previous_term,
@@ -183,16 +183,16 @@ class End:
 
 
 class AppendEncoder:
-    """Writes an append stream."""
+    """Encodes an append stream."""
 
     heartbeat = bytes([AppendFrame.LINK_HEARTBEAT])
 
     def __init__(self) -> None:
-        """Begin with a new connection."""
+        """Create an encoder for a new connection."""
         self._end = End()
 
     def encode(self, append: AppendEntries) -> bytes:
-        """Write an append, the short way if it goes on from the last one."""
+        """Encode AppendEntries, as a continuation frame if possible."""
         continued = self._end.is_continued_by(append)
         self._end = End.of(append)
         if not continued:
@@ -203,10 +203,10 @@ class AppendEncoder:
 
 
 class AppendDecoder(Decoder):
-    """Reads an append stream."""
+    """Decodes an append stream."""
 
     def __init__(self, sender: int, receiver: int) -> None:
-        """Begin with a new connection: an append of the short kind names neither end."""
+        """Create a decoder for a new connection. Continuation frames omit these two IDs."""
         super().__init__()
         self._sender = sender
         self._receiver = receiver
