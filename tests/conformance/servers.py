@@ -6,7 +6,7 @@ from typing import Any
 from tests.conformance.clusters import wait_until_a_change_is_applied
 from tests.conformance.exchange import Closed, Connection, Response, TooSlow
 from tests.conformance.normalise import named_addresses
-from tests.processes import Process, free_ports
+from tests.processes import OPENER, TIMEOUT_S, Process, free_ports
 
 END_OF_BODY_S = 0.15
 """How long to listen for more than was waited for."""
@@ -69,7 +69,17 @@ class SocketServer:
         is_change = method != "GET" and target.startswith("/v2/members")
         if is_change and response.status < 300 and self.size > 1:
             wait_until_a_change_is_applied([one.url for one in self.members[: self.size]])
+        if is_change and response.status == 409:
+            self._wait_for_raft()
         return response
+
+    def _wait_for_raft(self) -> None:
+        """Wait until Raft knows that a rejected membership change has been applied.
+
+        etcd responds a moment earlier, and ignores another change in that moment. A linearizable
+        read passes through Raft without adding an entry.
+        """
+        OPENER.open(f"{self.process.url}/v3/kv/range", b'{"key": "AA=="}', TIMEOUT_S).close()
 
     def close(self) -> None:
         if self._connection is not None:
