@@ -35,12 +35,12 @@ def test_http_2_is_for_clients_that_know_nothing_else(known, chosen):
 
 @pytest.mark.parametrize("half", [1, 5, 60, 200])
 def test_half_a_handshake_is_given_up_and_harms_nobody(half: int, monkeypatch):
-    monkeypatch.setattr("learnetcd.server.secure.tls.HANDSHAKE_S", 0.2)
-
     async def test(server: Running) -> None:
-        async with await server.connect() as plain:
-            await plain.send_all(hello()[:half])
-            with trio.fail_after(TIMEOUT_S):
+        # Only this connection gets the short limit; the well-behaved client may be slow.
+        with monkeypatch.context() as patch, trio.fail_after(TIMEOUT_S):
+            patch.setattr("learnetcd.server.secure.tls.HANDSHAKE_S", 0.2)
+            async with await server.connect() as plain:
+                await plain.send_all(hello()[:half])
                 while await plain.receive_some():
                     pass
 
