@@ -1,40 +1,66 @@
-# `make tui` and `make test` are all that a fresh machine with Python 3.11 or newer needs.
-# Another Python: `PYTHON=python3.12 make test`. It gets a virtual environment of its own.
+# `make tui`, `make lab` and `make test` need only Python 3.11 or newer.
+# To use another Python, in a virtual environment of its own: `PYTHON=python3.12 make test`.
 
 PYTHON ?= python3
 VENV = $(if $(filter python3,$(PYTHON)),.venv,.venv-$(notdir $(PYTHON)))
 BIN = $(VENV)/bin
 
-# uv is faster than pip; it is used where it is there, and never needed.
+# uv is faster than pip, and is used if it is installed. CI sets CONSTRAINTS to pin every version.
 UV := $(shell command -v uv 2>/dev/null)
-INSTALL = $(if $(UV),$(UV) pip install --quiet --python $(BIN)/python,$(BIN)/python -m pip install --quiet)
+PINNED = $(if $(CONSTRAINTS),--constraint $(CONSTRAINTS))
+INSTALL = $(if $(UV),$(UV) pip install --python $(BIN)/python,$(BIN)/python -m pip install) --quiet $(PINNED)
 
-# Three files of tests at a time, even on two cores, for some of them mostly wait. ARGS='-n 0' runs
-# one after the other in one process, as a debugger wants it.
-SIDE_BY_SIDE = -n 3 --dist loadfile --no-loadscope-reorder
+# Tests start many processes. Without cached bytecode, each would compile the source again.
+unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help tui test lint types spelling units tests tmux lab-test oracle etcd determinism fast fast-test wheel format hooks clean picture
+# More workers than cores, because many tests wait for processes. For a debugger: ARGS='-n 0'.
+PYTEST = $(BIN)/python -m pytest -n 3 --dist loadfile --no-loadscope-reorder
+
+# $(call require,PROGRAM,DEBIAN PACKAGE)
+require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is not installed.\
+ On Debian: apt-get install $(2)"; exit 1; }
+
+.PHONY: help tui lab units test test-all tests quick-tests slow-tests lint types spelling javascript
+.PHONY: lab-test oracle determinism fast fast-test wheel long format picture hooks constraints clean
 .NOTPARALLEL:
 
 help:
 	@echo "make tui          open a cluster in the terminal (ARGS='--scene NAME' is passed on)"
-	@echo "make test         check everything: style, types, spelling, tests"
-	@echo "make units        the tests without processes and sockets, in a minute"
-	@echo "make tests        the tests alone (ARGS='tests/FILE.py -k WORD' is passed on)"
-	@echo "make format       put the code into the one format"
-	@echo "make lab-test     press buttons in a real JupyterLab and in web pages (needs chromium and npm)"
-	@echo "make oracle       do etcd's own programs agree with us? (needs etcd 3.4)"
-	@echo "make determinism  do recordings replay byte for byte? (PYTHON=python3.13: on that Python)"
-	@echo "make fast         compile the core, in minutes: it runs two to four times as fast (needs a C compiler)"
-	@echo "make fast-test    does the compiled core do the same as the plain source?"
+	@echo "make lab          open chapter 1 of the course in JupyterLab"
+	@echo "make fast         compile the core, which then runs two to four times as fast (needs a C compiler)"
+	@echo
+	@echo "make units        run the tests that use no process or socket"
+	@echo "make test         check style, types and spelling, and run all but the slow tests"
+	@echo "make test-all     the same, with the slow tests (needs tmux)"
+	@echo "make tests        run selected tests: ARGS='tests/FILE.py -k WORD'"
+	@echo "make oracle       compare with etcd's own programs (needs etcd 3.4, zsh, fish and npm)"
+	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium and npm)"
+	@echo "make javascript   lint and type-check the JavaScript modules (needs npm)"
+	@echo "make determinism  check that recordings replay byte for byte (PYTHON=python3.13 to choose)"
+	@echo "make fast-test    check that the compiled core behaves like the plain source"
 	@echo "make wheel        build the wheel, and try it in a fresh environment"
-	@echo "make hooks        let git run the quick checks before each commit"
-	@echo "make clean        remove everything that make made"
+	@echo "make long         run the long searches for bugs, for about an hour"
+	@echo
+	@echo "make format       format the code"
+	@echo "make hooks        run the quick checks before each commit"
+	@echo "make constraints  pin the newest versions of all dependencies for CI"
+	@echo "make clean        remove everything that make created"
 
 tui: $(VENV)/installed
 	@$(BIN)/learnetcd tui $(ARGS)
 
-test: lint types spelling tests
+lab: $(VENV)/installed-lab
+	@$(BIN)/learnetcd lab $(ARGS)
+
+fast: $(VENV)/installed
+	$(INSTALL) -e '.[fast]'
+	$(BIN)/python packaging/compile.py
+
+# --- checks; tests/tiers.py defines the tiers ---
+
+test: lint types spelling quick-tests
+
+test-all: test slow-tests
 
 lint: $(VENV)/installed-dev
 	$(BIN)/ruff check
@@ -46,53 +72,50 @@ types: $(VENV)/installed-dev
 spelling: $(VENV)/installed-dev
 	$(BIN)/codespell
 
-# What they are stands in tests/conftest.py.
+javascript:
+	$(call require,npm,npm)
+	npm ci --no-audit --no-fund
+	npm run check
+
 units: $(VENV)/installed-dev
-	$(BIN)/python -m pytest --units -n 2 --dist loadfile --no-loadscope-reorder $(ARGS)
+	$(PYTEST) --tier units -n 2 $(ARGS)
 
-tests: $(VENV)/installed-dev tmux
-	$(BIN)/python -m pytest $(SIDE_BY_SIDE) $(ARGS)
+quick-tests: $(VENV)/installed-dev
+	$(PYTEST) --tier quick $(ARGS)
 
-tmux:
-	@command -v tmux >/dev/null || { echo "One test plays in a real terminal through tmux, which\
-	 is not here: install it (apt-get install tmux, or brew install tmux) and try again."; exit 1; }
+slow-tests: $(VENV)/installed-dev
+	$(call require,tmux,tmux)
+	$(PYTEST) --tier slow $(ARGS)
 
-# Not a part of `make test`, which a fresh machine passes; nor is the next one.
+tests: $(VENV)/installed-dev
+	$(PYTEST) $(ARGS)
+
 lab-test: $(VENV)/installed-dev
-	$(BIN)/python -m pytest tests/lab $(ARGS)
+	$(call require,npm,npm)
+	$(PYTEST) -n 0 tests/lab $(ARGS)
 
-# These tests wait three quarters of their time, for clocks and for each other's members.
-oracle: etcd $(VENV)/installed-dev
-	$(BIN)/python -m pytest tests/oracle -n 5 --dist loadfile $(ARGS)
+# Later versions of etcd write other bytes. These tests spend three quarters of their time waiting.
+oracle: $(VENV)/installed-dev
+	$(call require,etcd,etcd-server)
+	$(call require,etcdctl,etcd-client)
+	$(call require,tmux,tmux)
+	$(call require,zsh,zsh)
+	$(call require,fish,fish)
+	$(call require,npm,npm)
+	@etcd --version | grep -q '^etcd Version: 3\.4\.' || { echo "make oracle needs etcd 3.4, as in\
+	 Debian 12, but found: $$(etcd --version | head -1)"; exit 1; }
+	$(PYTEST) -n 5 tests/oracle $(ARGS)
 
-# 3.4, for later ones write other bytes.
-etcd:
-	@etcd --version 2>/dev/null | grep -q '^etcd Version: 3\.4\.' && command -v etcdctl >/dev/null || {\
-	 echo "make oracle asks the programs etcd and etcdctl, version 3.4, which are not here: install\
-	 them (on Debian 12: apt-get install etcd-server etcd-client) and try again."; exit 1; }
-	@command -v zsh >/dev/null && command -v fish >/dev/null || { echo "make oracle presses Tab in zsh\
-	 and fish, which are not here: install them (apt-get install zsh fish) and try again."; exit 1; }
-	@command -v node >/dev/null && command -v npm >/dev/null || { echo "make oracle runs a client of etcd\
-	 by node and npm, which are not here: install them (apt-get install nodejs npm) and try again."; exit 1; }
-
-# Into the environment of this checkout; another Python gets its own.
-fast: $(VENV)/installed
-	$(INSTALL) -e '.[fast]'
-	$(BIN)/python packaging/compile.py
-
-# Unit tests, scenes, recorded runs, and recorded answers of etcd, on the compiled core. Those with the
-# mark `plain` are left out: each says why.
+# Tests marked `plain` replace a part of the core, so they cannot run on the compiled one.
 fast-test: $(VENV)/installed-dev fast
-	LEARNETCD_COMPILED=1 $(BIN)/python -m pytest $(SIDE_BY_SIDE) $(addprefix tests/,core etcd paper\
-	 scenarios session simulator determinism conformance verification/test_model_checker.py\
-	 verification/test_swarm.py) $(ARGS)
+	LEARNETCD_COMPILED=1 $(PYTEST) $(addprefix tests/,core etcd paper scenarios session simulator\
+	 determinism conformance verification/test_model_checker.py verification/test_swarm.py) $(ARGS)
 
-# Another Python needs few packages for this.
 determinism: $(VENV)/installed
 	$(INSTALL) pytest hypothesis
 	$(BIN)/python -m pytest -q tests/determinism
 
-# What is in the wheel must be what is in the folders (scenes and style sheets too), and must start.
+# The wheel must contain every file of the packages, scenes and style sheets included.
 wheel:
 	rm -rf build/wheel
 	$(PYTHON) -m venv build/wheel/venv
@@ -102,31 +125,54 @@ wheel:
 	git ls-files learnetcd tui/learnetcd_tui lessons/learnetcd_lessons book/learnetcd_book \
 		lectures/learnetcd_lectures | sed -E 's#^(tui|lessons|book|lectures)/##' | LC_ALL=C sort > build/wheel/expected
 	diff build/wheel/expected build/wheel/packed
-	build/wheel/venv/bin/python -m pip install --quiet build/wheel/*.whl
+	build/wheel/venv/bin/python -m pip install --quiet $(PINNED) build/wheel/*.whl
 	cd build/wheel && venv/bin/learnetcd --version && venv/bin/python -c "import learnetcd_tui, learnetcd_lessons.authoring.lint, learnetcd_book.command, learnetcd_lectures.command"
+
+# The tests include a short, seeded run of each search. In development mode, frozen dataclasses
+# reject assignments (learnetcd/fast_dataclass.py).
+long: $(VENV)/installed-dev
+	PYTHONDEVMODE=1 $(PYTEST) --tier units
+	$(BIN)/learnetcd check swarm --minutes 10
+	$(BIN)/learnetcd check model --broken all
+	$(BIN)/learnetcd check crashes
+	$(BIN)/learnetcd check cluster --minutes 10
+	$(BIN)/learnetcd check mutants
+	LEARNETCD_FUZZ_EXAMPLES=100000 $(PYTEST) tests/server/test_bad_input.py
+
+# --- maintenance ---
 
 format: $(VENV)/installed-dev
 	$(BIN)/ruff check --fix
 	$(BIN)/ruff format
 
-# The picture of the README, taken anew when the screen looks different.
+# The picture in the README.
 picture: $(VENV)/installed-dev
 	$(BIN)/python tests/tui/photograph.py
 
 hooks: $(VENV)/installed-dev
 	$(BIN)/pre-commit install
 
-clean:
-	rm -rf .venv .venv-* build dist .mypy_cache .pytest_cache .ruff_cache .hypothesis
+constraints:
+	$(PYTHON) -m venv --clear build/constraints
+	build/constraints/bin/python -m pip install --quiet -e '.[dev]'
+	echo '# The versions that CI installs. Generated by `make constraints`.' > .ci/constraints.txt
+	build/constraints/bin/python -m pip freeze --exclude-editable >> .ci/constraints.txt
 
-# The two stamps say what is installed; they are older than pyproject.toml when it has changed.
+clean:
+	rm -rf .venv .venv-* build dist node_modules .mypy_cache .pytest_cache .ruff_cache .hypothesis
+
+# Each stamp records an installation, which is repeated when pyproject.toml changes.
 $(VENV)/installed: pyproject.toml | $(BIN)/python
 	$(INSTALL) -e .
 	@touch $@
 
+$(VENV)/installed-lab: pyproject.toml | $(BIN)/python
+	$(INSTALL) -e '.[lab]'
+	@touch $(VENV)/installed $@
+
 $(VENV)/installed-dev: pyproject.toml | $(BIN)/python
 	$(INSTALL) -e '.[dev]'
-	@touch $(VENV)/installed $@
+	@touch $(VENV)/installed $(VENV)/installed-lab $@
 
 $(BIN)/python:
 	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { echo "learnetcd needs\

@@ -1,19 +1,19 @@
-"""What holds for all tests: no skip passes unseen, and in CI chance is repeatable.
+"""Rules for all tests: CI allows no skips and uses fixed examples, and each tier keeps its limits.
 
-And what a unit test is: it lies in one of the folders of `UNITS`, is not marked `outside`, and so
-may neither start a process nor use a socket. `make units` runs all of them, and nothing else.
+`tests/tiers.py` defines the tiers.
 """
 
 import os
 import signal
 import sys
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from pathlib import Path
 
 import pytest
 from hypothesis import settings
 
 from learnetcd import compiled
+from tests import tiers
 
 IN_CI = os.environ.get("CI") == "true"
 
@@ -57,75 +57,85 @@ def refuse_skip(report: pytest.TestReport | pytest.CollectReport) -> None:
     report.longrepr = f"{report.nodeid} was skipped, which CI does not allow: {report.longrepr}"
 
 
-# --- unit tests ---------------------------------------------------------------------------------
+# --- tiers --------------------------------------------------------------------------------------
 
-UNITS = {
-    *("core", "etcd", "paper", "scenarios", "session", "simulator"),
-    *("test_architecture.py", "test_units.py"),
-}
-"""The folders of unit tests, and pages beside them."""
-
-START_PROCESSES = "session/student_code"
-"""The one folder in them whose tests are none: a learner's code runs in a process of its own."""
+TESTS = Path(__file__).parent
 
 WAYS_OUT = {
     *("os.exec", "os.fork", "os.forkpty", "os.posix_spawn", "os.system", "subprocess.Popen"),
     *("socket.bind", "socket.connect", "socket.getaddrinfo"),
 }
-"""Events that Python reports to its audit hooks before they happen."""
+"""Audit events that Python raises before a test leaves its process."""
 
-unit_that_runs = ""
+running_unit = running_quick = ""
+"""The name of the running test, if it belongs to that tier."""
 
 
 def is_unit(item: pytest.Item) -> bool:
-    """Whether a test must do without anything outside of its process."""
-    place = item.path.relative_to(Path(__file__).parent)
-    is_inside = place.parts[0] in UNITS and not place.is_relative_to(START_PROCESSES)
+    """Whether a test must stay inside its process."""
+    place = item.path.relative_to(TESTS)
+    is_inside = place.parts[0] in tiers.UNITS and not place.is_relative_to(tiers.STUDENT_CODE)
     return is_inside and item.get_closest_marker("outside") is None
 
 
+def is_slow(item: pytest.Item) -> bool:
+    name = f"{item.path.relative_to(TESTS).as_posix()}::{item.name}"
+    return name.startswith(tiers.SLOW) and not name.startswith(tiers.SAMPLES)
+
+
 def is_plain(item: pytest.Item) -> bool:
-    """Whether a test needs the plain source: its mark says why, or it is about a learner's code."""
-    place = item.path.relative_to(Path(__file__).parent)
-    return item.get_closest_marker("plain") is not None or place.is_relative_to(START_PROCESSES)
+    """Whether a test needs the plain source: its mark says why, or it runs a learner's code."""
+    is_student_code = item.path.is_relative_to(TESTS / tiers.STUDENT_CODE)
+    return item.get_closest_marker("plain") is not None or is_student_code
 
 
-def refuse_ways_out(event: str, arguments: tuple[object, ...]) -> None:
-    """Stop a unit test that leaves its process."""
-    if unit_that_runs and event in WAYS_OUT:
-        raise AssertionError(f"{unit_that_runs} is a unit test and not marked `outside`: {event}")
+IS_IN_TIER = {"units": is_unit, "quick": lambda item: not is_slow(item), "slow": is_slow}
 
 
-sys.addaudithook(refuse_ways_out)
+def enforce_tiers(event: str, arguments: tuple[object, ...]) -> None:
+    """Stop a unit test that leaves its process, and a quick test that needs a system package."""
+    if running_unit and event in WAYS_OUT:
+        raise AssertionError(f"{running_unit} is a unit test and not marked `outside`: {event}")
+    if running_quick and event == "subprocess.Popen":
+        program = Path(str(arguments[0])).name
+        if program in tiers.SYSTEM_PROGRAMS:
+            raise AssertionError(f"{running_quick} runs {program}: add it to SLOW in tiers.py")
+
+
+sys.addaudithook(enforce_tiers)
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
-    """Watch each unit test, from its first fixture to its last."""
-    global unit_that_runs
-    unit_that_runs = item.nodeid if is_unit(item) else ""
+    """Watch each test, from its first fixture to its last."""
+    global running_unit, running_quick
+    running_unit = item.nodeid if is_unit(item) else ""
+    running_quick = "" if is_slow(item) else item.nodeid
     try:
         return (yield)
     finally:
-        unit_that_runs = ""
+        running_unit = running_quick = ""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let one ask for unit tests alone."""
-    parser.addoption("--units", action="store_true", help="run the unit tests, and no others")
+    parser.addoption("--tier", choices=list(IS_IN_TIER), help="run only the tests of this tier")
+    parser.addoption("--units", dest="tier", action="store_const", const="units", help="that tier")
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Do not even import the others."""
-    is_at_the_top = collection_path.parent == Path(__file__).parent
-    return (config.option.units and is_at_the_top and collection_path.name not in UNITS) or None
+    """For the unit tests, do not even import the others."""
+    is_other = collection_path.parent == TESTS and collection_path.name not in tiers.UNITS
+    return (config.option.tier == "units" and is_other) or None
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Leave out what is no unit test, and what the compiled core does not allow."""
+    """Leave out the other tiers, and the tests that cannot run on the compiled core."""
+
+    def keep(is_wanted: Callable[[pytest.Item], bool]) -> None:
+        config.hook.pytest_deselected(items=[item for item in items if not is_wanted(item)])
+        items[:] = filter(is_wanted, items)
+
     if compiled.in_use():
-        config.hook.pytest_deselected(items=[item for item in items if is_plain(item)])
-        items[:] = [item for item in items if not is_plain(item)]
-    if config.option.units:
-        config.hook.pytest_deselected(items=[item for item in items if not is_unit(item)])
-        items[:] = [item for item in items if is_unit(item)]
+        keep(lambda item: not is_plain(item))
+    if config.option.tier:
+        keep(IS_IN_TIER[config.option.tier])

@@ -1,9 +1,12 @@
-"""A unit test that leaves its process fails; the rule is in `conftest.py`."""
+"""A test that exceeds the limits of its tier fails; `conftest.py` enforces that."""
 
 import socket
 import subprocess
 
 import pytest
+
+from tests import tiers
+from tests.places import ROOT
 
 
 def test_a_unit_test_starts_no_process():
@@ -22,3 +25,16 @@ def test_what_is_marked_may_do_both():
     subprocess.run(["true"], check=True)
     with socket.create_server(("127.0.0.1", 0)) as server:
         socket.create_connection(server.getsockname()).close()
+
+
+@pytest.mark.outside
+def test_a_quick_test_runs_no_program_from_a_system_package():
+    with pytest.raises(AssertionError, match="runs tmux: add it to SLOW"):
+        subprocess.run(["tmux", "-V"], check=True)
+
+
+@pytest.mark.parametrize("prefix", [*tiers.SLOW, *tiers.SAMPLES])
+def test_the_tiers_name_tests_that_exist(prefix):
+    path, _, name = prefix.partition("::")
+    assert (ROOT / "tests" / path).exists()
+    assert not name or f"def {name.partition('[')[0]}" in (ROOT / "tests" / path).read_text("utf-8")

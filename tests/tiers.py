@@ -1,0 +1,76 @@
+"""The tiers of the test suite. `conftest.py` selects and enforces them.
+
+    units    use no process or socket                     make units
+    quick    everything that is not slow, units included  make test
+    slow     take long, or need a system package          make test-all
+
+CI runs the quick tier and then the slow one, so every test runs.
+"""
+
+UNITS = {
+    *("core", "etcd", "paper", "scenarios", "session", "simulator"),
+    *("test_architecture.py", "test_units.py"),
+}
+"""The folders and files that hold unit tests. A test marked `outside` is not one."""
+
+STUDENT_CODE = "session/student_code"
+"""Not unit tests either: a learner's code runs in a process of its own."""
+
+SYSTEM_PROGRAMS = {"chromium", "curl", "etcd", "etcdctl", "node", "npm", "pgrep", "ps", "tmux"}
+"""Programs that a fresh machine may lack, so a quick test must not run them."""
+
+SLOW = (
+    # These have make targets of their own.
+    "lab/",
+    "oracle/",
+    # These need a system package.
+    "recipes/test_performance.py",
+    "tui/test_live.py",
+    "tui/test_stage.py::test_learnetcd_tui_opens_on_the_stage",
+    "tui/test_terminal.py",
+    # These run many simulations.
+    "client/test_v3_client.py",
+    "client/test_watch.py",
+    "etcd/disk/test_crashes.py",
+    "recipes/test_plays.py",
+    "scenarios/test_broken.py",
+    "session/student_code/test_adapters.py",
+    "session/student_code/test_divergence.py",
+    "simulator/disks/test_file_disk.py",
+    "tiny/test_harness.py",
+    "verification/",
+    # These work through the whole course.
+    "lectures/test_class_record.py",
+    "lessons/test_api_reference.py",
+    "lessons/test_book.py",
+    "lessons/test_chapters.py",
+    "lessons/test_chapters_with_servers.py",
+    "lessons/test_command.py",
+    "lessons/test_judge_process.py",
+    "lessons/test_notebooks.py::test_every_cell_runs_from_top_to_bottom",
+    "lessons/test_pages.py",
+    "lessons/test_the_tiny_edition.py",
+    # These wait for real processes.
+    "cluster/",
+    "ctl/test_on_our_server.py",
+    "examples/",
+    "server/local/test_local_cluster.py",
+    "server/test_bad_input.py",
+    "server/test_cluster.py",
+    "server/v3/test_odd_requests.py",
+    "session/real/",
+    "tiny/test_cluster.py",
+)
+"""Prefixes of `path::name`, relative to this folder."""
+
+SAMPLES = (
+    "cluster/test_v3_survival.py",
+    "lessons/test_chapters.py::test_a_chapter_is_whole[01_",
+    "lessons/test_chapters.py::test_a_chapter_is_whole[08_",
+    "lessons/test_notebooks.py::test_every_cell_runs_from_top_to_bottom[01_",
+    "session/real/test_live.py::test_there_is_no_way_back",
+    "verification/test_crashes.py::test_no_crash_of_a_life_loses_anything[4]",
+    "verification/test_mutants.py",
+    "verification/test_swarm.py",
+)
+"""Exceptions that keep a sample of the slow subjects in the quick tier."""
