@@ -103,6 +103,7 @@ export class Stage {
     const isSame = JSON.stringify(beat) === JSON.stringify(this.#beatAt(this.number + this.#behind));
     this.script = script;
     this.#title.textContent = this.#title.title = this.element.ariaLabel = script.title;
+    this.#title.classList.toggle("long", script.title.length > 45);
     this.#hint.textContent = script.interactive ? "Click a member, a link or a message" : "";
     this.element.style.setProperty("--members", String(beat.after.members.length));
     this.element.classList.toggle("asks", script.question?.verdict === "");
