@@ -280,7 +280,7 @@ class HttpClient:
         method: str,
         path: str,
         headers: Mapping[str, str],
-        body: bytes = b"",
+        body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> tuple[HttpResponse, ClientConnection]:
         """Begin a stream: the head of the answer, and the connection from which to read the body.
