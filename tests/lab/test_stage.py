@@ -142,6 +142,34 @@ def test_a_ballot_lands_in_the_meter_before_the_candidate_leads(page: Page):
     assert seen == [(1, 1, 0, 0), (0, 2, 0, 0), (0, 2, 1, 0), (0, 2, 1, 1)]
 
 
+def play_until(shown: StagePage, position: str) -> list[str]:
+    """Let time pass until the stage rests at a position; return the positions on the way."""
+    seen: list[str] = []
+    for _ in range(40):
+        shown.wait()
+        seen.append(shown.stage.locator(".position").inner_text())
+        if seen[-1] == position and shown.button("Play").count():
+            break
+        shown.page.clock.fast_forward(2500)
+    return list(dict.fromkeys(seen))
+
+
+def test_play_stops_at_the_end_and_a_jump_from_python_is_played_beat_by_beat(page: Page):
+    page.clock.install(time=0)
+    shown = StagePage(page, scene("split"))
+    page.clock.pause_at(3600)
+    stops = Stage(shown.session).view().stops
+    positions = [f"{number} of {len(stops)}" for number in range(1, len(stops) + 1)]
+    shown.session.seek(stops[3].step)
+    page.evaluate("model.send({})")  # Python sends its state, as it does after a cell
+    assert play_until(shown, positions[3]) == positions[1:4]
+    page.clock.fast_forward(5000)
+    shown.button("Play").dispatch_event("click")
+    assert play_until(shown, positions[-1]) == positions[4:]
+    assert shown.session.view().step == stops[-1].step
+    assert WRONG == []
+
+
 def test_members_links_and_messages_have_menus(still: Page):
     shown = StagePage(still, Session.open(members=3, profile="paper", seed=7))
     shown.press("S3, follower, term 0", "Time out now")
