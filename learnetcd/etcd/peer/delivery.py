@@ -27,7 +27,7 @@ from learnetcd.etcd.peer.messages import NUMBER_BYTES
 
 def packed(install: InstallSnapshot, database: bytes | Iterable[bytes]) -> bytes:
     """Encode a request body. The database may be given whole or in chunks."""
-    pieces = [database] if isinstance(database, bytes | bytearray | memoryview) else database
+    pieces = [database] if isinstance(database, bytes) else database
     message = messages.to_wire(install).pieces()
     return b"".join([messages.to_number(sum(map(len, message))), *message, *pieces])
 
