@@ -102,7 +102,7 @@ def test_the_reference_reads_what_it_wrote_and_stops_at_a_torn_record():
 def test_a_stub_names_the_fields_of_what_it_is_given_and_of_what_these_hold():
     text = stub(PARTS["append_entries"])
     assert "# Follower:\n#   current_term: int    The latest term that it has seen" in text
-    assert "# Entry:\n#   index: int    Its place, counted from 1." in text
+    assert "# Entry:\n#   index: int    Its position in the log, starting at 1." in text
     assert max(map(len, text.splitlines())) <= 100
 
 
