@@ -1,16 +1,16 @@
-"""Account changes: read a change of a user or a role from JSON, and apply it.
+"""Account changes: parsing a user or role change from JSON, and applying it.
 
     {"user":"alice","password":"secret"}                    make a user, or change the password
     {"user":"alice","grant":["clerk"],"revoke":["boss"]}    change the roles of a user
     {"role":"clerk","permissions":{"kv":{"read":["/pub/*"],"write":[]}}}        make a role
     {"role":"clerk","grant":{"kv":{"read":["/more"]}}}      change the rights of a role
 
-A grant of something that the account has already is refused. So is the revocation of a role that
-the user does not have. The revocation of a pattern that the role does not have is ignored; but a
-change without any effect is refused.
+Granting something that the account already has is an error, as is revoking a role that the user
+does not have. Revoking a pattern that a role does not have is ignored, but a change that has no
+effect at all is rejected.
 
 Source: etcd 3.4 etcdserver/api/v2auth/auth.go (merge, Grant, Revoke); Go's encoding/json, which
-looks neither at capital letters in names nor at what comes after the first value.
+matches names case-insensitively and ignores anything after the first value.
 """
 
 from __future__ import annotations
@@ -24,10 +24,10 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class Refused(Exception):
-    """A refusal: the status for the client, and the reason."""
+    """A rejected request, with the HTTP status and the reason."""
 
     def __init__(self, status: int, words: str) -> None:
-        """Say why."""
+        """Store the status and the error message."""
         super().__init__(words)
         self.status = status
 
@@ -37,7 +37,7 @@ INVALID = "Invalid JSON in request body."
 
 @fast_dataclass(frozen=True, slots=True)
 class UserChange:
-    """A change of a user."""
+    """A requested change to a user."""
 
     name: str
     password: str
@@ -48,7 +48,7 @@ class UserChange:
 
 @fast_dataclass(frozen=True, slots=True)
 class RoleChange:
-    """A change of a role."""
+    """A requested change to a role."""
 
     name: str
     permissions: Permissions
@@ -60,7 +60,7 @@ class RoleChange:
 
 
 def user_change(body: bytes) -> UserChange:
-    """Read a change of a user; `Refused` if it can't be read."""
+    """Parse a user change, raising `Refused` if it is malformed."""
     document = object_in(body)
     return UserChange(
         text(document, "user"),
@@ -72,7 +72,7 @@ def user_change(body: bytes) -> UserChange:
 
 
 def role_change(body: bytes) -> RoleChange:
-    """Read a change of a role; `Refused` if it can't be read."""
+    """Parse a role change, raising `Refused` if it is malformed."""
     document = object_in(body)
     return RoleChange(
         text(document, "role"),
@@ -83,11 +83,11 @@ def role_change(body: bytes) -> RoleChange:
 
 
 JsonObject = dict[str, Any]
-"""An object of JSON, its names in lower case."""
+"""A JSON object with lowercase keys."""
 
 
 def object_in(body: bytes) -> JsonObject:
-    """The JSON object with which a body begins."""
+    """Parse the JSON object at the start of a body."""
     try:
         value, _ = json.JSONDecoder().raw_decode(body.decode("utf-8", "replace").lstrip(" \t\r\n"))
     except (ValueError, RecursionError):
@@ -96,14 +96,14 @@ def object_in(body: bytes) -> JsonObject:
 
 
 def as_object(value: object) -> JsonObject:
-    """An object, or nothing."""
+    """Validate an object and lowercase its keys. Null counts as an empty object."""
     if not isinstance(value, dict | None):
         raise Refused(400, INVALID)
     return {name.lower(): one for name, one in (value or {}).items()}
 
 
 def text(document: JsonObject, name: str) -> str:
-    """A text; "" if it is not there."""
+    """Return a string field, or "" if it is missing."""
     value = document.get(name)
     if not isinstance(value, str | None):
         raise Refused(400, INVALID)
@@ -111,11 +111,11 @@ def text(document: JsonObject, name: str) -> str:
 
 
 _HALF_CHARACTERS = re.compile("[\ud800-\udfff]")
-"""JSON can write a half of a character, which no text can hold."""
+"""Lone surrogates, which JSON can express but UTF-8 cannot encode."""
 
 
 def texts(document: JsonObject, name: str) -> Names:
-    """A list of texts."""
+    """Return a field that holds a list of strings, or None if it is missing."""
     value = document.get(name)
     if value is None:
         return None
@@ -134,7 +134,7 @@ def permissions(document: JsonObject, name: str) -> Permissions:
 
 
 def changed_user(known: User, change: UserChange, hash: str) -> User:
-    """The user after a change; `hash` is that of a new password, or the old one."""
+    """Return the updated user. `hash` is the new password's hash, or the existing one."""
     roles = set(known.roles or ())
     for name in change.grant or ():
         if name in roles:
@@ -176,5 +176,5 @@ def changed(known: Names, granted: Names, revoked: Names, what: str) -> Names:
 
 
 def conflict(words: str) -> Refused:
-    """The refusal of a change that contradicts the account."""
+    """Build the error for a change that conflicts with the account's current state."""
     return Refused(409, f"auth: {words}")

@@ -1,18 +1,20 @@
-"""Accounts: the users and roles of the cluster, and the rights of each.
+"""Accounts: the cluster's users and roles, and their permissions.
 
     /2/enabled        true
     /2/users/alice    {"user":"alice","password":"$2a$10$...","roles":["clerk"]}
     /2/roles/clerk    {"role":"clerk","permissions":{"kv":{"read":["/pub/*","/one"],"write":[]}}}
 
-A user has roles, and a role has patterns. A pattern that ends with `*` matches all keys that begin
-so; any other matches one key. So `/pub/*` allows `/pub/a` and `/pub/`, but not `/pub`. A recursive
-request needs one pattern that matches everything below its key.
+A user has roles, and a role has key patterns. A pattern that ends in `*` matches every key with
+that prefix; any other pattern matches exactly one key. For example, `/pub/*` allows `/pub/a` and
+`/pub/`, but not `/pub`. A recursive request needs a single pattern that matches everything under
+its key.
 
-Two roles are special. A user with the role `root` may do anything; this role is not in the store. A
-client without a name has the role `guest`. The role `guest` is made when accounts are switched on,
-and may do anything at first, so that no client is locked out: restrict it next.
+Two roles are special. The `root` role, which is not kept in the store, may do anything.
+Unauthenticated clients have the `guest` role. It is created when authentication is enabled and
+initially has full access, so that no client is locked out; restricting it should be your next step.
 
-All accounts are in the store, so every member has the same ones, and they change at the same index.
+Accounts are kept in the replicated store, so every member has the same accounts and changes them at
+the same index.
 
 Source: etcd 3.4 etcdserver/api/v2auth/auth.go.
 
@@ -50,30 +52,30 @@ class Permissions:
     write: Names = None
 
     def allow(self, key: str, *, recursive: bool, write: bool) -> bool:
-        """Whether one of the patterns holds this key; if recursive, all that is below it, too."""
+        """Whether a pattern matches this key and, if recursive, everything under it."""
         patterns = (self.write if write else self.read) or ()
         return any(matches(pattern, key, recursive=recursive) for pattern in patterns)
 
     def as_json(self) -> str:
-        """As etcd writes it."""
+        """Serialize in etcd's JSON format."""
         return fields(
             [("kv", fields([("read", listed(self.read)), ("write", listed(self.write))]))]
         )
 
     def __bool__(self) -> bool:
-        """Whether there are any."""
+        """Whether there are any patterns."""
         return bool(self.read or self.write)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Role:
-    """A set of rights with a name, which users can have."""
+    """A named set of permissions that can be granted to users."""
 
     name: str
     permissions: Permissions
 
     def as_json(self) -> str:
-        """As etcd writes it."""
+        """Serialize in etcd's JSON format."""
         return fields([("role", string(self.name)), ("permissions", self.permissions.as_json())])
 
 
@@ -83,11 +85,11 @@ class User:
 
     name: str
     hash: str
-    """Of the password."""
+    """The password hash."""
     roles: Names = None
 
     def as_json(self) -> str:
-        """As etcd writes it into the store. Only there it has the hash."""
+        """Serialize in etcd's storage format, the only one that includes the hash."""
         return fields(
             [
                 ("user", string(self.name)),
@@ -102,7 +104,7 @@ GUEST_ROLE = Role(GUEST, Permissions(EVERYTHING, EVERYTHING))
 
 
 def matches(pattern: str, key: str, *, recursive: bool) -> bool:
-    """Whether a pattern holds a key; if recursive, with all that is below it."""
+    """Whether a pattern matches a key and, if recursive, everything under it."""
     if pattern.endswith("*"):
         return key.startswith(pattern[:-1])
     return bool(pattern) and key == pattern and not recursive
@@ -117,7 +119,7 @@ def listed(names: Names) -> str:
 
 
 def are_enabled(store: Store) -> bool:
-    """Whether accounts are switched on. Every request needs this, so it must be quick."""
+    """Whether authentication is enabled. This runs on every request, so it must be fast."""
     accounts = store.root.children.get("2")
     if accounts is None:
         return False
@@ -125,12 +127,12 @@ def are_enabled(store: Store) -> bool:
 
 
 def are_prepared(store: Store) -> bool:
-    """Whether there is room for users and roles."""
+    """Whether the directories for users and roles have been created."""
     return written(store, ENABLED) is not None
 
 
 def user(store: Store, name: str) -> User | None:
-    """A user, if there is one of that name."""
+    """Look up a user by name."""
     text = written(store, child(USERS, name)) if name else None
     if text is None:
         return None
@@ -141,14 +143,14 @@ def user(store: Store, name: str) -> User | None:
 
 
 def with_root_role(known: User) -> User:
-    """The user root always has the role root."""
+    """Ensure that the root user has the root role."""
     if known.name != ROOT or ROOT in (known.roles or ()):
         return known
     return User(known.name, known.hash, (*(known.roles or ()), ROOT))
 
 
 def role(store: Store, name: str) -> Role | None:
-    """A role, if there is one of that name."""
+    """Look up a role by name."""
     if name == ROOT:
         return ROOT_ROLE
     text = written(store, child(ROLES, name)) if name else None
@@ -161,7 +163,7 @@ def role(store: Store, name: str) -> Role | None:
 
 
 def names_in(value: list[str] | None) -> Names:
-    """A list of JSON as a tuple."""
+    """Convert a JSON list to a tuple."""
     return None if value is None else tuple(value)
 
 
@@ -176,7 +178,7 @@ def role_names(store: Store) -> list[str]:
 
 
 def names_below(store: Store, path: str) -> Iterable[str]:
-    """The names listed there. As for any key, names that begin with `_` are left out."""
+    """Yield the names in a directory, skipping hidden ones (those starting with `_`)."""
     directory = find(store.root, AUTH + path)
     if isinstance(directory, Directory):
         for _, item in directory.children.items():
@@ -203,7 +205,7 @@ def may_use(store: Store, who: User | None, key: str, *, recursive: bool, write:
     """Whether a user may use a key, and if recursive everything below it. None is a guest."""
     if who is None:
         guests = role(store, GUEST)
-        # A guest's right to one key is enough to ask for what is below it, as in etcd
+        # As in etcd, a guest's permission on a key is enough for a recursive request
         # (v2http/client_auth.go, hasGuestAccess).
         return guests is not None and guests.permissions.allow(key, recursive=False, write=write)
     for name in who.roles or ():

@@ -1,23 +1,24 @@
-"""Answers: the HTTP response for each answer of the member about a key.
+"""Converting the member's `Answer` to a key request into an HTTP response.
 
     done       200, or 201 for a key that is new     {"action":"set","node":{...}}
     refused    400, 403, 404, 412 ...                {"errorCode":100,"message":"Key not found",...}
     unknown    500                                   {"errorCode":300,...}: it may have happened
     waiting    200, and a body without an end        each event in a line, when there is one
 
-The headers say how far this member was: `X-Etcd-Index` counts the writes of the store,
-`X-Raft-Index` and `X-Raft-Term` the log. A client that reads a key and then watches it from the
-next etcd index on misses nothing:
+The headers report this member's progress: `X-Etcd-Index` counts writes to the store, while
+`X-Raft-Index` and `X-Raft-Term` refer to the log. A client that reads a key and then watches it
+starting at the next etcd index misses no events:
 
     GET /v2/keys/x                               X-Etcd-Index: 7
     GET /v2/keys/x?wait=true&waitIndex=8         every later event
 
-**Unknown** comes with a probable reason. The member knows if a leader failed
-(`learnetcd.core.member.proposing`). This page adds a lost connection: while the request waited,
-this member was not always connected to the leader, or to a quorum where it leads itself.
+An **unknown** outcome comes with a probable cause. The member detects leader failures
+(`learnetcd.core.member.proposing`). This module also detects lost connections: at some point while
+the request was pending, this member was disconnected from the leader or, if it is the leader, from
+a quorum.
 
-A watching client gets the head of its response at once, so that it knows that it is heard. The body
-ends after the first event; that of a stream does not end.
+A watcher receives the response headers immediately, which confirms that the watch is registered.
+The body ends after the first event, unless the watch is a stream.
 
 Source: etcd 3.4 etcdserver/api/v2http/client.go (writeKeyEvent, handleKeyWatch),
 etcdserver/api/v2error/error.go (the status of each code); etcdserver/server.go,
@@ -58,16 +59,16 @@ STATUS = {
     UNAUTHORIZED: 401,
     RAFT_INTERNAL: 500,
 }
-"""By code; all others have 400."""
+"""The HTTP status for each error code. All other codes map to 400."""
 
 WRITTEN = {"set", "create", "update", "compareAndSwap"}
-"""Writes: the client sent the value itself, and may not want it back."""
+"""Actions for which the client supplied the value and may not want it echoed."""
 
 CONNECTION_LOST = f"{TIMED_OUT}, possibly due to connection lost"
 
 
 def answer_response(cluster: tuple[str, str], spares_node: bool, answer: Answer) -> HttpResponse:
-    """The response to an answer; `cluster` is the header with the id of the cluster."""
+    """Build the HTTP response for an `Answer`. `cluster` is the cluster ID header."""
     event = answer.event
     if event is not None:
         status = 201 if event.created else 200
@@ -80,14 +81,14 @@ def answer_response(cluster: tuple[str, str], spares_node: bool, answer: Answer)
 
 
 def words(event: Event, spares_node: bool) -> str:
-    """The event as JSON; of a write only the action, if the client wants no more."""
+    """Format an event as JSON. With `spares_node`, a write reports only its action."""
     if spares_node and event.action in WRITTEN:
         return f'{{"action":"{event.action}"}}'
     return event_json.event(event)
 
 
 def headers(cluster: tuple[str, str], answer: Answer) -> Headers:
-    """The headers that say how far the member was."""
+    """Build the headers that report the member's indexes and term."""
     return (
         JSON,
         cluster,
@@ -105,7 +106,7 @@ def refused(cluster: tuple[str, str], error: EtcdError) -> HttpResponse:
 
 
 def notice(event: Event) -> bytes:
-    """The piece of the body that tells a watcher of an event."""
+    """Build the body chunk that notifies a watcher of an event."""
     return f"{event_json.event(event)}\n".encode()
 
 
@@ -113,7 +114,7 @@ def notice(event: Event) -> bytes:
 
 
 def with_reason(call: Call, waited_s: float, answer: Answer) -> Answer:
-    """The answer to a call that waited in vain for so long, with the probable reason."""
+    """Add the probable cause to the `Answer` of a call that timed out after `waited_s`."""
     error = answer.error
     if error is None or error.cause != TIMED_OUT or was_connected(call, waited_s):
         return answer
@@ -121,11 +122,11 @@ def with_reason(call: Call, waited_s: float, answer: Answer) -> Answer:
 
 
 def was_connected(call: Call, seconds: float) -> bool:
-    """Whether this member was connected to the leader, or to its quorum, for so long."""
+    """Whether this member stayed connected to the leader, or its quorum, for `seconds`."""
     member, connected_for_s = call.member, call.facts.connected_for_s
     leader = member.raft.leader
     if leader == NO_MEMBER:
-        return True  # there is no other member
+        return True  # no known leader to be disconnected from
     if leader != member.id:
         return connected_for_s(leader) > seconds
     members = [one.id for one in members_of.members(member.store)]

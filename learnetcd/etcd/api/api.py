@@ -1,17 +1,17 @@
-"""The table of paths: which page answers each path, and by which methods.
+"""The routing table: the handler and the allowed methods for each path.
 
-`ROUTES` is the table. A path leads to one page, so `/version/` is not `/version`; but some pages
-also answer all paths below their own. All other requests are refused:
+`ROUTES` matches paths exactly, so `/version/` is not `/version`, although some routes also cover
+their subpaths. Other requests are handled as follows:
 
-    no such path               404
-    not by this method         405, with those by which it can be asked
-    the path is not clean      301, to the clean one
-    OPTIONS, any path          200, with the headers that let web pages in
+    unknown path               404
+    unsupported method         405, listing the allowed methods
+    path not normalized        301, to the normalized path
+    OPTIONS, any path          200, with the CORS headers
 
 Source: etcd 3.4 embed/serve.go (accessController), etcdserver/api/etcdhttp/base.go and
 etcdserver/api/v2http/client.go (what is registered where).
 
-The gateway of etcd's v3 interface, below `/v3/`, is a part of the server; `elsewhere` leads there.
+The v3 JSON gateway under `/v3/` is part of the server, and is reached through `elsewhere`.
 """
 
 from __future__ import annotations
@@ -37,11 +37,11 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Route:
-    """One line of the table: a path, its methods and its page."""
+    """A routing table entry: a path, its methods and its handler."""
 
     path: str
     methods: tuple[str, ...]
-    """Empty for all methods."""
+    """Empty if all methods are allowed."""
     handler: Handler
     owns_what_is_below: bool = False
 
@@ -65,26 +65,26 @@ ROUTES = (
 
 
 Elsewhere: TypeAlias = "Callable[[HttpRequest, str], Result]"
-"""Answers a request for a path."""
+"""Handles a request for the given path."""
 
 
 class Api:
-    """One member's interface to its clients."""
+    """One member's client API."""
 
     __slots__ = ("_at", "_below", "elsewhere", "facts", "member")
 
     def __init__(self, member: Member, facts: Facts) -> None:
-        """Answer for a member."""
+        """Create the API for a member."""
         self.member = member
         self.facts = facts
         self.elsewhere: Elsewhere = nowhere
-        """Answers the paths that are not in the table."""
+        """Handles paths that are not in the routing table."""
         routes = [route for route in ROUTES if facts.enable_v2 or not route.path.startswith("/v2/")]
         self._at = {route.path: route for route in routes}
         self._below = {f"{route.path}/": route for route in routes if route.owns_what_is_below}
 
     def handle(self, request: HttpRequest) -> Result:
-        """Answer a request, or return what the member must answer first."""
+        """Return the response to a request, or the work that must be done first."""
         if request.path == "*":
             return about_the_server(request)
         paths = target.paths_of(request)
@@ -98,7 +98,7 @@ class Api:
         return self._answer(request, *paths).plus(headers)
 
     def handle_monitoring(self, request: HttpRequest) -> Result:
-        """Answer a request to one of `--listen-metrics-urls`."""
+        """Handle a request received on one of the `--listen-metrics-urls`."""
         paths = target.paths_of(request)
         if paths is None:
             return responses.bad_request()
@@ -124,7 +124,7 @@ class Api:
 
 
 def nowhere(request: HttpRequest, path: str) -> HttpResponse:
-    """There is no other path."""
+    """Respond with 404. The default for paths outside the routing table."""
     return responses.not_found()
 
 

@@ -1,19 +1,18 @@
-"""Auth: make, change and remove users and roles, and switch accounts on and off.
+"""The auth API: manage users and roles, and enable or disable authentication.
 
-    GET          /v2/auth/users          all of them, with their rights
-    GET          /v2/auth/users/alice    one of them
-    PUT, DELETE  /v2/auth/users/alice    make, change or remove one
-    ...          /v2/auth/roles/clerk    the same with roles
+    GET          /v2/auth/users          list all users with their permissions
+    GET          /v2/auth/users/alice    get one user
+    PUT, DELETE  /v2/auth/users/alice    create, update or delete a user
+    ...          /v2/auth/roles/clerk    the same for roles
     GET          /v2/auth/enable         {"enabled":false}
-    PUT, DELETE  /v2/auth/enable         switch accounts on, or off
+    PUT, DELETE  /v2/auth/enable         enable or disable authentication
 
-Once accounts are on, all of this needs the role root; only `GET /v2/auth/enable` is open to every
-client. To switch accounts on there must be a user root: otherwise no user could switch them off
-again.
+Once authentication is enabled, everything except `GET /v2/auth/enable` requires the root role. It
+can be enabled only if a root user exists, since otherwise nobody could disable it again.
 
-A change takes several requests to the cluster, one after the other. Read the account (through the
-log, so that it is the newest). Make the hash of a password. Make the directories for accounts if
-they are missing. Write, on the condition that the account still exists, or still does not.
+A change takes several steps. The handler reads the account (through the log, so that the result is
+up to date), hashes the password, and creates the account directories if they are missing. It then
+writes the account, on condition that it still exists or is still absent.
 
 Source: etcd 3.4 etcdserver/api/v2http/client_auth.go, etcdserver/api/v2auth/auth.go and
 auth_requests.go.
@@ -49,7 +48,7 @@ PREFIX = "/v2/auth"
 
 
 def auth(call: Call) -> Result:
-    """Anything below /v2/auth/users and /v2/auth/roles."""
+    """Handle /v2/auth/users, /v2/auth/roles and their subpaths."""
     _, kind, *names = call.path[len(PREFIX) :].rstrip("/").split("/")
     if not names:
         return all_accounts(call)
@@ -70,7 +69,7 @@ def all_accounts(call: Call) -> Result:
 
 
 def for_root(call: Call, answer: Callable[[], Result]) -> Result:
-    """Answer only users with the role root; every client while accounts are off."""
+    """Run a handler, requiring the root role if authentication is enabled."""
 
     def respond_to_user() -> Result:
         try:
@@ -85,7 +84,7 @@ def for_root(call: Call, answer: Callable[[], Result]) -> Result:
 
 
 def all_users(call: Call) -> HttpResponse:
-    """Each with the roles that exist."""
+    """List all users, omitting any of their roles that no longer exist."""
     check_query(call)
     store = call.member.store
     known = (accounts.user(store, name) for name in accounts.user_names(store))
@@ -94,7 +93,7 @@ def all_users(call: Call) -> HttpResponse:
 
 
 def all_roles(call: Call) -> HttpResponse:
-    """Each with its patterns."""
+    """List all roles with their patterns."""
     check_query(call)
     store = call.member.store
     known = (accounts.role(store, name) for name in accounts.role_names(store))
@@ -112,7 +111,7 @@ def get_user(call: Call, name: str) -> Result:
 
 
 def shown_user(call: Call, known: User, *, must_exist: bool) -> str:
-    """A user with the rights of all its roles."""
+    """Format a user with the permissions of each of their roles."""
     roles = []
     for name in known.roles or ():
         found = accounts.role(call.member.store, name)
@@ -134,7 +133,7 @@ def get_role(call: Call, name: str) -> Result:
 
 
 def check_query(call: Call) -> None:
-    """Refuse a query that can't be read, although no request here needs one."""
+    """Reject a malformed query string, even though these requests take no parameters."""
     try:
         form_of(call.request)
     except EtcdError:
@@ -142,7 +141,7 @@ def check_query(call: Call) -> None:
 
 
 def line(json: str, status: int = 200) -> HttpResponse:
-    """A JSON object in a line."""
+    """Build a response containing one line of JSON."""
     return HttpResponse(status, (JSON,), f"{json}\n".encode())
 
 
@@ -153,7 +152,7 @@ DONE = json_page("")
 
 
 def put_user(call: Call, name: str) -> Result:
-    """Make or change a user."""
+    """Create or update a user."""
     change = user_change(call.request.body)
     if change.name != name:
         raise Refused(400, "User JSON name does not match the name in the URL")
@@ -169,14 +168,14 @@ def put_user(call: Call, name: str) -> Result:
 
 
 def make_or_change_user(call: Call, change: UserChange) -> Result:
-    """A change with just a password makes a new user, or changes an existing one."""
+    """Handle a password-only request, which creates the user or updates an existing one."""
     if accounts.user(call.member.store, change.name) is None:
         return create_user(call, change, status=201)
     return change_user(call, change)
 
 
 def create_user(call: Call, change: UserChange, status: int) -> Result:
-    """Make a user."""
+    """Create a user."""
     if not change.password:
         why = f"Cannot create user {change.name} with an empty password"
         raise Refused(400, f"auth: {why}")
@@ -191,11 +190,11 @@ def create_user(call: Call, change: UserChange, status: int) -> Result:
 
 
 def change_user(call: Call, change: UserChange) -> Result:
-    """Give a user another password, or other roles."""
+    """Change a user's password or roles."""
     known = accounts.user(call.member.store, change.name)
     if known is None:
         raise Refused(404, f"auth: User {change.name} does not exist.")
-    changed_user(known, change, change.password or known.hash)  # refused before the hash is made
+    changed_user(known, change, change.password or known.hash)  # validate before the slow hash
 
     def write(hash: str) -> Result:
         after = changed_user(known, change, hash)
@@ -206,12 +205,12 @@ def change_user(call: Call, change: UserChange) -> Result:
 
 
 def user_json(known: User) -> str:
-    """The answer after a user was written: with the names of the roles."""
+    """Format the response body for a user write, which lists roles by name only."""
     return fields([("user", string(known.name)), ("roles", accounts.listed(known.roles))])
 
 
 def with_hash(call: Call, password: str, then: Callable[[str], Result]) -> Result:
-    """Go on with the hash of a password."""
+    """Hash a password off the event loop, then pass the hash to `then`."""
 
     def work() -> Callable[[], Result]:
         return partial(then, call.facts.passwords.hashed(password))
@@ -231,7 +230,7 @@ def delete_user(call: Call, name: str) -> Result:
 
 
 def put_role(call: Call, name: str) -> Result:
-    """Make or change a role."""
+    """Create or update a role."""
     change = role_change(call.request.body)
     if change.name != name:
         raise Refused(400, "Role JSON name does not match the name in the URL")
@@ -245,7 +244,7 @@ def put_role(call: Call, name: str) -> Result:
 
 
 def create_role(call: Call, made: Role) -> Result:
-    """Make a role."""
+    """Create a role."""
     refusals = {KEY_EXISTS: message(409, f"auth: Role {made.name} already exists.")}
     asked = put(child(ROLES, made.name), made.as_json(), new=True)
     return prepared(call, partial(ask, asked, partial(line, made.as_json(), 201), refusals))
@@ -262,14 +261,14 @@ def change_role(call: Call, change: RoleChange) -> Result:
 
 
 def delete_role(call: Call, name: str) -> Result:
-    """Remove a role. Users that had it keep its name."""
+    """Delete a role. Its name remains in the role lists of users who had it."""
     refuse_root(name)
     refusals = {KEY_NOT_FOUND: message(404, f"auth: Role {name} doesn't exist.")}
     return prepared(call, partial(ask, delete(child(ROLES, name)), success, refusals))
 
 
 def refuse_root(name: str) -> None:
-    """Refuse changes of the role root: its rights are fixed, so that no user can remove them."""
+    """Reject changes to the root role, so that no user can take away its permissions."""
     if name == ROOT:
         raise Refused(403, f"auth: Cannot modify role {name}: is root role.")
 
@@ -296,14 +295,14 @@ def enable(call: Call) -> Result:
 
 
 def switch_on(call: Call) -> Result:
-    """Switch accounts on."""
+    """Enable authentication."""
     if accounts.are_enabled(call.member.store):
         raise Refused(409, "auth: already enabled")
     return after_earlier_writes(call, child(USERS, ROOT), partial(switch_on_with_root, call))
 
 
 def switch_on_with_root(call: Call) -> Result:
-    """Switch accounts on if there is a user root, and make the role guest if it is missing."""
+    """Enable authentication if a root user exists, creating the guest role if needed."""
     store = call.member.store
     if accounts.user(store, ROOT) is None:
         raise Refused(409, "auth: No root user available, please create one")
@@ -314,7 +313,7 @@ def switch_on_with_root(call: Call) -> Result:
 
 
 def switch_off(call: Call) -> Result:
-    """Switch accounts off."""
+    """Disable authentication."""
     if not accounts.are_enabled(call.member.store):
         raise Refused(409, "auth: already disabled")
     return ask(put(ENABLED, "false", new=False), success)
@@ -324,7 +323,7 @@ def switch_off(call: Call) -> Result:
 
 
 def put(path: str, value: str, *, new: bool) -> KeyRequest:
-    """Write an account, that must not be there (new), or must."""
+    """Build a write that requires the key to be absent (if `new`) or present."""
     return KeyRequest(Method.PUT, path, value, prev_exist=not new)
 
 
@@ -341,7 +340,7 @@ def success() -> HttpResponse:
 def ask(
     asked: KeyRequest, then: Callable[[], Result], refusals: dict[int, HttpResponse] | None = None
 ) -> Submission:
-    """Ask the cluster, and go on if it was done; some errors have words of their own."""
+    """Submit a request and call `then` on success. `refusals` maps error codes to responses."""
 
     def respond(answer: Answer) -> Result:
         if answer.outcome is Outcome.DONE:
@@ -353,7 +352,7 @@ def ask(
 
 
 def after_earlier_writes(call: Call, path: str, then: Callable[[], Result]) -> Submission:
-    """Go on when this member has applied all earlier writes, whether the account exists or not."""
+    """Call `then` once this member has applied all earlier writes, even if `path` is absent."""
 
     def respond(answer: Answer) -> Result:
         if answer.outcome is Outcome.UNKNOWN:
@@ -376,14 +375,14 @@ ROOM: Sequence[KeyRequest] = (
 
 
 def prepared(call: Call, then: Callable[[], Result]) -> Result:
-    """Go on when the directories for accounts exist."""
+    """Call `then`, first creating the account directories if necessary."""
     if accounts.are_prepared(call.member.store):
         return then()
     return make_room(then, 0)
 
 
 def make_room(then: Callable[[], Result], number: int) -> Result:
-    """Make one directory after the other. It does no harm if another client does so, too."""
+    """Create the directories one at a time. Racing with another client is harmless."""
     if number == len(ROOM):
         return then()
 

@@ -1,6 +1,6 @@
-"""Calls: a request that has reached its page, with everything that the page may read.
+"""Calls: a routed request, together with everything its handler may read.
 
-Every page of this package that answers requests is a function from a call to a result.
+Every handler in this package is a function from a `Call` to a `Result`.
 """
 
 from __future__ import annotations
@@ -16,14 +16,14 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Call:
-    """One request, on the page that answers it."""
+    """A request and its context, as passed to a handler."""
 
     member: Member
-    """For reading only. A page returns a `Submission` to make it do something."""
+    """Read-only. To make the member do something, a handler returns a `Submission`."""
     facts: Facts
     request: HttpRequest
     path: str
-    """Decoded and clean."""
+    """The decoded, normalized path."""
 
 
 Handler: TypeAlias = Callable[[Call], Result]

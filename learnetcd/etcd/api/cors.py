@@ -1,17 +1,18 @@
 """CORS: which web pages may use the server.
 
-A browser lets the script of a page read the answers of another server only if that server says so
-(*cross-origin resource sharing*). It asks first, by OPTIONS, and looks for these headers:
+A browser lets a web page's script read responses from another server only if that server allows it
+(*cross-origin resource sharing*). The browser first sends an OPTIONS request and looks for these
+headers:
 
     Access-Control-Allow-Origin: http://a.example:8080    or *, for pages from anywhere
     Access-Control-Allow-Methods: POST, GET, OPTIONS, PUT, DELETE
 
-With `--cors` only the named origins get them. This protects the users of browsers, not the server:
-other programs never ask.
+With `--cors`, only the listed origins receive them. This protects browser users rather than the
+server, since other programs ignore the headers.
 
-There is also an attack the other way round, *DNS rebinding*: a page points its own host name at our
-address, and the browser takes us for the page's own server. So with `--host-whitelist` the server
-only answers requests to a host name on the list.
+*DNS rebinding* gets around this check: a web page points its own host name at our address, so the
+browser treats us as that page's origin. With `--host-whitelist`, the server prevents this by
+accepting only requests addressed to a listed host name.
 
 Source: the Fetch standard, §3.2; etcd 3.4 embed/serve.go (accessController); CVE-2018-5702.
 """
@@ -23,7 +24,7 @@ from learnetcd.etcd.api.responses import refusal
 
 
 def sharing(origins: frozenset[str], request: HttpRequest) -> Headers:
-    """The headers that let a page read the answer; none if it may not."""
+    """Return the CORS headers for the request's origin, or none if it is not allowed."""
     if "*" in origins:
         return FOR_ALL
     origin = request.headers.get("origin", "")
@@ -51,13 +52,13 @@ def host_in(request: HttpRequest) -> str:
     """The host name in the request, without its port."""
     host = request.headers.get("host", "")
     name, colon, port = host.rpartition(":")
-    # The last colon of an address in brackets may be part of it: [::1]
+    # In a bracketed IPv6 address such as [::1], the last colon is not a port separator.
     has_port = bool(colon) and "]" not in port
     return (name if has_port else host).strip("[]")
 
 
 def misdirected(host: str) -> HttpResponse:
-    """The answer to a request for another host name."""
+    """Reject a request addressed to a host name that is not allowed."""
     # RFC 9110 §15.5.20
     return refusal(
         421,

@@ -1,25 +1,27 @@
-"""Credentials: authenticate a request, and check the rights of its user.
+"""Credentials: authenticating a request and checking its user's permissions.
 
     Authorization: Basic YWxpY2U6c2VjcmV0          alice:secret, in base64
 
-While accounts are off, every client may do everything. While they are on, a request belongs to
+While authentication is disabled, any client may do anything. Once it is enabled, the user is
+determined as follows:
 
-    with this header          the named user, if the password is right; otherwise it is refused
+    with this header          the named user; the request is rejected if the password is wrong
     with a certificate        the user of that name, if the server checks client certificates
     with neither              a guest
 
-Checking a password is slow on purpose: a thief of the hashes must not be able to try a million
-words. So it is `SlowWork`, which runs in a thread, and other requests go on.
+Checking a password is deliberately slow, so that an attacker who steals the hashes cannot try
+millions of guesses. The check is therefore `SlowWork`, which runs in a thread without blocking
+other requests.
 
-Rights are checked when a request comes. For a watching client they are checked again with each
-event, because a role may have been taken away since.
+Permissions are checked when a request arrives. For a watch they are checked again on each event,
+because a role may have been revoked in the meantime.
 
 Source: RFC 7617 (the header); etcd 3.4 etcdserver/api/v2http/client_auth.go.
 
-Differs: a watching client that has lost its permission goes on getting events from etcd. Ours ends
-the watch at the first event that the client may not read.
+Differs: etcd keeps sending events to a watcher that has lost its permission. We end the watch at
+the first event that the client may not read.
 
-Differs: a client certificate stands for the user whose name is its own common name. etcd also
+Differs: a client certificate identifies only the user named by its own common name. etcd also
 accepts the common names of the authorities that signed it.
 """
 
@@ -40,13 +42,13 @@ from learnetcd.etcd.api.server_info import Facts
 NOT_ALLOWED = message(401, "Insufficient credentials")
 
 Then = Callable[[User | None], Result]
-"""Answers a request for a user, or for a guest."""
+"""Handles a request on behalf of a user, or a guest (None)."""
 
 
 def identified(
     member: Member, facts: Facts, request: HttpRequest, then: Then, refusal: HttpResponse
 ) -> Result:
-    """Authenticate the request if accounts are on; answer `refusal` if the password is wrong."""
+    """Authenticate the request and call `then`, or return `refusal` for bad credentials."""
     header = request.headers.get("authorization", "")
     if not header:
         name = request.certificate_name if facts.client_certificates_count else ""
@@ -57,7 +59,7 @@ def identified(
         return refusal
 
     def looked_up_again() -> Result:
-        now = still_there(member.store, known)  # looking at a password takes its time
+        now = still_there(member.store, known)  # it may have changed during the slow check
         return refusal if now is None else then(now)
 
     def check() -> Callable[[], Result]:
@@ -68,13 +70,13 @@ def identified(
 
 
 def still_there(store: Store, known: User) -> User | None:
-    """The user as it is now; None if it is gone, or has another password."""
+    """Reload a user, returning None if they were deleted or their password changed."""
     now = accounts.user(store, known.name)
     return now if now is not None and now.hash == known.hash else None
 
 
 def name_and_password(header: str) -> tuple[str, str] | None:
-    """The name and the password in a header; None if it can't be read."""
+    """Parse a Basic Authorization header, returning None if it is malformed."""
     scheme, encoded = header[:6], header[6:]
     if scheme.lower() != "basic ":
         return None
@@ -96,7 +98,7 @@ def if_root(
     then: Callable[[], Result],
     refusal: HttpResponse,
 ) -> Result:
-    """Do something that needs the role root once accounts are on."""
+    """Call `then`, requiring the root role if authentication is enabled."""
     if not accounts.are_enabled(member.store):
         return then()
 
@@ -110,11 +112,11 @@ def if_root(
 
 
 def may_still_watch(store: Store, who: User | None, key: str, *, recursive: bool) -> bool:
-    """Whether a client that began to watch earlier may see an event now."""
+    """Whether an existing watcher is still allowed to see events."""
     if not accounts.are_enabled(store):
         return True
     if who is not None:
         who = still_there(store, who)
         if who is None:
-            return False  # the client may have a stolen old password
+            return False  # the old password may have been stolen
     return accounts.may_use(store, who, key, recursive=recursive, write=False)

@@ -1,11 +1,12 @@
-"""Curl lines: a request as a line to type in a shell.
+"""Formatting a request as a curl command.
 
     curl -X PUT http://127.0.0.1:2379/v2/keys/msg -d 'ttl=5&value=a+b'
 
-`learnetcd ctl shell` shows this line above each answer, and the screen shows it beside each client:
-every tool's operation on a key is one HTTP request. The words are quoted for a shell.
+`learnetcd ctl shell` prints this command above each response, and the TUI shows it next to each
+client, to make clear that a key operation is one HTTP request whichever tool sends it. Arguments
+are shell-quoted.
 
-Left out: tools' headers of their own; the line asks the same without them.
+Left out: tool-specific headers, which do not change the meaning of the request.
 
 Source: Go's net/url for what is escaped.
 """
@@ -26,7 +27,7 @@ UNESCAPED_IN_PATHS = "/$&+,:;=@"
 def line(
     method: str, url: str, body: str | None, content_type: str = FORM, options: str = ""
 ) -> str:
-    """The line for a person to copy; the options are quoted already."""
+    """Build a curl command to copy and paste. `options` must already be quoted."""
     data = "" if body is None else f" -d {shlex.quote(body)}"
     if body is not None and content_type != FORM:
         data += f" -H {shlex.quote(f'Content-Type: {content_type}')}"
@@ -35,7 +36,7 @@ def line(
 
 
 def encoded(fields: Mapping[str, str]) -> str:
-    """A query or a form, in the order of its names."""
+    """URL-encode a query string or form, sorted by name."""
     return "&".join(
         f"{name}={quote_plus(value, '', 'utf-8', 'surrogateescape')}"
         for name, value in sorted(fields.items())
@@ -43,7 +44,7 @@ def encoded(fields: Mapping[str, str]) -> str:
 
 
 def escaped(path: str) -> str:
-    """A path, as it may stand in a target."""
+    """Percent-encode a path for use in a request target."""
     return quote(path, UNESCAPED_IN_PATHS, "utf-8", "surrogateescape")
 
 

@@ -1,7 +1,7 @@
-"""Debug: the state of the server, for an engineer who looks for a mistake.
+"""Debug endpoints: server internals for troubleshooting.
 
-    GET /debug/vars          its command line, its memory, the state of its Raft
-    PUT /config/local/log    {"Level":"DEBUG"}: log more from now on, or less
+    GET /debug/vars          the command line, memory usage and Raft status
+    PUT /config/local/log    {"Level":"DEBUG"}: change the log level
 
 Source: etcd 3.4 etcdserver/api/etcdhttp/base.go; Go's expvar.
 
@@ -31,7 +31,7 @@ LEVELS = {
     "DEBUG": "debug",
     "TRACE": "debug",
 }
-"""The levels of etcd's logger, and ours. The first letter is enough."""
+"""Maps etcd's log levels to ours. A level may be abbreviated to its first letter."""
 
 
 def variables(call: Call) -> HttpResponse:
@@ -49,7 +49,7 @@ def variables(call: Call) -> HttpResponse:
 
 
 def raft_status(call: Call) -> str:
-    """The state of this member's Raft; a leader adds that of its followers."""
+    """This member's Raft status, including follower progress if it is the leader."""
     raft = call.member.raft
     role = raft.role
     progress = role.progress if isinstance(role, Leader) else {}

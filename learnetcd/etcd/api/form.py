@@ -5,12 +5,12 @@ r"""Forms: the parameters of a request, as names and values.
                                                            dir     false
     value=a+b&dir=false                                    ttl     5
 
-The body comes before the query, and of two values of one name the first counts.
+The body takes precedence over the query string. If a name is repeated, its first value is used.
 
-A body is a form only if its media type says so; any other body is ignored. And only PUT and POST
-have one: the parameters of a DELETE must be in the query.
+The body is parsed only if its media type says that it is a form, and only for PUT and POST. A
+DELETE must therefore pass its parameters in the query string.
 
-A form that can't be read is refused as a whole, with error 210 and the reason in the words of Go:
+A malformed form is rejected as a whole, with error 210 and Go's error message:
 
     value=%zz                               invalid URL escape "%zz"
     value=a;b                               invalid semicolon separator in query
@@ -19,10 +19,10 @@ A form that can't be read is refused as a whole, with error 210 and the reason i
 
 Source: Go's net/http (ParseForm), net/url (ParseQuery), mime (ParseMediaType); RFC 9110 §8.3.1.
 
-Left out: that Go refuses a media type with two different parameters of one name.
+Left out: Go's rejection of a media type that repeats a parameter with different values.
 
-Differs: a form with more than 1000 fields is refused, because all other clients would wait while
-the server reads it. etcd has no such limit; none of its requests needs more than a few fields.
+Differs: a form with more than 1000 fields is rejected, because parsing it would block all other
+clients. etcd has no such limit, but none of its requests needs more than a few fields.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ MOST_PAIRS = 1000
 
 
 def form_of(request: HttpRequest) -> Form:
-    """Read the form; an `EtcdError` if it can't be read."""
+    """Parse the request's form, raising `EtcdError` if it is malformed."""
     form: Form = {}
     if request.method in {"PUT", "POST"} and media_type(request) == FORM:
         if len(request.body) > LARGEST_FORM:
@@ -53,7 +53,7 @@ def form_of(request: HttpRequest) -> Form:
 
 
 def refused(cause: str) -> EtcdError:
-    """The error for a form that can't be read."""
+    """Build the error for a malformed form."""
     return EtcdError(INVALID_FORM, cause, 0)
 
 
@@ -61,7 +61,7 @@ def refused(cause: str) -> EtcdError:
 
 
 def add_pairs(form: Form, text: str) -> None:
-    """Add what is written as `name=value&name=value` to a form."""
+    """Parse `name=value&name=value` and add the pairs to a form."""
     if ";" in text:
         raise refused("invalid semicolon separator in query")
     if text.count("&") >= MOST_PAIRS:
@@ -73,7 +73,7 @@ def add_pairs(form: Form, text: str) -> None:
 
 
 def unescaped(text: str) -> str:
-    """Resolve percent signs, and plus signs, which stand for spaces."""
+    """Decode percent escapes, and convert plus signs to spaces."""
     if "%" not in text and "+" not in text and text.isascii():
         return text
     if bad := BAD_ESCAPE.search(text):
@@ -86,7 +86,7 @@ _SHORT = {"\a": "a", "\b": "b", "\f": "f", "\n": "n", "\r": "r", "\t": "t", "\v"
 
 
 def quoted(text: str) -> str:
-    """Write a piece of a target or a body in double quotes, as Go does (strconv.Quote)."""
+    """Quote part of a request target or body like Go's strconv.Quote."""
     return f'"{"".join(map(_quoted_character, decoded(text.replace("%", "%25"))))}"'
 
 
@@ -96,7 +96,7 @@ def _quoted_character(character: str) -> str:
     if character.isprintable():
         return character
     code = ord(character)
-    if 0xDC80 <= code <= 0xDCFF:  # a byte that is no UTF-8
+    if 0xDC80 <= code <= 0xDCFF:  # a byte that is not valid UTF-8
         return f"\\x{code - 0xDC00:02x}"
     if character in _SHORT:
         return f"\\{_SHORT[character]}"
@@ -105,9 +105,9 @@ def _quoted_character(character: str) -> str:
 
 # -- media types ------------------------------------------------------------------------------
 
-# No character in these ever goes back (`*+`, `++`), and each group begins with a character that
-# nothing before it takes: a long header costs no more than its length. (Groups are not possessive:
-# Python before 3.11.5 matches those wrongly.)
+# These patterns match in linear time: character repeats are possessive (`*+`, `++`), and each group
+# starts with a character that the preceding part cannot consume. (The groups themselves are not
+# possessive, because Python before 3.11.5 matches those incorrectly.)
 _TOKEN = r"[!#$%&'*+\-.^_`|~0-9A-Za-z]++"
 _QUOTED = r'''" [^"\\\r\n]*+ (?: \\. [^"\\\r\n]*+ )* "'''
 _PARAMETER = rf"; \s*+ {_TOKEN} \s*+ = \s*+ (?: {_TOKEN} | {_QUOTED} ) \s*+"
@@ -115,7 +115,7 @@ _PARAMETERS = re.compile(rf"(?: {_PARAMETER} )* ;? \s*+", re.VERBOSE)
 
 
 def media_type(request: HttpRequest) -> str:
-    """The media type of the body: `application/x-www-form-urlencoded`."""
+    """Return the body's media type, such as `application/x-www-form-urlencoded`."""
     header = request.headers.get("content-type") or "application/octet-stream"
     if header == FORM:
         return FORM
@@ -128,7 +128,7 @@ def media_type(request: HttpRequest) -> str:
 
 
 def refuse_misspelt(name: str) -> None:
-    """A media type is a word, or two with a slash between them."""
+    """Reject a media type unless it is one token, or two separated by a slash."""
     parts = re.fullmatch(rf"({_TOKEN})?(/?)({_TOKEN})?(.*)", name, re.DOTALL)
     assert parts is not None, "everything in the pattern is optional"
     kind, slash, subtype, rest = parts.groups()

@@ -2,8 +2,8 @@
 
     GET /health     200 {"health":"true"}        503 {"health":"false"}
 
-A member that merely runs is not healthy. No alarm may be active, it must know a leader, and an
-entry must get through the log. So the health check is a quorum read, which costs a log entry.
+A running member is not necessarily healthy. It must also have no active alarm, know a leader, and
+be able to commit an entry. The health check is therefore a quorum read, which costs one log entry.
 
 `?exclude=NOSPACE` ignores that alarm. Kubernetes' liveness probe uses it, because restarting a
 member does not free any space.
@@ -23,7 +23,7 @@ from learnetcd.etcd.api.meters import Meters
 from learnetcd.etcd.api.responses import refusal, text
 
 TIMEOUT_MS = 1000
-"""A health check needs its answer soon."""
+"""A short timeout, because a health check must respond quickly."""
 
 
 def health(call: Call) -> Result:
@@ -44,7 +44,7 @@ def has_alarm(call: Call) -> bool:
 
 
 def verdict_of(meters: Meters, answer: Answer) -> HttpResponse:
-    """Healthy if the cluster gave any answer, even a refusal."""
+    """Report healthy if the cluster responded at all, even with an error."""
     return verdict(meters, is_healthy=answer.outcome is not Outcome.UNKNOWN)
 
 

@@ -1,22 +1,22 @@
-"""HTTP as values: requests, responses, and submissions to the member between them.
+"""HTTP as values: requests, responses, and the submissions that connect them.
 
     HttpRequest("PUT", "/v2/keys/x", "", {"content-type": ...}, b"value=1")
     HttpResponse(201, (("Content-Type", "application/json"),), b'{"action":"set", ...}')
 
-A *submission* is the result for a request that the member has to answer first. It holds the request
-for the member, and a function that turns the member's answer into a response. (That function may
-also return another submission: a change of a user begins with reading the user.) The response to a
-watch has no known end: the first answer gives only its head, and each event is one more piece of
-the body.
+A handler returns a *submission* when it needs the member to process the request first. A submission
+holds the request for the member and a function that converts the member's `Answer` into a response.
+(That function may instead return another submission; updating a user, for example, starts by
+reading the user.) The response to a watch is open-ended: the first `Answer` produces only the
+headers, and each event adds a chunk to the body.
 
     GET /v2/keys/x?wait=true     -> Submission(WatchRequest("/x"), respond, notice)
     Answer(WAITING)              -> respond(answer): the head, sent at once
     NotifyWatcher(event, done)   -> notice(event): a piece of the body; `done` ends it
 
-Source: RFC 9110 (what the parts mean), RFC 9112 (how they look on the wire).
+Source: RFC 9110 (HTTP semantics), RFC 9112 (the wire format).
 
-Left out: what belongs to the connection and not to the message: Content-Length, Date, Connection,
-chunks. The server adds them, and leaves out the body in the response to a HEAD.
+Left out: connection-level details (Content-Length, Date, Connection, chunked encoding). The server
+adds these, and omits the body when responding to HEAD.
 """
 
 from __future__ import annotations
@@ -34,24 +34,24 @@ Headers: TypeAlias = "tuple[tuple[str, str], ...]"
 PHRASES = {status.value: status.phrase for status in HTTPStatus}
 
 LARGEST_FORM = 10 * 1024 * 1024
-"""No more bytes of a body are read; a form that has more is refused (Go's net/http, ParseForm)."""
+"""The most body bytes that are read. A larger form is rejected (Go's net/http, ParseForm)."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class HttpRequest:
-    """A request of a client."""
+    """A client's HTTP request."""
 
     method: str
     path: str
-    """As it came, percent signs and all; each byte is one character (ISO 8859-1)."""
+    """The raw path, still percent-encoded, with one character per byte (ISO 8859-1)."""
     query: str
-    """The part after the question mark, as it came; empty if there is none."""
+    """The raw query string without the question mark; empty if there is none."""
     headers: Mapping[str, str]
-    """By names in lower case."""
+    """Keyed by lowercase name."""
     body: bytes
-    """Of a body that is larger than `LARGEST_FORM`, one byte more than that is enough."""
+    """An oversized body may be truncated to `LARGEST_FORM` + 1 bytes."""
     certificate_name: str = ""
-    """The name in the client's certificate, if it has shown one that the server trusts."""
+    """The name in the client's certificate, if it presented one that the server trusts."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -61,18 +61,18 @@ class HttpResponse:
     status: int
     headers: Headers
     body: bytes = b""
-    """The body for a GET. A response to a HEAD only has its length."""
+    """The body. A response to HEAD reports only its length."""
     lines: str = ""
-    """More headers, as they stand on the wire: a proxy passes them on without reading them."""
+    """Additional headers in wire format, which a proxy forwards without parsing."""
 
     def plus(self, headers: Headers) -> HttpResponse:
-        """The same, with more headers."""
+        """Return a copy with additional headers."""
         if not headers:
             return self
         return HttpResponse(self.status, headers + self.headers, self.body, self.lines)
 
     def head(self, minor_version: int = 1) -> str:
-        """Its first lines as they stand on the wire; those of the connection come behind."""
+        """Format the status line and headers. The caller appends the connection headers."""
         lines = f"HTTP/1.{minor_version} {self.status} {PHRASES.get(self.status, '')}\r\n"
         for name, value in self.headers:
             lines += f"{name}: {value}\r\n"
@@ -84,19 +84,20 @@ Respond: TypeAlias = "Callable[[Answer], Result]"
 
 @fast_dataclass(frozen=True, slots=True)
 class Submission:
-    """A request for the member, and how to answer the client then."""
+    """A request for the member, and the function that builds the client's response."""
 
     request: Request
     respond: Respond
-    """Makes the response, or the next result; for a watch that waits, only the head."""
+    """Builds the response or the next result. For a pending watch, builds only the headers."""
     notice: Callable[[Event], bytes | None] | None = None
-    """For watches: makes the piece of the body for an event. It returns None if the client may not
-    see the event; then the response ends."""
+    """For watches: builds the body chunk for an event. It returns None, which ends the response, if
+    the client is not allowed to see the event.
+    """
     timeout_ms: int | None = None
-    """The client waits no longer than this, even if the member would let it wait longer."""
+    """An upper limit on the client's wait, even if the member's own timeout is longer."""
 
     def plus(self, headers: Headers) -> Submission:
-        """The same, with more headers in the response."""
+        """Return a copy that adds headers to the response."""
         if not headers:
             return self
         respond = self.respond
@@ -110,14 +111,15 @@ class Submission:
 
 @fast_dataclass(frozen=True, slots=True)
 class SlowWork:
-    """Work that is too slow for the event loop: the hash of a password."""
+    """Work that is too slow for the event loop, such as hashing a password."""
 
     work: Callable[[], Callable[[], Result]]
-    """Runs in a thread of its own, and must read no state that changes. It returns a function that
-    runs on the event loop afterwards."""
+    """Runs in a worker thread, so it must not read mutable state. It returns a function that then
+    runs on the event loop.
+    """
 
     def plus(self, headers: Headers) -> SlowWork:
-        """The same, with more headers in the response."""
+        """Return a copy that adds headers to the response."""
         work = self.work
 
         def with_headers() -> Callable[[], Result]:

@@ -1,4 +1,4 @@
-"""Keys: all requests at and below `/v2/keys`.
+"""The keys API: `/v2/keys` and its subpaths.
 
     GET     /v2/keys/x                        get
     GET     /v2/keys/x?wait=true              watch
@@ -6,7 +6,7 @@
     POST    /v2/keys/queue   value=1          create, in order
     DELETE  /v2/keys/x                        delete; compare and delete on conditions
 
-The parameters are checked in etcd's order, because a client gets only the first error:
+Parameters are validated in the same order as in etcd, because only the first error is reported:
 
     the form itself                                      210  Invalid POST form
     prevIndex, waitIndex                                 203  ... index ... is not a number
@@ -18,11 +18,11 @@ The parameters are checked in etcd's order, because a client gets only the first
     prevExist, refresh                                   209
     refresh, with a value; refresh without a ttl         211, 212
 
-They are checked for every method, also where they have no effect. All these errors have index 0,
-because the store was not involved. The store executes or refuses all other requests.
+They are validated for every method, even where they have no effect. These errors all have index 0,
+because the store is not involved. Any other request is executed or rejected by the store.
 
-If accounts are on, the rights of the user are checked after that (`credentials`). A client that may
-not use the key gets error 110, even if there is no such key.
+If authentication is enabled, the user's permissions are checked next (`credentials`). A client
+without access to the key gets error 110, even if the key does not exist.
 
 Source: etcd 3.4 etcdserver/api/v2http/client.go, parseKeyRequest.
 """
@@ -71,7 +71,7 @@ METHODS = {
 
 
 def keys(call: Call) -> Result:
-    """Anything at or below /v2/keys."""
+    """Handle /v2/keys and its subpaths."""
     request = call.request
     try:
         form = form_of(request)
@@ -86,7 +86,7 @@ def keys(call: Call) -> Result:
 def submission(
     call: Call, form: Form, asked: KeyRequest | WatchRequest, who: User | None
 ) -> Submission:
-    """The request for the member, on behalf of a user, or of a guest (None)."""
+    """Build the submission on behalf of a user, or a guest (None)."""
     request, facts = call.request, call.facts
     meters = facts.meters
     spares_node = is_true(form, "noValueOnSuccess")
@@ -100,7 +100,7 @@ def submission(
 
 
 def if_allowed(call: Call, form: Form, asked: KeyRequest | WatchRequest) -> Result:
-    """The same, if the user of this request may use this key."""
+    """Build the submission if the request's user has access to the key."""
     member, request = call.member, call.request
     not_allowed = refused(call.facts.cluster_header, NOT_ALLOWED)
 
@@ -108,7 +108,7 @@ def if_allowed(call: Call, form: Form, asked: KeyRequest | WatchRequest) -> Resu
         may = may_use(
             member.store,
             who,
-            call.path[len(PREFIX) :],  # as it was asked: `/x/` is not `/x` to a pattern
+            call.path[len(PREFIX) :],  # not normalized: patterns distinguish `/x/` from `/x`
             recursive=asked.recursive,
             write=request.method not in {"GET", "HEAD"},
         )
@@ -123,7 +123,7 @@ NOT_ALLOWED = EtcdError(UNAUTHORIZED, "Insufficient credentials", 0)
 def piece_for_watcher(
     call: Call, asked: WatchRequest, who: User | None, event: Event
 ) -> bytes | None:
-    """The piece of the body for an event; None if the client may not see it now."""
+    """Build the body chunk for an event, or return None if the client has lost access."""
     key = call.path[len(PREFIX) :]
     if not may_still_watch(call.member.store, who, key, recursive=asked.recursive):
         return None
@@ -133,7 +133,7 @@ def piece_for_watcher(
 def measured_response(
     call: Call, method: str, began: float, spares_node: bool, answer: Answer
 ) -> HttpResponse:
-    """Make the response, and measure how long the answer took."""
+    """Build the response and record the request's latency."""
     facts = call.facts
     took_s = facts.clock() - began
     if answer.outcome is Outcome.UNKNOWN:
@@ -147,13 +147,13 @@ JUST_A_VALUE = frozenset({"value"})
 
 
 def request_of(method: str, key: str, form: Form) -> KeyRequest | WatchRequest:
-    """The request that the parameters describe; an `EtcdError` for the first mistake."""
-    if form.keys() <= JUST_A_VALUE:  # nearly always; and nothing can be wrong with it
+    """Build a request from its parameters, raising `EtcdError` at the first invalid one."""
+    if form.keys() <= JUST_A_VALUE:  # the common case, which needs no validation
         return KeyRequest(METHODS[method], key, form.get("value", ""))
     prev_index = number(form, "prevIndex", INDEX_NOT_A_NUMBER)
     since_index = number(form, "waitIndex", INDEX_NOT_A_NUMBER)
     recursive = is_true(form, "recursive")
-    is_true(form, "sorted")  # every list is: nothing to do
+    is_true(form, "sorted")  # only validated: listings are always sorted
     wait = is_true(form, "wait")
     is_dir = is_true(form, "dir")
     quorum = is_true(form, "quorum") and method == "GET"
@@ -162,9 +162,9 @@ def request_of(method: str, key: str, form: Form) -> KeyRequest | WatchRequest:
         raise EtcdError(INVALID_FIELD, '"wait" can only be used with GET requests', 0)
     if form.get("prevValue") == "":
         raise EtcdError(PREV_VALUE_REQUIRED, '"prevValue" cannot be empty', 0)
-    is_true(form, "noValueOnSuccess")  # it is about the answer, not about what is to be done
+    is_true(form, "noValueOnSuccess")  # only validated: it affects just the response
     ttl = number(form, "ttl", TTL_NOT_A_NUMBER) if form.get("ttl") else None
-    # Only of these two etcd's errors name the field without quotes.
+    # These are the only two fields that etcd's error messages leave unquoted.
     prev_exist = is_true(form, "prevExist", "prevExist") if "prevExist" in form else None
     refresh = is_true(form, "refresh", "refresh")
     if refresh:
@@ -187,7 +187,7 @@ def request_of(method: str, key: str, form: Form) -> KeyRequest | WatchRequest:
 
 
 def check_refresh(form: Form, ttl: int | None) -> None:
-    """A refresh brings a new deadline and nothing else."""
+    """Check that a refresh has a TTL and no value."""
     if form.get("value"):
         raise EtcdError(REFRESH_WITH_VALUE, "A value was provided on a refresh", 0)
     if ttl is None:
@@ -199,11 +199,11 @@ def check_refresh(form: Form, ttl: int | None) -> None:
 TRUTH = dict.fromkeys(("1", "t", "T", "true", "TRUE", "True"), True) | dict.fromkeys(
     ("0", "f", "F", "false", "FALSE", "False"), False
 )
-"""The words for true and false in Go (strconv.ParseBool)."""
+"""The spellings of true and false that Go accepts (strconv.ParseBool)."""
 
 
 def is_true(form: Form, name: str, shown: str = "") -> bool:
-    """The truth value of a parameter; False if it is missing."""
+    """Parse a boolean parameter, which defaults to False."""
     word = form.get(name)
     if word is None:
         return False
@@ -217,7 +217,7 @@ _TOO_LARGE = 1 << 64
 
 
 def number(form: Form, name: str, code: int) -> int:
-    """A whole number of 64 bits; 0 if the parameter is missing."""
+    """Parse an unsigned 64-bit integer parameter, which defaults to 0."""
     digits = form.get(name)
     if digits is None:
         return 0
@@ -227,5 +227,5 @@ def number(form: Form, name: str, code: int) -> int:
 
 
 def quoted(name: str) -> str:
-    """A name as most of the errors show it."""
+    """Quote a parameter name as most error messages do."""
     return f'"{name}"'

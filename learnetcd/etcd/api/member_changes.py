@@ -1,15 +1,16 @@
-"""Changes of members: is one safe, and how does it stand in the log?
+"""Membership changes: checking that one is safe, and encoding it for the log.
 
-Every member checks a change when it applies it, because another change may have come before it. One
-check must come earlier: will the running members still be a quorum? A new member counts from the
-moment at which it is added, but can't vote until its operator has started it. And a member only
-counts as running after it was connected for five seconds without a break.
+Every member validates a change when applying it, because another change may have been committed
+first. One check must happen before the change is proposed: will the running members still form a
+quorum? A new member counts toward the cluster size as soon as it is added, but cannot vote until
+its operator starts it. A member is considered to be running only after five seconds of continuous
+connection.
 
-A learner has no vote, so it can be added before others are started. It becomes a voter when it has
-nearly all of the leader's log; only the leader knows how much a member has.
+A learner does not vote, so it can be added before other members have started. It can be promoted to
+a voter once it has nearly all of the leader's log, which only the leader can determine.
 
-Differs: a learner is promoted only if the voters that were started are a quorum, whatever
-`--strict-reconfig-check` says.
+Differs: a learner is promoted only if the started voters form a quorum, regardless of
+`--strict-reconfig-check`.
 
 Source: etcd 3.4 etcdserver/server.go (mayAddMember, mayRemoveMember, mayPromoteMember),
 etcdserver/api/membership/cluster.go (IsReadyToAddVotingMember).
@@ -37,9 +38,9 @@ from learnetcd.core.wire.rpcpb.errors import (
 from learnetcd.etcd.api.server_info import Facts
 
 CONNECTED_S = 5
-"""A member that was connected for so long counts as running (etcd's HealthInterval)."""
+"""Seconds of connection after which a member counts as running (etcd's HealthInterval)."""
 READY = 0.9
-"""A learner may vote when it has this part of the leader's log."""
+"""The fraction of the leader's log that a learner needs before it can be promoted."""
 
 ID_REMOVED = "membership: ID removed"
 ID_NOT_FOUND = "membership: ID not found"
@@ -47,13 +48,13 @@ ID_EXISTS = "membership: ID exists"
 URL_EXISTS = "membership: peerURL exists"
 NO_LEARNER = "membership: can only promote a learner member"
 TOO_MANY_LEARNERS = "membership: too many learner members in cluster"
-"""Why members refuse a change that they apply."""
+"""Reasons for rejecting a change at apply time."""
 
 # --- the entry for the log ----------------------------------------------------------------------
 
 
 def added(member: Member, peer_urls: tuple[str, ...], *, is_learner: bool = False) -> ClusterMember:
-    """A new member, with an id that none had before."""
+    """Create a member with a new ID."""
     new_id = identity.added_member_id(peer_urls, member.wall_ns // SECOND_NS)
     return ClusterMember(new_id, peer_urls=peer_urls, is_learner=is_learner)
 
@@ -61,7 +62,7 @@ def added(member: Member, peer_urls: tuple[str, ...], *, is_learner: bool = Fals
 def change_of(
     kind: ChangeKind, about: ClusterMember, *, is_promotion: bool = False
 ) -> MembershipRequest:
-    """Ask the cluster for a change."""
+    """Build the request for a membership change."""
     is_removal = kind is ChangeKind.REMOVE
     context = b"" if is_removal else cluster.context(about, is_promotion=is_promotion)
     return MembershipRequest(ConfigChange((Change(kind, about.id),), context=context, legacy=True))
@@ -71,7 +72,7 @@ def change_of(
 
 
 def unsafe_to_add(member: Member, facts: Facts, new: ClusterMember) -> Status | None:
-    """Why the running members may be no quorum with the new one."""
+    """Return an error if adding this member could cost the cluster its quorum."""
     if not facts.strict_changes:
         return None
     known = cluster.members(member.store)
@@ -82,14 +83,14 @@ def unsafe_to_add(member: Member, facts: Facts, new: ClusterMember) -> Status | 
 
 
 def unsafe_to_remove(member: Member, facts: Facts, member_id: int) -> Status | None:
-    """Why the running members may be no quorum without the removed one."""
+    """Return an error if removing this member could cost the cluster its quorum."""
     if not facts.strict_changes:
         return None
     known = cluster.members(member.store)
     if not may_remove(known, member_id):
         return NOT_ENOUGH_STARTED
     voters = [one for one in known if not one.is_learner]
-    # Without a vote, or removed already: the quorum does not need it.
+    # The quorum does not depend on a learner or on a member that was already removed.
     has_no_vote = all(one.id != member_id for one in voters)
     is_gone = member_id != member.id and not facts.connected_for_s(member_id)
     left = connected(member, facts, voters) - 1
@@ -98,7 +99,7 @@ def unsafe_to_remove(member: Member, facts: Facts, member_id: int) -> Status | N
 
 
 def unsafe_to_promote(member: Member, learner_id: int) -> Status | None:
-    """Why a learner may not vote yet; also if this member is not the leader and can't know."""
+    """Return an error if the learner cannot be promoted yet, or if we are not the leader."""
     role = member.raft.role
     if not isinstance(role, Leader):
         return NOT_LEADER
@@ -110,21 +111,21 @@ def unsafe_to_promote(member: Member, learner_id: int) -> Status | None:
 
 
 def connected(member: Member, facts: Facts, voters: Iterable[ClusterMember]) -> int:
-    """How many of them are running, this member included."""
+    """Count the running voters, including this member."""
     return sum(one.id == member.id or facts.connected_for_s(one.id) > CONNECTED_S for one in voters)
 
 
 def may_add(known: Iterable[ClusterMember]) -> bool:
-    """Whether the members that were started are a quorum after the addition."""
+    """Whether enough members have started to form a quorum when one is added."""
     voters = [member for member in known if not member.is_learner]
     started = sum(1 for member in voters if member.name)
-    # etcd lets a cluster of one that has grown to two grow on, though one member is no quorum of
-    # two: in this way a cluster that was restored from a backup gets its members back.
+    # etcd makes an exception for a one-member cluster growing to two, even though one member is not
+    # a quorum of two. This lets a cluster restored from a backup regain its members.
     return (started, len(voters)) == (1, 2) or started >= majority(len(voters))
 
 
 def may_remove(known: Iterable[ClusterMember], member_id: int) -> bool:
-    """Whether the members that were started are a quorum after the removal."""
+    """Whether the started members form a quorum after the removal."""
     voters = [one for one in known if not one.is_learner and one.id != member_id]
     started = sum(1 for one in voters if one.name)
     return any(one.id == member_id for one in known if one.is_learner) or (
@@ -133,6 +134,6 @@ def may_remove(known: Iterable[ClusterMember], member_id: int) -> bool:
 
 
 def may_promote(known: Iterable[ClusterMember], learner_id: int) -> bool:
-    """Whether the members that were started are a quorum with this learner as a voter."""
+    """Whether the started members form a quorum once this learner is a voter."""
     voters = [one for one in known if not one.is_learner or one.id == learner_id]
     return sum(1 for one in voters if one.name) >= majority(len(voters))

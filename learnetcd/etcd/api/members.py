@@ -1,4 +1,4 @@
-"""Members: list the members of the cluster, and add, move or remove one.
+"""The members API: list, add, update and remove cluster members.
 
     GET     /v2/members             all of them
     GET     /v2/members/leader      the leader; 503 while there is none
@@ -7,8 +7,9 @@
     DELETE  /v2/members/ID          remove it                                                204
     GET     /v2/machines            the client URLs of all, for clients of etcd 0.4
 
-A change goes through the log. Every member checks it when it applies it, because another change may
-have come before it. What must be checked earlier stands in `member_changes`.
+Membership changes go through the log. Every member validates a change when applying it, because
+another change may have been committed first. The checks that must run before proposing are in
+`member_changes`.
 
 Source: etcd 3.4 etcdserver/api/v2http/client.go (membersHandler).
 """
@@ -43,7 +44,7 @@ PREFIX = "/v2/members"
 
 
 def members(call: Call) -> Result:
-    """Anything at or below /v2/members. Changes need the role root."""
+    """Handle /v2/members and its subpaths. Changes require the root role."""
     if call.request.method == "GET":
         return with_cluster_header(call)
     return if_root(
@@ -52,12 +53,12 @@ def members(call: Call) -> Result:
 
 
 def with_cluster_header(call: Call) -> Result:
-    """Read or change, in the cluster that the header names."""
+    """Handle the request and add the cluster ID header."""
     return result_of(call).plus((call.facts.cluster_header,))
 
 
 def result_of(call: Call) -> Result:
-    """The function for the method."""
+    """Dispatch on the HTTP method."""
     name = call.path[len(PREFIX) :].removeprefix("/")
     match call.request.method:
         case "GET":
@@ -82,7 +83,7 @@ def machines(call: Call) -> HttpResponse:
 
 
 def list_members(call: Call, name: str) -> HttpResponse:
-    """All members, or the leader."""
+    """List all members, or only the leader."""
     known = cluster.members(call.member.store)
     if not name:
         return page(200, fields([("members", f"[{','.join(map(member_json, known))}]")]))
@@ -95,7 +96,7 @@ def list_members(call: Call, name: str) -> HttpResponse:
 
 
 def page(status: int, json: str) -> HttpResponse:
-    """A JSON object in a line."""
+    """Build a response containing one line of JSON."""
     return HttpResponse(status, (JSON,), f"{json}\n".encode())
 
 
@@ -120,7 +121,7 @@ def listed_urls(urls: Iterable[str]) -> str:
 
 
 def add(call: Call) -> Result:
-    """POST: the new member gets an id, but has no name until it is started."""
+    """POST: add a member. It gets an ID now, but has no name until it starts."""
     try:
         urls = peer_urls_in(call.request)
     except NotUnderstood as error:
@@ -134,7 +135,7 @@ def add(call: Call) -> Result:
 
 
 def update(call: Call, name: str) -> Result:
-    """PUT: the member has a new address for its peers."""
+    """PUT: update a member's peer URLs."""
     unknown = message(404, f"No such member: {name}")
     member_id = id_named(name)
     if member_id is None:
@@ -149,7 +150,7 @@ def update(call: Call, name: str) -> Result:
 
 
 def remove(call: Call, name: str) -> Result:
-    """DELETE: for good, because its id never comes back."""
+    """DELETE: remove a member permanently. Its ID is never reused."""
     unknown = message(404, f"No such member: {name}")
     member_id = id_named(name)
     if member_id is None:
@@ -167,14 +168,14 @@ def submission(
     done: HttpResponse,
     refusals: dict[str, HttpResponse],
 ) -> Submission:
-    """Let the cluster decide about a change."""
+    """Submit a membership change to the cluster."""
     return Submission(change_of(kind, member), partial(response_to_change, done, refusals))
 
 
 def response_to_change(
     done: HttpResponse, refusals: dict[str, HttpResponse], answer: Answer
 ) -> HttpResponse:
-    """The response to a change. A refusal without words of its own is an internal error."""
+    """Build the response to a change. A rejection not in `refusals` is an internal error."""
     if answer.outcome is Outcome.DONE:
         return done
     why = answer.error.cause if answer.error is not None else ""
@@ -182,7 +183,7 @@ def response_to_change(
 
 
 def id_named(name: str) -> int | None:
-    """The id that a path names, in hexadecimal digits; None if it names none."""
+    """Parse a hexadecimal member ID, or return None if it is invalid."""
     digits = "0123456789abcdefABCDEF"
     is_id = name and len(name.lstrip("0")) <= 16 and not set(name) - set(digits)
     return int(name, 16) if is_id else None

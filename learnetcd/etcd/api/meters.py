@@ -1,13 +1,14 @@
 """Meters: counters and histograms of a running server, for its operators.
 
-    a counter     how often something happened       requests received: 17
-    a histogram   how long something took            fsync: 3 within 1 ms, 2 more within 2 ms ...
+    counter       how many times something happened   requests received: 17
+    histogram     how long something took             fsync: 3 within 1 ms, 2 more within 2 ms ...
 
-A histogram keeps no times, only how many fell below each bound. So it stays small, two of them can
-be added up, and it still tells roughly how long the slowest hundredth took.
+A histogram stores only the number of observations in each bucket, not the observations themselves.
+It therefore stays small and can be added to another histogram, yet still gives an estimate of the
+99th percentile.
 
-The member counts nothing for this page. `metrics` reads its state (how far the log is committed,
-how many clients wait) when a client asks for it.
+The member itself does no counting for this module. `metrics` reads its state (the commit index, the
+number of waiting clients) on demand.
 
 Source: etcd 3.4 etcdserver/metrics.go, wal/metrics.go, etcdserver/api/v2http/metrics.go;
 etcdserver/api/v2stats/leader.go.
@@ -35,28 +36,28 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class Histogram:
-    """How long something took, by bounds that double."""
+    """A distribution of durations, in buckets whose upper bounds double."""
 
     __slots__ = ("_counts", "bounds", "total")
 
     def __init__(self, first: float, bounds: int) -> None:
-        """Begin with nothing; `first` is the lowest bound, in seconds."""
+        """Create an empty histogram whose lowest bound is `first` seconds."""
         self.bounds = tuple(first * 2**power for power in range(bounds))
         self.total = 0.0
         self._counts = [0] * (bounds + 1)
 
     def observe(self, seconds: float) -> None:
-        """Add one time."""
+        """Record one duration."""
         self._counts[bisect_left(self.bounds, seconds)] += 1
         self.total += seconds
 
     @property
     def count(self) -> int:
-        """How often it happened."""
+        """The total number of observations."""
         return sum(self._counts)
 
     def within(self) -> Iterator[tuple[float, int]]:
-        """How often it took no longer than each bound."""
+        """Yield each bound with the number of observations that did not exceed it."""
         so_far = 0
         for bound, count in zip(self.bounds, self._counts, strict=False):
             so_far += count
@@ -64,17 +65,17 @@ class Histogram:
 
 
 def fsync_histogram() -> Histogram:
-    """From 1 ms to 8 s, as etcd has it."""
+    """Buckets from 1 ms to 8 s, as in etcd."""
     return Histogram(0.001, 14)
 
 
 def request_histogram() -> Histogram:
-    """From half a millisecond to 2 s, as etcd has it."""
+    """Buckets from 0.5 ms to 2 s, as in etcd."""
     return Histogram(0.0005, 13)
 
 
 def defragmentation_histogram() -> Histogram:
-    """From 0.1 s to 7 minutes, as etcd has it."""
+    """Buckets from 0.1 s to 7 minutes, as in etcd."""
     return Histogram(0.1, 13)
 
 
@@ -94,7 +95,7 @@ class CallCounts:
         self.duration.bounds = (0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0)
 
     def note_received(self, size: int, messages: int = 1) -> None:
-        """Count request messages of `size` bytes in all."""
+        """Count request messages totaling `size` bytes."""
         self.received += messages
         self.received_bytes += size
 
@@ -110,12 +111,12 @@ class CallCounts:
 
 
 class Deliveries:
-    """How appends leave for one follower: how often, and how long it takes to hand one over."""
+    """The number of appends sent to one follower, and the time taken to send them."""
 
     __slots__ = ("_squares", "_total", "current", "failed", "maximum", "minimum", "succeeded")
 
     def __init__(self) -> None:
-        """None has left. The times are in milliseconds."""
+        """Start with no observations. Times are in milliseconds."""
         self.failed = 0
         self.succeeded = 0
         self.current = 0.0
@@ -125,7 +126,7 @@ class Deliveries:
         self._squares = 0.0
 
     def observe(self, took_ns: int) -> None:
-        """One more has left."""
+        """Record a successful send."""
         self.current = took_ns / 1_000_000
         self.succeeded += 1
         self.minimum = min(self.minimum, self.current)
@@ -140,9 +141,9 @@ class Deliveries:
 
     @property
     def standard_deviation(self) -> float:
-        """How far a usual time is from the mean."""
+        """The standard deviation of the send times."""
         variance = self._squares / max(self.succeeded, 1) - self.average**2
-        return sqrt(max(variance, 0.0))  # what is rounded may be a little less than 0
+        return sqrt(max(variance, 0.0))  # rounding can make the variance slightly negative
 
 
 class PeerCounts:
@@ -211,28 +212,28 @@ def operations_in(response: object) -> tuple[int, int, int]:
 
 @fast_dataclass(slots=True)
 class Meters:
-    """All that is counted."""
+    """All of a server's counters and histograms."""
 
     fsync: Histogram = field(default_factory=fsync_histogram)
-    """How long each sync of the disk took."""
+    """The duration of each fsync."""
     received: Counter[str] = field(default_factory=Counter)
-    """Requests about keys, by method; watches are counted apart."""
+    """Key requests by method. Watches are counted separately."""
     succeeded: dict[str, Histogram] = field(default_factory=dict)
-    """How long the successful ones took, by method."""
+    """The latency of successful key requests, by method."""
     failed: Counter[tuple[str, int]] = field(default_factory=Counter)
-    """The failed ones, by method and status."""
+    """Failed key requests, by method and status."""
     watches: int = 0
-    """Requests to watch."""
+    """Watch requests."""
     appends_received: int = 0
-    """Appends that came from a leader, with entries or only with news."""
+    """Appends received from a leader, with or without entries."""
     appends_sent: int = 0
     """Appends that were sent to followers."""
     followers: dict[int, Deliveries] = field(default_factory=dict)
-    """The same for each of the others, as long as it is a member."""
+    """Send statistics for each peer that is still a member."""
     leader: int = NO_MEMBER
-    """The last leader."""
+    """The most recently known leader."""
     leader_since_ns: int = 0
-    """Since when, by the wall clock."""
+    """The wall-clock time at which that leader was first seen."""
     leader_changes: int = 0
     health_checks: Counter[bool] = field(default_factory=Counter)
     """Requests for `/health`, by their result."""
@@ -250,7 +251,7 @@ class Meters:
     slow_applies: int = 0
 
     def answered(self, method: str, status: int, seconds: float) -> None:
-        """A request about a key was answered, after so long."""
+        """Record the status and latency of a key request."""
         if status >= 400:
             self.failed[method, status] += 1
             return
@@ -260,7 +261,7 @@ class Meters:
         histogram.observe(seconds)
 
     def refresh_leader(self, member: Member) -> None:
-        """Note a new leader. Once a tick is often enough: an election takes longer."""
+        """Record a leader change. Once per tick is enough, since an election takes longer."""
         leader = member.raft.leader
         if leader not in (NO_MEMBER, self.leader):
             self.leader = leader

@@ -1,11 +1,11 @@
-"""Peer URLs: the addresses of a member for other members, read from a client's JSON.
+"""Parsing a member's peer URLs from a client's JSON request.
 
     {"peerURLs":["http://10.0.0.2:2380"]}     one address or more, each a scheme, a host and a port
 
 Source: etcd 3.4 pkg/types/urls.go (NewURLs), etcdserver/api/v2http/client.go (unmarshalRequest).
 
-Differs: when a request for a new member has wrong JSON or a wrong URL, the text of the error is not
-the same as etcd's. And a peer URL with a port above 65535 is refused, because no member can be
+Differs: the error messages for invalid JSON or an invalid URL in a request to add a member are not
+the same as etcd's. We also reject a peer URL with a port above 65535, because no member can be
 reached there; etcd accepts it.
 """
 
@@ -25,19 +25,19 @@ _NOT_IN_A_URL = re.compile(r"[\x00-\x20\x7f\ud800-\udfff]|%(?![0-9A-Fa-f]{2})")
 
 
 class NotUnderstood(Exception):
-    """The request can't be read; the client gets this status."""
+    """A malformed request, with the HTTP status to return."""
 
     def __init__(self, status: int, words: str) -> None:
-        """Say why."""
+        """Store the status and the error message."""
         super().__init__(words)
         self.status = status
 
 
 def peer_urls_in(request: HttpRequest) -> tuple[str, ...]:
-    """The URLs that a body holds, in order."""
+    """Return the validated peer URLs in the request body, sorted."""
     kind = request.headers.get("content-type", "")
     name, semicolon, _ = kind.partition(";")
-    # etcd looks at the case of letters only if there is no parameter behind them.
+    # etcd's comparison is case-sensitive unless parameters follow the media type.
     kind = name.lower().strip() if semicolon else kind
     if kind != "application/json":
         raise NotUnderstood(415, f"Bad Content-Type {kind}, accept application/json")
@@ -48,7 +48,7 @@ def peer_urls_in(request: HttpRequest) -> tuple[str, ...]:
 
 
 def object_in(body: bytes) -> dict[str, object]:
-    """The JSON object that a body is; `null` stands for an empty one."""
+    """Parse a body as a JSON object. `null` counts as an empty object."""
     text = body.decode("utf-8", "replace")
     try:
         value = json.loads(text)
@@ -67,7 +67,7 @@ def object_in(body: bytes) -> dict[str, object]:
 
 
 def listed_in(whole: dict[str, object]) -> list[str]:
-    """The list that is called peerURLs, in capital letters or small ones."""
+    """Return the peerURLs list, matching its name case-insensitively."""
     urls: object = None
     for name, value in whole.items():
         if name.lower() == "peerurls":
@@ -80,7 +80,7 @@ def listed_in(whole: dict[str, object]) -> list[str]:
 
 
 def checked(url: str) -> str:
-    """A URL, if another member could be reached there."""
+    """Validate and normalize a peer URL."""
     url = url.strip()
     if _NOT_IN_A_URL.search(url):
         raise NotUnderstood(400, f"parse {url!r}: invalid character in URL")
@@ -100,5 +100,5 @@ def checked(url: str) -> str:
 
 
 def is_port(text: str) -> bool:
-    """Whether a member may be reached there; without a number, at the port of its scheme."""
+    """Whether a port is valid. An empty port means the scheme's default."""
     return re.fullmatch("[0-9]{0,5}", text) is not None and int(text or 0) <= LAST_PORT

@@ -1,4 +1,4 @@
-"""Request lines: a request as HTTP, as a curl line and as an etcdctl line.
+"""Formatting a request as raw HTTP, a curl command or an etcdctl command.
 
     KeyRequest(PUT, "/msg", "hello", ttl=5)
 
@@ -12,11 +12,11 @@
     curl -X PUT http://127.0.0.1:2379/v2/keys/msg -d 'ttl=5&value=hello'
     etcdctl --endpoints http://127.0.0.1:2379 --no-sync set --ttl 5 /msg hello
 
-This page writes the requests that `keys` reads. The value and its time to live are in the body, the
-conditions are in the query, as etcdctl does it.
+This module generates the requests that `keys` parses. Like etcdctl, it puts the value and TTL in
+the body and the conditions in the query string.
 
-Not every request has all three forms. etcdctl has no command for a refresh. And HTTP has none for a
-read by the read index, which only our simulator offers.
+Not every request has all three forms: etcdctl has no refresh command, and the v2 HTTP API has no
+ReadIndex read, which only our simulator offers.
 
 Source: etcd 3.4 client/keys.go, etcdctl/ctlv2/command.
 """
@@ -35,7 +35,7 @@ from learnetcd.etcd.api.http import HttpRequest
 
 
 def http_request(request: Request) -> HttpRequest | None:
-    """The HTTP request for this; None if there is none."""
+    """Return the equivalent HTTP request, or None if there is none."""
     match request:
         case WatchRequest():
             parameters = {"wait": "true"} | _flag("recursive", request.recursive)
@@ -88,7 +88,7 @@ def _form(request: KeyRequest) -> dict[str, str]:
 
 
 def as_bytes(request: HttpRequest, host: str) -> bytes:
-    """As it stands on the wire."""
+    """Serialize a request in wire format."""
     lines = [f"{request.method} {target_of(request)} HTTP/1.1", f"Host: {host}"]
     if request.headers:
         lines.append(f"Content-Type: {request.headers['content-type']}")
@@ -102,7 +102,7 @@ def target_of(request: HttpRequest) -> str:
 
 
 def curl_of(request: HttpRequest, url: str) -> str:
-    """The curl line; `url` is the member's address for clients."""
+    """Build the curl command. `url` is the member's client URL."""
     body = request.body.decode() if request.headers else None
     return curl.line(request.method, url + target_of(request), body)
 
@@ -111,9 +111,9 @@ def curl_of(request: HttpRequest, url: str) -> str:
 
 
 def etcdctl_of(request: Request, url: str, *flags: str) -> str:
-    """The line of etcdctl for this request; empty if it has no command for it.
+    """Build the etcdctl command for a request, or return "" if there is none.
 
-    Without `--no-sync` it would ask for the members first, and then any of them.
+    Without `--no-sync`, etcdctl would fetch the member list and then contact any member.
     """
     words = _verb(request)
     if not all(map(curl.is_argument, words)):

@@ -1,4 +1,4 @@
-"""Responses: short texts and errors, without an etcd event.
+"""Plain-text and error responses that carry no etcd event.
 
     404    404 page not found                              no such path
     405    Method Not Allowed       Allow: GET,HEAD        not with this method
@@ -6,8 +6,8 @@
     400    400 Bad Request                                 the path can't be read
     409    {"message":"membership: peerURL exists"}        refused, with the reason
 
-etcd is written in Go, and most of these are the exact words of Go's own HTTP server, with their
-final newlines. Clients may compare them, so ours are the same.
+Most of these messages come verbatim from Go's HTTP server, which etcd uses. Because clients may
+compare them, we reproduce them exactly, including trailing newlines.
 
 Source: Go's net/http (Error, NotFound, Redirect); etcd 3.4
 etcdserver/api/v2http/httptypes/errors.go for the last.
@@ -24,41 +24,41 @@ JSON = ("Content-Type", "application/json")
 PLAIN_TEXT = ("Content-Type", "text/plain; charset=utf-8")
 HTML = ("Content-Type", "text/html; charset=utf-8")
 NO_SNIFFING = ("X-Content-Type-Options", "nosniff")
-"""Keeps a browser from taking a text for a script, and running it."""
+"""Prevents a browser from interpreting plain text as a script and running it."""
 
 
 def text(words: str) -> HttpResponse:
-    """A text."""
+    """Build a plain-text response."""
     return HttpResponse(200, (PLAIN_TEXT,), words.encode())
 
 
 def json_page(written: str) -> HttpResponse:
-    """A JSON object."""
+    """Build a JSON response."""
     return HttpResponse(200, (JSON,), written.encode())
 
 
 def refusal(status: int, words: str, *headers: tuple[str, str]) -> HttpResponse:
-    """A refusal, in a line of text."""
+    """Build an error response containing one line of text."""
     return HttpResponse(status, (*headers, PLAIN_TEXT, NO_SNIFFING), f"{words}\n".encode())
 
 
 def not_found() -> HttpResponse:
-    """There is nothing at that path."""
+    """Build a 404 response for an unknown path."""
     return refusal(404, "404 page not found")
 
 
 def not_allowed(*methods: str) -> HttpResponse:
-    """There is a page, but not for this method."""
+    """Build a 405 response: the path exists, but does not support this method."""
     return refusal(405, "Method Not Allowed", *allowing(methods))
 
 
 def allowing(methods: tuple[str, ...]) -> Headers:
-    """The header that names the methods; etcd leaves it out in one place."""
+    """Build the Allow header, if methods are given. etcd omits it in one case."""
     return (("Allow", ",".join(methods)),) if methods else ()
 
 
 def moved(method: str, location: str) -> HttpResponse:
-    """The page has another path."""
+    """Build a permanent redirect to `location`."""
     headers: Headers = (("Location", _NOT_ASCII.sub(_percent, location)),)
     if method not in {"GET", "HEAD"}:
         return HttpResponse(301, headers)
@@ -68,7 +68,7 @@ def moved(method: str, location: str) -> HttpResponse:
 
 
 _IN_HTML = str.maketrans({"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&#34;", "'": "&#39;"})
-"""Go writes both quotes by their decimal numbers; Python's `html.escape` does not."""
+"""Unlike Python's `html.escape`, Go escapes both quotes as decimal character references."""
 _NOT_ASCII = re.compile("[^\x00-\x7f]")
 
 
@@ -77,11 +77,11 @@ def _percent(match: re.Match[str]) -> str:
 
 
 def bad_request() -> HttpResponse:
-    """The request can't be read."""
+    """Build a 400 response for a malformed request."""
     return HttpResponse(400, (PLAIN_TEXT,), b"400 Bad Request")
 
 
 def message(status: int, words: str) -> HttpResponse:
-    """A refusal for programs: one JSON object, without a newline after it."""
+    """Build a machine-readable error: one JSON object with no trailing newline."""
     body = event_json.fields([("message", event_json.string(words))])
     return HttpResponse(status, (JSON,), body.encode())

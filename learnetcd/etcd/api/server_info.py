@@ -1,10 +1,10 @@
-"""Server info: what the pages can tell about the server, beyond the state of its member.
+"""Server info: what handlers know about the server, beyond its member's state.
 
-A member knows the log and the keys. The server also knows the member's name, its start time and the
-hosts that may use it. It passes them to the pages as `Facts`.
+A member knows about the log and the keys. The server also knows the member's name, its start time
+and the allowed host names, and passes these to the handlers as `Facts`.
 
-Some facts change all the time: the clock, the memory of the process, the connections. These are
-functions that the server passes in. So no page of this package calls the operating system.
+Values that change constantly, such as the clock, memory usage and connection state, are supplied as
+functions. This keeps operating system calls out of this package.
 """
 
 from __future__ import annotations
@@ -21,45 +21,45 @@ EVERYBODY = frozenset({"*"})
 
 @fast_dataclass(frozen=True, slots=True)
 class Usage:
-    """What the process uses of the machine."""
+    """The process's resource usage."""
 
     cpu_seconds: float = 0.0
     resident_bytes: int = 0
-    """Memory that is really there."""
+    """Physical memory in use."""
     virtual_bytes: int = 0
-    """Addresses that it could use."""
+    """The size of the virtual address space."""
     open_files: int = 0
     most_open_files: int = 0
 
 
 def no_clock() -> float:
-    """The clock of a server without one."""
+    """The default clock, which always reads zero."""
     return 0.0
 
 
 def nobody_else(member_id: int) -> float:
-    """How long a member without peers has been connected to them."""
+    """The default connection time: no peer is connected."""
     return 0.0
 
 
 def any_level(level: str) -> None:
-    """Ignore a new log level, where there is no log."""
+    """Ignore a log level change. The default when there is no server log."""
 
 
 class Passwords(Protocol):
-    """How passwords are kept: as hashes that are slow to make, so that a thief can't try many."""
+    """Password hashing, which is deliberately slow to hinder brute-force attacks."""
 
     def hashed(self, password: str) -> str:
-        """A hash to keep; another one each time."""
+        """Hash a password for storage. Each call returns a different hash."""
         ...
 
     def matches(self, password: str, kept: str) -> bool:
-        """Whether this is the password of that hash."""
+        """Whether the password matches the stored hash."""
         ...
 
 
 class NoPasswords:
-    """For a server that can't make hashes: no password is right."""
+    """A stand-in for servers that cannot hash passwords. It rejects every password."""
 
     def hashed(self, password: str) -> str:
         """A hash that no password matches."""
@@ -72,45 +72,45 @@ class NoPasswords:
 
 @fast_dataclass(slots=True)
 class Facts:
-    """What the pages know of one server."""
+    """The server's settings and state, as seen by handlers."""
 
     name: str
     """The name of the member."""
     cluster_id: int
-    """Of the cluster that it belongs to."""
+    """The ID of the member's cluster."""
     started_ns: int = 0
-    """When it was started, by the wall clock."""
+    """The server's wall-clock start time."""
     command_line: tuple[str, ...] = ()
     """The command that started it."""
 
     enable_v2: bool = True
-    """Whether anything below `/v2` is answered."""
+    """Whether the `/v2` endpoints are served."""
     strict_changes: bool = True
-    """Refuse a change of members after which the running ones might be no quorum."""
+    """Reject membership changes that could leave the running members without a quorum."""
     origins: frozenset[str] = EVERYBODY
-    """The web sites whose pages may read our answers; `*` stands for all."""
+    """The origins allowed to read responses (CORS). `*` allows all."""
     hosts: frozenset[str] = EVERYBODY
-    """The host names that requests may be for; `*` stands for all."""
+    """The host names that requests may be addressed to. `*` allows all."""
 
     passwords: Passwords = field(default_factory=NoPasswords)
     client_certificates_count: bool = False
-    """Whether a client's certificate says which user it is."""
+    """Whether a client certificate authenticates a user."""
 
     meters: Meters = field(default_factory=Meters)
     clock: Callable[[], float] = no_clock
-    """Seconds since some moment, to tell how long something took."""
+    """Seconds since an arbitrary point, for measuring durations."""
     connected_for_s: Callable[[int], float] = nobody_else
-    """For how many seconds, without a break, another member has been connected; 0: it is not."""
+    """How many seconds a peer has been continuously connected; 0 if it is disconnected."""
     usage: Callable[[], Usage] = Usage
-    """What the process uses now."""
+    """Returns the process's current resource usage."""
     set_log_level: Callable[[str], None] = any_level
-    """Log as much as `debug`, `info`, `warn` or `error` says."""
+    """Sets the log level to `debug`, `info`, `warn` or `error`."""
     extensive_metrics: bool = False
     """Whether `/metrics` has the latency of each gRPC method."""
 
     cluster_header: tuple[str, str] = field(init=False)
-    """The header with the id of the cluster."""
+    """The cluster ID header."""
 
     def __post_init__(self) -> None:
-        """Make the header once: nearly every answer has it."""
+        """Build the header once, since nearly every response includes it."""
         self.cluster_header = ("X-Etcd-Cluster-Id", f"{self.cluster_id:x}")

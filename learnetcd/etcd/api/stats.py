@@ -1,4 +1,4 @@
-"""Stats: three small reports about one member, older than `/metrics` and simpler to read.
+"""Stats: three small reports on one member, older and simpler than `/metrics`.
 
     GET /v2/stats/self      its name, its role, its start time and the leader
     GET /v2/stats/leader    how its followers answer; 403 from a follower
@@ -6,13 +6,13 @@
 
 Source: etcd 3.4 etcdserver/api/v2stats, etcdserver/api/v2http/client.go (statsHandler).
 
-`latency` is the time in milliseconds that it took to send an append to a follower. It is not the
-time to the acknowledgement, neither here nor in etcd.
+`latency` is the time taken to send an append to a follower, in milliseconds. As in etcd, it does
+not include the wait for the acknowledgment.
 
 Differs: the failures in `/v2/stats/leader` count all messages that could not be delivered to a
 follower; etcd counts only appends.
 
-Left out: the rates of bytes that come and go, which etcd leaves out too while they are 0.
+Left out: inbound and outbound bandwidth rates, which etcd also omits while they are 0.
 """
 
 from __future__ import annotations
@@ -65,7 +65,7 @@ def leader_stats(call: Call) -> HttpResponse:
 
 
 def follower(deliveries: Deliveries) -> str:
-    """How appends leave for one of them."""
+    """Format the send statistics for one follower."""
     latency = [
         ("current", number(deliveries.current)),
         ("average", number(deliveries.average)),
@@ -88,7 +88,7 @@ def store_stats(call: Call) -> HttpResponse:
 
 
 def state(role: Role) -> str:
-    """A role, as etcd calls it."""
+    """Return etcd's name for a Raft role."""
     match role:
         case Follower():
             return "StateFollower"
@@ -101,7 +101,7 @@ def state(role: Role) -> str:
 
 
 def number(value: float) -> str:
-    """A time or a rate, as Go writes it in JSON: `0.00008`, and `8e-7` only below that."""
+    """Format a float like Go's JSON encoder: `0.00008`, but `8e-7` below 1e-6."""
     if value and abs(value) < 1e-6:
         return repr(value).replace("e-0", "e-")
     mantissa, _, exponent = repr(value).partition("e")
@@ -112,7 +112,7 @@ def number(value: float) -> str:
 
 
 def duration(ns: int) -> str:
-    """A time span, as Go writes it: `1h2m3.5s`, `250ms`."""
+    """Format a duration like Go: `1h2m3.5s`, `250ms`."""
     for unit, unit_ns in (("ns", 1000), ("µs", 1_000_000), ("ms", SECOND_NS)):
         if 0 < ns < unit_ns:
             return f"{trimmed(ns, unit_ns // 1000)}{unit}"
@@ -123,7 +123,7 @@ def duration(ns: int) -> str:
 
 
 def trimmed(ns: int, unit_ns: int) -> str:
-    """A number of units, without zeros behind it."""
+    """Format a duration in the given unit, without trailing zeros."""
     whole, fraction = divmod(ns, unit_ns)
     digits = f"{fraction:0{len(str(unit_ns)) - 1}}".rstrip("0") if fraction else ""
     return f"{whole}.{digits}" if digits else str(whole)

@@ -1,20 +1,20 @@
 """The story of a request: the trace events that one request caused at a member.
 
-    RequestReceived   71           the request itself            told
-    LeaderAppended    9 to 10      its entry is 10               told
-    AppendSent        9 to 10                                    told
-    AppendSent        11 to 11     of another request            left out
-    EntryCommitted    8 to 10                                    told
-    EntryApplied      9            of another request            left out
-    EntryApplied      10           directly before the answer    told
-    RequestAnswered   71                                         told
+    RequestReceived   71           the request itself            included
+    LeaderAppended    9 to 10      its entry is 10               included
+    AppendSent        9 to 10                                    included
+    AppendSent        11 to 11     for another request           omitted
+    EntryCommitted    8 to 10                                    included
+    EntryApplied      9            for another request           omitted
+    EntryApplied      10           just before the response      included
+    RequestAnswered   71                                         included
 
-A member works on many requests at once, and no event names its request. But the entry of a request
-is applied directly before the request is answered, and the events on the way name that entry. So
-the story keeps all events that might belong to it until the answer is there, and then selects.
+A member works on many requests at once, and Raft's events identify entries rather than requests.
+However, a request's entry is applied immediately before its response is sent. A story therefore
+buffers all candidate events until the response reveals the entry, and then filters them.
 
-A client gets the story of its own request only, and learns nothing of others. So it needs no right
-for that.
+A client sees only the story of its own request and learns nothing about others, so no permission is
+required.
 """
 
 from __future__ import annotations
@@ -45,19 +45,19 @@ from learnetcd.core.tracing.v3 import BranchTaken, KeysCompacted, LeaseEnded
 from learnetcd.etcd.api.trace_json import Heard
 
 MOST_EVENTS = 2000
-"""So many events are kept at most until the answer comes."""
+"""The maximum number of events buffered while waiting for the response."""
 
 ABOUT_ENTRIES = (
     *(LeaderAppended, AppendSent, EntriesAccepted, LogWritten, EntriesDurable),
     *(EntryCommitted, CommitLearned),
 )
-"""Of these, each is about the entries from its `first` to its `last`."""
+"""Each of these events covers the entries from its `first` to its `last`."""
 
 AT_ONCE = (ProposalForwarded, ProposalDropped, ChangeProposed)
-"""These belong to the request in whose input they happen."""
+"""These belong to the request whose input caused them."""
 
 JUST_BEFORE = (BranchTaken, KeysCompacted, LeaseEnded)
-"""These belong to the request that is answered directly after them."""
+"""These belong to the request whose response immediately follows them."""
 
 ENDS = (RequestAnswered, RequestTimedOut, RequestForgotten)
 
@@ -66,16 +66,16 @@ class Story:
     """The events that one request caused."""
 
     def __init__(self, request: Request) -> None:
-        """Begin when the member receives this very request."""
+        """Create a story that starts when the member receives this exact request object."""
         self.request = request
         self.is_over = False
         self._id = 0
         self._began_in = 0
-        """The number of the input with which it began; 0 before."""
+        """The number of the input that started the story; 0 until then."""
         self._heard: list[Heard] = []
 
     def hear(self, heard: Heard) -> None:
-        """Keep an event, if it may belong to the story."""
+        """Buffer an event if it might belong to the story."""
         event = heard.event
         if not self._began_in:
             if isinstance(event, RequestReceived) and event.request is self.request:
@@ -91,7 +91,7 @@ class Story:
         return [heard for heard in self._heard if self._belongs(heard, entry, matched)]
 
     def _entry(self) -> int:
-        """The index of the request's entry: the last one applied before the answer; 0 for none."""
+        """Return the index of the last entry applied before the response, or 0 if none was."""
         if not self.is_over:
             return 0
         applied = [
@@ -116,7 +116,7 @@ class Story:
             case EntryApplied():
                 return event.index == entry
             case MatchAdvanced():
-                # What a follower has confirmed once it has confirmed for good.
+                # Only a follower's first acknowledgment of the entry is of interest.
                 is_news = event.match_index >= entry > 0 and event.member not in matched
                 if is_news:
                     matched.add(event.member)

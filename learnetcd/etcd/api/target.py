@@ -1,16 +1,17 @@
-"""Targets: find the path that a request names, in any of its forms.
+"""Request targets: extracting the path from any form of target.
 
-    as it came                    path                        then
-    /v2/keys/a%2Fb                /v2/keys/a/b                it is looked up
-    /v2/keys//a/../b              /v2/keys//a/../b            moved, to /v2/keys/b
-    http://infra0:2379/version    /version                    it is looked up
-    /v2/keys/%zz                  none                        a bad request
+    target                        path                        outcome
+    /v2/keys/a%2Fb                /v2/keys/a/b                routed
+    /v2/keys//a/../b              /v2/keys//a/../b            redirected to /v2/keys/b
+    http://infra0:2379/version    /version                    routed
+    /v2/keys/%zz                  none                        400 Bad Request
 
-A path is decoded first and cleaned then. So `%2F` is a slash like any other: a name in a key can't
-hold one. A request for a path that is not clean is redirected to the clean one.
+A path is decoded before it is normalized, so `%2F` acts as an ordinary slash and cannot be part of
+a key's path segment. A request for a path that is not normalized is redirected to the normalized
+one.
 
-The client's bytes are decoded as UTF-8. Bytes that are no UTF-8 are kept (as lone surrogates,
-Python's `surrogateescape`), because etcd takes any bytes for a key, and gives them back.
+Paths are decoded as UTF-8. Invalid bytes are preserved (as lone surrogates, using Python's
+`surrogateescape`), because etcd accepts arbitrary bytes in a key and returns them unchanged.
 
 Source: RFC 3986 §2.1, §5.2.4; RFC 9112 §3.2 (forms of a target); Go's net/url and the `ServeMux` of
 its net/http.
@@ -25,20 +26,20 @@ from learnetcd.core.store.path import clean
 from learnetcd.etcd.api.http import HttpRequest
 
 _NOTHING_TO_DO = re.compile(r"(?:/[\w-][\w.~-]*+)+/?", re.ASCII)
-"""A path with nothing to decode and nothing to clean: nearly all of them."""
+"""The common case: a path that needs neither decoding nor normalizing."""
 
 _HOST_BEFORE_IT = re.compile(r"https?://[^/]*", re.IGNORECASE)
-"""The absolute form, which is for proxies, but every server must take it."""
+"""The absolute form, which is meant for proxies but which every server must accept."""
 
 BAD_ESCAPE = re.compile(r"%(?![0-9A-Fa-f]{2})")
-"""A percent sign without the number that must follow it."""
+"""A percent sign that is not followed by two hexadecimal digits."""
 
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
-"""Control characters, which a target can't hold."""
+"""Control characters, which are not allowed in a target."""
 
 
 def paths_of(request: HttpRequest) -> tuple[str, str] | None:
-    """The path that a request names, as it came and clean; None if its target can't be read."""
+    """Return the decoded path and its normalized form, or None if the target is malformed."""
     target = request.path
     if request.query and _CONTROL.search(request.query):
         return None
@@ -56,17 +57,17 @@ def paths_of(request: HttpRequest) -> tuple[str, str] | None:
 
 
 def decoded(text: str) -> str:
-    """Resolve percent signs; those without a number stay what they are."""
+    """Decode percent escapes, leaving invalid ones unchanged."""
     return unquote_to_bytes(text.encode("iso-8859-1")).decode("utf-8", "surrogateescape")
 
 
 def cleaned(path: str) -> str:
-    """The path without `//`, `.` and `..`. A slash at its end stays."""
+    """Resolve `//`, `.` and `..`, preserving a trailing slash."""
     short = clean(path)
     return f"{short}/" if path.endswith("/") and short != "/" else short
 
 
 def location(path: str, query: str) -> str:
-    """Write a path so that it can be a target again; the query is as it came."""
+    """Encode a path as a request target and append the query string unchanged."""
     encoded = quote(path.encode("utf-8", "surrogateescape"), safe="/-_.~$&+,:;=@")
     return f"{encoded}?{query}" if query else encoded

@@ -1,17 +1,17 @@
-"""Trace JSON: a trace event of a running member, for clients that follow its trace.
+"""Trace JSON: a running member's trace events, as streamed to clients.
 
     {"id": "8e9e05c52164694d.12.3", "at_ms": 8123, "cause": "WalSynced",
      "kind": "EntryCommitted", "fields": {"first": 4, "last": 4, ...},
      "sentence": "S8e9e commits entry 4: ...", "citation": "Raft §5.3, §5.4.2",
      "source": "learnetcd.core.raft.replication:advance_commit", "landmark": true, "aside": false}
 
-The id names the member, the number of the input, and the number of the event within that input. The
-cause is the kind of that input. All other fields are those that every view of a run shows.
+The ID consists of the member ID, the input number, and the event's position within that input. The
+cause is the input's type. The remaining fields are the ones shown in every view of a run.
 
-**No secrets.** An event holds the request of a client as it is. The JSON shows only values of the
-kinds listed here (`SHOWN`); of any other value it only says that there was one. Events never hold
-HTTP headers, and so no passwords. They do hold the values of keys: a client that may follow the
-trace may read them.
+**No secrets.** An event holds the client's request unmodified, so the JSON includes only values of
+the types listed in `SHOWN` and replaces anything else with a placeholder. Events never hold HTTP
+headers, and therefore none of the passwords sent in them. They do hold key values, which any client
+allowed to follow the trace can read.
 """
 
 from __future__ import annotations
@@ -39,16 +39,16 @@ from learnetcd.text import printable
 
 NOT_SHOWN = "(not shown)"
 LONGEST = 400
-"""Characters of one text: a value may have millions."""
+"""The maximum characters shown per string. A value may have millions."""
 
 SHOWN = (
     *(KeyRequest, WatchRequest, MembershipRequest, Expiry, Foreign),
     *(Answer, Event, EtcdError),
 )
-"""Kinds of values that the JSON shows, besides numbers and words."""
+"""The types that may be shown, in addition to numbers and strings."""
 
 OF_V3 = {page.__name__ for page in (kv, lease, maintenance, watch)}
-"""The pages with the messages of the v3 API that it shows: none of them has a password."""
+"""The modules whose v3 messages may be shown. None of these messages contains a password."""
 
 QUESTIONS = ("request", "command")
 """Fields that hold a client's request. If one is hidden, the result is hidden, too."""
@@ -59,15 +59,15 @@ class Heard(NamedTuple):
 
     member: int
     input_number: int
-    """Of the inputs of this member that were heard."""
+    """Counts this member's traced inputs."""
     ordinal: int
-    """Of the events of that input."""
+    """The event's position among the events of that input."""
     cause: Input
     event: TraceEvent
 
 
 Sentence = Callable[[TraceEvent, int], str]
-"""Says an event of a member in words."""
+"""Describes a member's event in a sentence."""
 
 
 def plain_sentence(event: TraceEvent, member: int) -> str:
@@ -76,10 +76,10 @@ def plain_sentence(event: TraceEvent, member: int) -> str:
 
 
 def as_json(heard: Heard, sentence: Sentence = plain_sentence) -> dict[str, Any]:
-    """The JSON object for an event. Any: that is how JSON is written in Python."""
+    """Convert an event to a JSON object."""
     event = without_secrets(heard.event)
     if event is not heard.event:
-        sentence = plain_sentence  # it needs nothing that is hidden here
+        sentence = plain_sentence  # this one does not need the hidden fields
     return {
         "id": f"{heard.member:x}.{heard.input_number}.{heard.ordinal}",
         "at_ms": heard.cause.at,
@@ -95,12 +95,12 @@ def as_json(heard: Heard, sentence: Sentence = plain_sentence) -> dict[str, Any]
 
 
 def line(shown: dict[str, Any]) -> bytes:
-    """One line; in ASCII, so that it can stand anywhere."""
+    """Encode an event as one line of JSON, using only ASCII so that it is safe to embed."""
     return json.dumps(shown, separators=(",", ":")).encode() + b"\n"
 
 
 def without_secrets(event: TraceEvent) -> TraceEvent:
-    """The same event, without values of kinds that are not listed."""
+    """Return the event, redacting its request and result if the request may be secret."""
     values = {field.name: getattr(event, field.name) for field in fields(event)}
     if any(name in values and not may_be_shown(values[name]) for name in QUESTIONS):
         hidden = {name: NOT_SHOWN for name in (*QUESTIONS, "answer", "result") if name in values}
@@ -109,16 +109,16 @@ def without_secrets(event: TraceEvent) -> TraceEvent:
 
 
 def may_be_shown(value: object) -> bool:
-    """Whether a value is none of the cluster's secrets."""
+    """Whether a value is safe to show."""
     if isinstance(value, ClusterRequest):
-        return value.path.startswith("/0/")  # the members; nothing else is public there
+        return value.path.startswith("/0/")  # only the membership data is public
     if isinstance(value, V3Request):
         return type(value.message).__module__ in OF_V3
     return value is None or isinstance(value, (str, *SHOWN))
 
 
 def plainly(value: object) -> object:
-    """A field of an event as JSON has it."""
+    """Convert an event field to a JSON value."""
     match value:
         case None | bool() | int():
             return value
@@ -135,6 +135,6 @@ def plainly(value: object) -> object:
 
 
 def clipped(text: str) -> str:
-    """The beginning of a text, without characters that a terminal would obey."""
+    """Truncate a string and make its control characters safe for a terminal."""
     text = text if len(text) <= LONGEST else f"{text[:LONGEST]}..."
     return printable(text)

@@ -1,10 +1,10 @@
-"""Version: the etcd version that this server behaves like, and that of the cluster.
+"""Version: the etcd version that this server emulates, and the cluster version.
 
     GET /version     {"etcdserver":"3.4.23","etcdcluster":"3.4.0"}
 
-The first is the version of this server. The second is the highest version that all members
-understand: the leader finds it out and writes it to the cluster's own key `/0/version`. Until then
-it is `not_decided`.
+The first field is this server's version. The second is the highest version that all members
+support, which the leader determines and writes to the internal key `/0/version`. Until then it is
+`not_decided`.
 
 Source: etcd 3.4 etcdserver/api/etcdhttp/base.go, version/version.go.
 """
@@ -22,7 +22,7 @@ from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.etcd.api.responses import json_page
 
 BEFORE_VERSIONS = "2.0.0"
-"""Of an etcd that has no such page (etcdserver/cluster_util.go, getVersion)."""
+"""Assumed for an etcd without this endpoint (etcdserver/cluster_util.go, getVersion)."""
 
 
 def version(call: Call) -> HttpResponse:
@@ -31,7 +31,7 @@ def version(call: Call) -> HttpResponse:
 
 
 def version_of(store: Store) -> HttpResponse:
-    """The same response for other members, on the peer port."""
+    """Build the version response, which is also served on the peer port."""
     agreed = cluster.version(store) or "not_decided"
     return json_page(
         fields([("etcdserver", string(SERVER_VERSION)), ("etcdcluster", string(agreed))])
@@ -39,7 +39,7 @@ def version_of(store: Store) -> HttpResponse:
 
 
 def version_in(response: HttpResponse, of: str = "etcdserver") -> str:
-    """The version in another member's response, of itself or of its cluster; "" if missing."""
+    """Extract the server or cluster version from a peer's response; "" if it is missing."""
     if response.status == 404:
         return BEFORE_VERSIONS
     try:

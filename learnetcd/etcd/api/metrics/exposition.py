@@ -4,8 +4,8 @@
     # TYPE etcd_server_has_leader gauge
     etcd_server_has_leader 1
 
-A counter only rises, a gauge goes up and down, a histogram is several counters: how often something
-took no longer than each bound (`le`), how often in all, and how long in all.
+A counter only increases, whereas a gauge goes up and down. A histogram is a set of counters: the
+number of observations at or below each bound (`le`), their total count, and their sum.
 
 Source: the text format of Prometheus, version 0.0.4.
 """
@@ -28,7 +28,7 @@ CONTENT_TYPE = ("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 
 @fast_dataclass(frozen=True, slots=True)
 class Metric:
-    """One thing that is measured."""
+    """A metric's name, type and help text, and the function that reads it."""
 
     name: str
     kind: Literal["counter", "gauge", "histogram"]
@@ -37,7 +37,7 @@ class Metric:
 
 
 def lines(metric: Metric, call: Call) -> Iterator[str]:
-    """A metric as text; nothing if it has no readings."""
+    """Yield a metric's lines, or nothing if it has no readings."""
     reading = metric.read(call)
     labelled = reading if isinstance(reading, dict) else {"": reading}
     if labelled:
@@ -51,7 +51,7 @@ def lines(metric: Metric, call: Call) -> Iterator[str]:
 
 
 def histogram_lines(name: str, labels: str, histogram: Histogram) -> Iterator[str]:
-    """The many lines of a histogram."""
+    """Yield a histogram's bucket, sum and count lines."""
     before = f"{labels}," if labels else ""
     for bound, count in histogram.within():
         yield sample(f"{name}_bucket", f'{before}le="{bound:g}"', count)
@@ -61,5 +61,5 @@ def histogram_lines(name: str, labels: str, histogram: Histogram) -> Iterator[st
 
 
 def sample(name: str, labels: str, value: float) -> str:
-    """One line."""
+    """Format one sample."""
     return f"{name}{{{labels}}} {value}" if labels else f"{name} {value}"

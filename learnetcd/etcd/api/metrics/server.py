@@ -12,20 +12,20 @@ from learnetcd.etcd.api.metrics.exposition import Labelled, Metric
 
 
 def cluster_version(call: Call) -> Labelled:
-    """The version that was agreed on, if it was: 3.4 of 3.4.0."""
+    """The agreed cluster version, if any, as major.minor (3.4 for 3.4.0)."""
     version = cluster.version(call.member.store).rpartition(".")[0]
     return {f'cluster_version="{version}"': 1} if version else {}
 
 
 def failed_proposals(call: Call) -> int:
-    """Those of v3, and the v2 requests that ended with status 500."""
+    """Count failed v3 proposals and v2 requests that ended with status 500."""
     meters = call.facts.meters
     of_v2 = sum(count for (_, status), count in meters.failed.items() if status == 500)
     return meters.failed_proposals + of_v2
 
 
 def pending_proposals(call: Call) -> int:
-    """The waiting requests, without the reads: those need no log entry."""
+    """Count pending requests, excluding reads that need no log entry."""
     member = call.member
     return len(member.waiting) - len(member.asked_reads) - len(member.fresh_reads)
 

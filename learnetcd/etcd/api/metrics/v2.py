@@ -10,7 +10,7 @@ from learnetcd.etcd.api.metrics.exposition import Labelled, Metric
 
 
 def store_counts(end: str) -> Callable[[Call], Labelled]:
-    """How often each write of the store succeeded, or failed."""
+    """Count successful or failed store writes, by action."""
 
     def read(call: Call) -> Labelled:
         counters = call.member.store.statistics.counters
@@ -21,23 +21,23 @@ def store_counts(end: str) -> Callable[[Call], Labelled]:
 
 
 def read_counts(end: str) -> Callable[[Call], Labelled]:
-    """How often a read of the store succeeded, or failed."""
+    """Count successful or failed store reads."""
     return lambda call: {'action="get"': call.member.store.statistics.counters[f"gets{end}"]}
 
 
 def received(call: Call) -> Labelled:
-    """Requests about keys, by method."""
+    """Key requests, by method."""
     return {f'method="{method}"': count for method, count in call.facts.meters.received.items()}
 
 
 def failed(call: Call) -> Labelled:
-    """Those that were refused, by status and method."""
+    """Failed key requests, by status and method."""
     failures = call.facts.meters.failed
     return {f'code="{status}",method="{method}"': n for (method, status), n in failures.items()}
 
 
 def succeeded(call: Call) -> Labelled:
-    """How long the others took, by method."""
+    """The latency of successful key requests, by method."""
     return {f'method="{method}"': took for method, took in call.facts.meters.succeeded.items()}
 
 
