@@ -59,7 +59,7 @@ def identified(
         return refusal
 
     def looked_up_again() -> Result:
-        now = still_there(member.store, known)  # it may have changed during the slow check
+        now = still_there(member.store, known)  # looking it up again: the check is slow
         return refusal if now is None else then(now)
 
     def check() -> Callable[[], Result]:
