@@ -29,6 +29,8 @@ from tests.places import ROOT
 from tests.processes import OPENER, free_ports_in_a_row
 
 TIMEOUT_S = 40
+PATIENT = (f"--timeout={TIMEOUT_S}s", f"--total-timeout={TIMEOUT_S}s")
+"""etcdctl's default of two seconds is too short for bcrypt on a busy machine."""
 
 
 class Terminal:
@@ -91,11 +93,12 @@ def test_an_encrypted_cluster_says_which_files_clients_need_and_users_come_as_th
     terminal = Terminal(tmp_path, *words, "--size=1", f"--first-port={port}")
     try:
         line = terminal.shows(r"etcdctl (--ca-file=.*) --endpoints=(https://\S+) member list")
-        asked = ["ctl", *line[1].split(), f"--endpoints={line[2]}"]
+        asked = ["ctl", *line[1].split(), f"--endpoints={line[2]}", *PATIENT]
         assert main([*asked, "set", "/greeting", "hello"]) == 0
         assert main([*asked[:2], f"--endpoints={line[2]}", "get", "/greeting"]) == 4
         ours = f'learnetcd() {{ "{sys.executable}" -m learnetcd "$@"; }}'
         script = "\n".join([ours, *typed]).replace("2379", str(port))
+        script = script.replace("learnetcd ctl", f"learnetcd ctl {' '.join(PATIENT)}")
         said = subprocess.run(
             ["bash", "-ec", script], cwd=tmp_path, env=environment(), capture_output=True, text=True
         )

@@ -84,8 +84,13 @@ def watched(folder: Path, test: Callable[[Watching], Awaitable[None]], **setting
     settings = {"trace_stream": True, **settings}
 
     async def beside(server: Server) -> None:
-        async with HttpClient(timeout_s=10) as client:
-            await test(Watching(server, client))
+        async with HttpClient(timeout_s=TIMEOUT_S) as client:
+            watching = Watching(server, client)
+            # The cluster version is the last write of a start, and would also wait at a gate.
+            with trio.fail_after(TIMEOUT_S):
+                while (await watching.ask("GET", "/version"))[1]["etcdcluster"] == "not_decided":
+                    await trio.sleep(0.01)
+            await test(watching)
 
     with_server(folder, beside, words=Words(plain_sentence, status_of), **settings)
 

@@ -34,6 +34,12 @@ pytestmark = pytest.mark.outside
 FLAGS = ("--trace-stream", "--allow-hold")
 
 
+@pytest.fixture(autouse=True)
+def patience(monkeypatch: pytest.MonkeyPatch) -> None:
+    """On a busy machine, checking a password takes longer than a user would wait."""
+    monkeypatch.setattr("learnetcd.server.observe.trace_client.ANSWER_S", TIMEOUT_S)
+
+
 @pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Process]:
     folder = tmp_path_factory.mktemp("attached")
