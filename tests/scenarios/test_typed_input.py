@@ -147,7 +147,7 @@ def test_every_number_has_a_range(digits: int):
 
 
 @pytest.mark.parametrize(
-    "line", ["run 999999 s", "run 600001 ms", "next 99999", "skew S1 0", "setup: knob tick_ms 0"]
+    "line", ["run 999999 s", "run 3600001 ms", "next 99999", "skew S1 0", "setup: knob tick_ms 0"]
 )
 def test_a_number_past_its_limit_is_rejected_before_anything_runs(line: str):
     assert "must be from" in rejection(line)

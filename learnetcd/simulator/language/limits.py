@@ -38,7 +38,7 @@ class Range(NamedTuple):
 MILLION = 1_000_000
 
 NUMBER = Range("An index, revision or id", 0, 2**63 - 1)
-RUN = Range("The duration of one run", 0, 600, " s")
+RUN = Range("The duration of one run", 0, 3600, " s")
 CLOCK = Range("A time", 0, 1000 * MILLION, " s")
 STEPS = Range("The number of steps", 0, 10_000)
 CHANGES = Range("The number of changes", 0, 300)
