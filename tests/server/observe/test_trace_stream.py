@@ -89,7 +89,7 @@ def watched(folder: Path, test: Callable[[Watching], Awaitable[None]], **setting
             # The cluster version is the last write of a start, and would also wait at a gate.
             with trio.fail_after(TIMEOUT_S):
                 while (await watching.ask("GET", "/version"))[1]["etcdcluster"] == "not_decided":
-                    await trio.sleep(0.01)
+                    pass
             await test(watching)
 
     with_server(folder, beside, words=Words(plain_sentence, status_of), **settings)

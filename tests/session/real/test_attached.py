@@ -360,7 +360,12 @@ def test_the_stage_shows_an_attached_server(server: Process):
     with attached(server.url) as session:
         server.put("/staged", "1")
         wait(session, lambda: "put staged=1" in said(session))
-        wait(session, lambda: "staged=1" in str(Stage(session).view().beat.after.members[0].log))
+
+        def is_shown_as_committed() -> bool:
+            log = Stage(session).view().beat.after.members[0].log
+            return any(tile.text == "staged=1" and tile.state == "committed" for tile in log)
+
+        wait(session, is_shown_as_committed)
         application = Application(Controller(session), stage=True)
         text = play(application, "right", "left", "K", "down", "P", "enter", "space", "escape")
         assert "LEADER" in text
