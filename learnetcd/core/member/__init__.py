@@ -1,63 +1,63 @@
-"""One member of a cluster, as one function: an input goes in, effects come out.
+"""One cluster member, modeled as a function from an input to a list of effects.
 
-A member holds a Raft core, a store and the clients that wait for an answer. It has no thread, no
-socket, no file and no clock. A *driver* has those: the simulator, or the real server. It reports
-what happened as an input, and carries out the effects. So a driver is little more than a `match`:
+A member holds a Raft core, a store and the pending client requests. It has no threads, sockets,
+files or clock. Those belong to a *driver*, either the simulator or the real server, which reports
+events as inputs and performs the resulting effects. A driver is little more than a `match`:
 
     for effect in member.step(input):
         match effect:
-            case WriteWal(): ...        append to the log on disk
-            case SyncWal(): ...         make it durable, then step(WalSynced)
-            case SaveSnapshot(): ...    keep a snapshot, then step(SnapshotSaved)
-            case SendMessage(): ...     send it; it may be lost
-            case Apply(): ...           step(ApplyDue), when you like
-            case Reply(): ...           a client has its answer
-            case NotifyWatcher(): ...   a watching client is told of an event
-            case NotifyV3Watcher(): ... the same, for keys of the v3 store
-            case LearnToken(): ...      clients may show this token instead of a password
-            case ForgetTokens(): ...    ... and these no more
+            case WriteWal(): ...          append to the write-ahead log
+            case SyncWal(): ...           make it durable, then step(WalSynced)
+            case SaveSnapshot(): ...      save a snapshot, then step(SnapshotSaved)
+            case SendMessage(): ...       send it; it may be lost
+            case Apply(): ...             step(ApplyDue), whenever you like
+            case Reply(): ...             respond to a client
+            case NotifyWatcher(): ...     notify a watcher of an event
+            case NotifyV3Watcher(): ...   the same, for the v3 store
+            case LearnToken(): ...        accept this token in place of a password
+            case ForgetTokens(): ...      stop accepting these tokens
 
-The power may fail between any two effects, and between any two inputs. From each of these moments a
-member recovers with what its disk holds.
+The power may fail between any two effects or inputs. Whenever it does, the member recovers from the
+contents of its disk.
 
-**The v3 interface** has a store of its own in the member, and shares the log. Its requests are the
-messages of etcd, and so are the answers:
+**The v3 API** has its own store within the member, but shares the log. Its requests and responses
+are etcd's own messages:
 
     RequestSubmitted(at, 7, V3Request(PutRequest(b"a", b"1")))
     Reply(7, V3Answer(DONE, response=PutResponse(header)))         the header is complete
     Reply(7, V3Answer(REFUSED, refused=Refused(status)))           the status is for the client
     Reply(7, Answer(UNKNOWN, error=...))                           `Unavailable`, with `error.cause`
 
-    *Watch.* Each watcher is a request with an id of its own. The driver knows its stream and adds
-    the `watch_id` to what comes back.
-        V3Request(WatchCreateRequest(...))    Reply(WAITING, `created`), then NotifyV3Watcher ...
-        V3Request(WatchProgressRequest())     Reply(DONE, WatchResponse), behind all earlier events
-        RequestCancelled                      no answer
+*Watch.* Each watcher is a separate request with its own ID. The driver knows which stream it
+belongs to, and adds the `watch_id` to each response.
 
-    *Leases.* Only the leader knows how long they live. Another member refuses LeaseKeepAliveRequest
-    and LeaseTimeToLiveRequest with NOT_LEADER. Its driver then asks the leader, which gets the same
-    request from its own driver, and again after a while if there is none.
+    V3Request(WatchCreateRequest(...))    Reply(WAITING, `created`), then NotifyV3Watcher ...
+    V3Request(WatchProgressRequest())     Reply(DONE, WatchResponse), after all earlier events
+    RequestCancelled                      no response
 
-    *Users.* The driver knows who a client is, by its token or its certificate, and says so in
-    `V3Request.caller`. It makes the hashes of new passwords, and checks the old ones.
+*Leases.* Only the leader knows how long a lease has left. Other members reject
+LeaseKeepAliveRequest and LeaseTimeToLiveRequest with NOT_LEADER. The driver then forwards the
+request to the leader's driver, retrying after a delay if there is no leader.
 
-    *The database.* `SaveSnapshot.snapshot.v3` is a fork of the store; None if nothing was ever
-    written there. Before the snapshot counts, the driver commits
-    `buckets.changes(snapshot.v3, since=saved)`, and keeps the fork as `saved`. A member starts with
-    what `buckets.load` gives, in `Stored.snapshot.v3`; that may be further than the snapshot.
-    `DatabaseMeasured` tells it the size of the file, for the quota.
+*Users.* The driver identifies a client by its token or certificate and records the result in
+`V3Request.caller`. It also hashes new passwords and verifies existing ones.
 
-    *Large requests.* `Config.step_work` bounds what one step does for compaction and watchers
-    (`v3_backlog`). A driver may execute a large entry in advance (`v3_execution`).
+*The database.* `SaveSnapshot.snapshot.v3` is a fork of the store, or None if the store has never
+been written to. Before the snapshot is considered saved, the driver commits
+`buckets.changes(snapshot.v3, since=saved)` and keeps the fork as `saved`. A member starts from the
+result of `buckets.load`, passed in `Stored.snapshot.v3`, which may be ahead of the snapshot.
+`DatabaseMeasured` reports the file's size, for the quota.
 
-To look at: `member.v3.store`, such as for a hash of the keys.
+*Large requests.* `Config.step_work` limits the compaction and watcher work done in one step
+(`v3_backlog`). A driver may execute a large entry in advance (`v3_execution`).
 
-Read `member` for the function itself, `clients` for what is done with a request, `proposing` and
-`apply` for the way into the log and out of it.
+To inspect the store, for example to hash its keys, use `member.v3.store`.
 
-Pages, in reading order: `namespace`, `request`, `command`, `inputs`, `effects`, `execution`,
+Read `member` for the function itself, `clients` for request handling, and `proposing` and `apply`
+for how requests enter and leave the log.
+
+Modules, in reading order: `namespace`, `request`, `command`, `inputs`, `effects`, `execution`,
 `cluster`, `version`, `watching`, `clients`, `proposing`, `saving`, `snapshots`, `expiry`; for the
-v3 interface `v3_words`, `v3_request`, `v3`, `v3_execution`, `v3_clients`, `v3_watching`, `leases`,
-`v3_backlog`, `v3_apply`; then `apply`, `member`, `bootstrap`,
-`standalone`, `identity`.
+v3 API `v3_words`, `v3_request`, `v3`, `v3_execution`, `v3_clients`, `v3_watching`, `leases`,
+`v3_backlog`, `v3_apply`; then `apply`, `member`, `bootstrap`, `standalone`, `identity`.
 """

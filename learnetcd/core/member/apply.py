@@ -1,17 +1,18 @@
-"""Applying: committed entries reach the store, in order, each exactly once.
+"""Applying committed entries to the store, in order and exactly once.
 
-    committed   5 6 7 8            Apply(8)      handed out by the core: they can't be lost
-    queue       5 6 7 8            ApplyDue(6)   the driver lets two of them through
-    applied     5 6                              the store has them; their clients are answered
-    queue       7 8
+    committed   5 6 7 8            Apply(8)      delivered by the core: they cannot be lost
+    queue       5 6 7 8            ApplyDue(6)   the driver releases two of them
+    applied     5 6                              in the store; their clients get responses
+    queue           7 8
 
-Committing and applying are two moments. A committed entry *will* take effect, on every member. An
-applied entry *has* taken effect here, and can be read here. A driver may wait between the two: for
-a slow store, or for a reader who wants to look.
+Committing and applying are separate steps. A committed entry *will* take effect on every member. An
+applied entry *has* taken effect on this member and is visible to its reads. A driver may pause
+between the two, to wait for a slow store or to let you inspect the state.
 
-An entry holds a command, the time by the leader's clock (`expiry`), a change of members, or nothing
-(a leader begins its term with an empty entry). A command belongs to the v2 store or to the v3 store
-(`v3_apply`). One that the store refuses is applied too: all members refuse it alike.
+An entry holds a command, a timestamp from the leader's clock (`expiry`), a membership change, or
+nothing (the empty no-op entry that starts a leader's term). A command is for either the v2 store or
+the v3 store (`v3_apply`). A command that the store rejects still counts as applied, because every
+member rejects it in the same way.
 
 Source: Raft Figure 2, rules for all servers; etcd 2.3 etcdserver/server.go, apply.
 
@@ -49,7 +50,7 @@ if TYPE_CHECKING:
 
 
 def queue_up(member: Member, entries: tuple[Entry, ...], effects: list[Effect]) -> None:
-    """Take committed entries from the core, and ask the driver to let them through."""
+    """Queue committed entries from the core, and ask the driver to schedule them."""
     queue = member.apply_queue
     assert entries[0].index == queue.end, f"after {queue.end - 1} comes {entries[0].index}"
     queue.extend(entries)
@@ -59,11 +60,11 @@ def queue_up(member: Member, entries: tuple[Entry, ...], effects: list[Effect]) 
 def apply_through(
     member: Member, through: int, effects: list[Effect], prepared: Execution | None = None
 ) -> None:
-    """Apply what waits, up to and including `through`."""
+    """Apply the queued entries up to and including `through`."""
     queue = member.apply_queue
     end = min(through + 1, queue.end)
     if end <= queue.start:
-        return  # a snapshot has overtaken them
+        return  # a snapshot has superseded them
     for entry in queue.slice(queue.start, end):
         apply_entry(member, entry, effects, prepared)
     leases.begin_if_elected(member, entry)
@@ -76,7 +77,7 @@ def apply_through(
 def apply_entry(
     member: Member, entry: Entry, effects: list[Effect], prepared: Execution | None = None
 ) -> None:
-    """Apply one entry, and answer the client that waits for it here."""
+    """Apply one entry, and respond to its client if that client is waiting on this member."""
     member.applied_index = entry.index
     payload = entry.payload
     if prepared is not None and prepared.index == entry.index:
@@ -91,7 +92,7 @@ def apply_entry(
 
 
 def apply_payload(member: Member, entry: Entry, payload: bytes, effects: list[Effect]) -> None:
-    """Apply a command of a client or of the cluster, or the leader's time."""
+    """Apply a client command, an internal cluster command or the leader's timestamp."""
     command = decode_command(payload)
     if isinstance(command, Command):
         apply_command(member, entry, command, effects)
@@ -105,7 +106,7 @@ def apply_payload(member: Member, entry: Entry, payload: bytes, effects: list[Ef
 
 
 def apply_command(member: Member, entry: Entry, command: Command, effects: list[Effect]) -> None:
-    """Execute a request, answer the client that waits for it here, and tell the watchers."""
+    """Execute a request, respond to any local client waiting for it, and notify watchers."""
     store, request, now_ns = member.store, command.request, member.wall_ns
     before = store.root
     result: Event | EtcdError | None
@@ -127,7 +128,7 @@ def apply_command(member: Member, entry: Entry, command: Command, effects: list[
 
 
 def apply_change(member: Member, entry: Entry, change: ConfigChange, effects: list[Effect]) -> None:
-    """Let a change of members act, and answer the client that asked for it here."""
+    """Apply a membership change, and respond to any local client waiting for it."""
     why_not = cluster.refusal(member.store, change)
     if not why_not:
         try:
@@ -136,7 +137,7 @@ def apply_change(member: Member, entry: Entry, change: ConfigChange, effects: li
             why_not = str(error)
     refusal: EtcdError | None = None
     if why_not:
-        # All members have the same configuration at this entry, so all of them refuse it.
+        # Every member has the same configuration at this entry, so every member rejects it.
         refusal = EtcdError(RAFT_INTERNAL, why_not, member.store.etcd_index)
     else:
         cluster.write_change(member.store, change)

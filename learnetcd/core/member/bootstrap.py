@@ -1,18 +1,18 @@
-"""Bootstrap: what a new cluster begins with.
+"""Bootstrap: the initial log of a new cluster.
 
     index 1   term 1   add S1   {"id":...,"peerURLs":["http://10.0.0.1:2380"],"name":"a"}
     index 2   term 1   add S2
     index 3   term 1   add S3
     hard state: term 1, no vote, commit 3
 
-Members are added by entries of the log, and entries need the votes of members. So the first entries
-are not voted on: the operator starts every member of a new cluster with the same list of members,
-and each writes the same entries into its own log, as if a leader of term 1 had committed them. From
-then on it is a log like any other. A member that joins later begins with an empty log, and gets
-these entries, or a snapshot, from its leader.
+Members are added by log entries, but committing an entry requires members. To break this cycle, the
+first entries skip consensus. The operator starts every member with the same member list, and each
+writes the same entries to its own log, as if a leader had committed them in term 1. From then on it
+is an ordinary log. A member that joins later starts with an empty log and receives these entries,
+or a snapshot, from the leader.
 
-What goes wrong without it: members with different lists write different entries 1 to N, and each
-takes its own for committed. That is why etcd compares cluster ids at every connection.
+Members started with different lists would write different entries 1 to N, and each would consider
+its own committed. This is why etcd compares cluster IDs on every connection.
 
 Source: etcd 3.4 raft/bootstrap.go; etcdserver/raft.go, startNode.
 """
@@ -28,11 +28,11 @@ from learnetcd.core.raft.entry import NO_MEMBER, Entry, HardState, Snapshot, Sto
 FIRST_TERM = 1
 
 NOTHING = Snapshot(0, 0, Configuration(()))
-"""Where every log begins: without members. A member that joins later starts with just this."""
+"""The empty snapshot at the start of every log. A member that joins later has only this."""
 
 
 def first_entries(members: Iterable[ClusterMember]) -> tuple[Entry, ...]:
-    """The entries that add the first members, by their ids."""
+    """Build the entries that add the initial members, in ID order."""
     in_order = sorted(members, key=lambda member: member.id)
     return tuple(
         Entry(
@@ -47,6 +47,6 @@ def first_entries(members: Iterable[ClusterMember]) -> tuple[Entry, ...]:
 
 
 def first_stored(members: Iterable[ClusterMember]) -> Stored:
-    """What the disk of each of them holds before its first start."""
+    """Build the disk state that each initial member has before its first start."""
     entries = first_entries(members)
     return Stored(NOTHING, HardState(FIRST_TERM, NO_MEMBER, len(entries)), entries)

@@ -1,26 +1,27 @@
-r"""Clients: what a member does with a request, and when the answer may leave.
+r"""Clients: how a member handles a request, and when it may respond.
 
-    GET  local     answered at once, from this member's own store: may be old
-    GET  index     ask the leader for a read index; answered when it is applied here
-    GET  quorum    \
-    any write       > propose it; answered when its entry is applied here
-    change          /
-    watch              told at once that it waits, and of events when there are any (`watching`)
-    v3                 each request in its own way (`v3_clients`)
+    GET  local     served immediately from this member's store; may be stale
+    GET  index     get a read index from the leader; respond once it is applied here
+    GET  quorum \
+    any write    > propose it; respond once its entry is applied here
+    change      /
+    watch          confirm immediately, then notify of events as they occur (`watching`)
+    v3             depends on the request (`v3_clients`)
 
-A client is answered by the member that it asked, and only after *that* member has applied the
-entry (Raft §5.3; etcd's wait list). So a client that asks the same member again sees what it wrote.
-The request id travels with the entry, in the bytes of a command or in the context of a change: by
-it the member finds the waiting client when it applies the entry.
+The member that received a request is the one that responds, and only after it has applied the entry
+itself (Raft §5.3; etcd's wait list). A client that keeps using the same member therefore reads its
+own writes. The request ID is stored in the entry, in the encoded command or in the context of a
+membership change, so that the member can find the waiting client when it applies the entry.
 
-A proposal may get lost on the way to the leader, or the leader may be deposed. The member never
-learns of it. So the client waits until its time-out, and is then told that the outcome is
-*unknown*. "Failed" would be wrong: the entry may still be in some log, and be committed later.
+A proposal may be lost on its way to the leader, or the leader may be deposed, without the member
+finding out. The request then times out, and the client is told that the outcome is *unknown*.
+Reporting failure would be wrong, because the entry may still be in some member's log and be
+committed later.
 
 Source: etcd 2.3 etcdserver/server.go, Do; Thesis §6.4 for the read index.
 
-Left out: recognising a request that is sent twice (Raft §8 has clients number theirs). etcd's v2
-interface has compare-and-swap for clients that must not repeat a write.
+Left out: detecting duplicate requests (in Raft §8, clients assign serial numbers). Clients that
+must not repeat a write can use the v2 API's compare-and-swap.
 """
 
 from __future__ import annotations
@@ -67,24 +68,24 @@ if TYPE_CHECKING:
 
 
 Result: TypeAlias = Event | EtcdError | Message | Refused | None
-"""What came of a request: in v2 an event or an error, in v3 a message or `Refused`."""
+"""A request's result: an event or an error in v2, a message or `Refused` in v3."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Waiting:
-    """A client that waits for an answer."""
+    """A client that is waiting for a response."""
 
     request_id: int
     request: Request
     since_ms: int
-    """The member's clock when it asked."""
+    """When the request arrived, on the member's clock."""
 
 
 # -- asking -----------------------------------------------------------------------------------
 
 
 def submit(member: Member, request_id: int, request: Request, effects: list[Effect]) -> bool:
-    """Take a request: answer it, or let it wait for the log. True if the core was asked to act."""
+    """Serve a request now or leave it pending. Return True if the Raft core was called."""
     member.trace(RequestReceived(request_id, request))
     match request:
         case KeyRequest(answered_locally=True):
@@ -114,7 +115,7 @@ def submit(member: Member, request_id: int, request: Request, effects: list[Effe
 def put_into_log(
     member: Member, request_id: int, payload: bytes | ConfigChange, effects: list[Effect]
 ) -> bool:
-    """Let it be proposed, if a log can hold it. True if the core was asked to act."""
+    """Propose a payload unless it is too large. Return True if the Raft core was called."""
     if proposing.fits(payload):
         return proposing.propose(member, request_id, payload)
     too_large = EtcdError(INVALID_FORM, proposing.TOO_LARGE, 0)
@@ -123,21 +124,21 @@ def put_into_log(
 
 
 def read(member: Member, request: KeyRequest) -> Event | EtcdError:
-    """Look into this member's own store."""
+    """Read from this member's store."""
     return for_client(result_of(member.store, request, now_ns=member.wall_ns))
 
 
 def command_of(
     member: Member, request_id: int, request: KeyRequest | ClusterRequest | AuthRequest
 ) -> Command:
-    """A request as it goes through the log: with a deadline, where it has a time to live."""
+    """Convert a request to a log command, turning any TTL into a deadline."""
     if isinstance(request, KeyRequest) and request.ttl is not None:
         return Command(request_id, request, deadline_after(member.wall_ns, request.ttl))
     return Command(request_id, request)
 
 
 def watch(member: Member, request_id: int, request: WatchRequest, effects: list[Effect]) -> None:
-    """Let a client watch a key, or refuse if the history no longer reaches its index."""
+    """Start a watch, or reject it if its start index is no longer in the event history."""
     try:
         event = watching.begin(member, request_id, request)
     except EtcdError as error:
@@ -156,7 +157,7 @@ def watch(member: Member, request_id: int, request: WatchRequest, effects: list[
 
 
 def forget(member: Member, request_id: int) -> None:
-    """Forget a client that went away: it gets no answer."""
+    """Drop all state for a client that has disconnected. It gets no response."""
     if (
         request_id in member.waiting
         or request_id in member.watchers
@@ -172,7 +173,7 @@ def forget(member: Member, request_id: int) -> None:
 
 
 def wait(member: Member, request_id: int, request: Request) -> None:
-    """Remember the client."""
+    """Register a pending request."""
     assert request_id not in member.waiting, f"request {request_id} was submitted twice"
     member.waiting[request_id] = Waiting(request_id, request, member.now_ms)
 
@@ -181,7 +182,7 @@ def wait(member: Member, request_id: int, request: Request) -> None:
 
 
 def answer_waiting(member: Member, request_id: int, result: Result, effects: list[Effect]) -> None:
-    """Answer a request whose entry was applied, if it was asked here and the client still waits."""
+    """Respond to a request if its client is still waiting on this member."""
     waiting = member.waiting.pop(request_id, None)
     if waiting is not None:
         reply(member, request_id, waiting.request, result, effects)
@@ -195,7 +196,7 @@ def reply(
     effects: list[Effect],
     event_type: type[RequestAnswered] = RequestAnswered,
 ) -> None:
-    """Tell a client what came of its request."""
+    """Send a request's result to its client."""
     if isinstance(result, Message | Refused):
         answer: Answer = v3_clients.answer_of(member, result)
     else:
@@ -205,7 +206,7 @@ def reply(
 
 
 def answer_of(member: Member, result: Event | EtcdError | None) -> Answer:
-    """Put into an answer what came of a request, and how far this member is."""
+    """Wrap a result in an `Answer`, along with this member's indexes and term."""
     event, error = (None, result) if isinstance(result, EtcdError) else (result, None)
     return Answer(
         Outcome.DONE if error is None else Outcome.REFUSED,
@@ -221,39 +222,39 @@ def answer_of(member: Member, result: Event | EtcdError | None) -> Answer:
 
 
 def ask_for_index(member: Member, request_id: int) -> None:
-    """Ask up to where this store must be before a read is fresh."""
+    """Request the index that this store must reach before it can serve a linearizable read."""
     member.asked_reads[request_id] = member.now_ms
-    member.raft.read(request_id)  # unique in the run: no old answer can be taken for it
+    member.raft.read(request_id)  # unique per run, so a stale response cannot match it
 
 
 def deadline(member: Member) -> int | None:
-    """When a client's patience ends, or a question must be repeated; None when no client waits."""
+    """Return the time of the next timeout or read index retry; None if nothing is pending."""
     first = earliest_timeout(member)
-    # A read that waits for its index is a waiting client, too.
+    # A read that is waiting for its read index also counts as a waiting client.
     if first is None or (question := next_question(member)) is None:
         return first
     return min(first, question)
 
 
 def next_question(member: Member) -> int | None:
-    """When to ask again for the read index that is missing longest; None if none is missing."""
+    """Return when to retry the oldest outstanding read index request, if there is one."""
     for asked_ms in member.asked_reads.values():
         return asked_ms + member.config.ask_again_ms
     return None
 
 
 def ask_again(member: Member) -> None:
-    """Repeat each question without an answer: it was lost, or there was no leader to ask."""
+    """Retry overdue read index requests, which were lost or had no leader to go to."""
     while (due := next_question(member)) is not None and due <= member.now_ms:
         request_id = next(iter(member.asked_reads))
-        del member.asked_reads[request_id]  # it goes to the end of the line
+        del member.asked_reads[request_id]  # move it to the back of the queue
         ask_for_index(member, request_id)
 
 
 def take_read_index(member: Member, ready: ReadReady, effects: list[Effect]) -> None:
-    """A read may be answered once the store is as far as the leader's log was committed."""
+    """Record a read index. The read can be served once the store has applied that index."""
     if member.asked_reads.pop(ready.context, None) is None:
-        return  # it timed out, or this answers a question that was repeated
+        return  # the read timed out, or this is a duplicate response to a retry
     member.fresh_reads[ready.context] = ready.read_index
     if ready.read_index > member.applied_index:
         member.trace(ReadAnswerWaits(ready.context, ready.read_index, member.applied_index))
@@ -261,7 +262,7 @@ def take_read_index(member: Member, ready: ReadReady, effects: list[Effect]) -> 
 
 
 def answer_fresh_reads(member: Member, effects: list[Effect]) -> None:
-    """Answer the reads for which this store is fresh enough by now."""
+    """Serve the linearizable reads whose read index has now been applied."""
     if not member.fresh_reads:
         return
     applied_index = member.applied_index
@@ -280,15 +281,15 @@ def answer_fresh_reads(member: Member, effects: list[Effect]) -> None:
 
 
 def earliest_timeout(member: Member) -> int | None:
-    """When the client that has waited longest gives up; None when no client waits."""
-    # All clients wait equally long and time never falls, so the first in line gives up first.
+    """Return when the oldest pending request times out, or None if there is none."""
+    # All requests have the same timeout and the clock is monotonic, so the oldest expires first.
     for waiting in member.waiting.values():
         return waiting.since_ms + member.config.request_timeout_ms
     return None
 
 
 def expire(member: Member, effects: list[Effect]) -> None:
-    """Tell each client that has waited too long that the outcome is unknown."""
+    """Report an unknown outcome for each request that has timed out."""
     timeout_ms = member.config.request_timeout_ms
     while (due := earliest_timeout(member)) is not None and due <= member.now_ms:
         waiting = member.waiting.pop(next(iter(member.waiting)))

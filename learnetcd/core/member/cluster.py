@@ -1,26 +1,26 @@
-"""The cluster as its own store records it: the members, and the version that they agree on.
+"""Cluster metadata in the store: the members and the agreed cluster version.
 
     /0/members/8e9e05c52164694d/raftAttributes   {"peerURLs":["http://10.0.0.1:2380"]}
     /0/members/8e9e05c52164694d/attributes       {"name":"a","clientURLs":["http://10.0.0.1:2379"]}
     /0/removed_members/2d2e457c6a1a76cb          (empty)
     /0/version                                   3.4.0
 
-Raft knows members as numbers. The change that adds a member carries its peer addresses, as JSON in
-its context. Each member publishes its name and its client addresses itself when it starts. All of
-this is written into the same tree as clients' keys, when the entry is applied. So every member and
-every snapshot has it, and each of these writes counts one in the etcd index.
+Raft knows members only by ID. The change that adds a member carries its peer URLs as JSON in its
+context, and each member publishes its own name and client URLs when it starts. When these entries
+are applied, the data is written to the same tree as client keys. Every member and every snapshot
+therefore has it, and each such write increments the etcd index.
 
-A change is checked once more when it is applied. Two requests to add the same member may both have
-been in order when they came; all members refuse the second one then. A removed member never comes
-back under the same id, because it might still act on an old vote.
+A change is validated again when it is applied. Two requests to add the same member may both have
+been valid on arrival, in which case every member rejects the second. A removed member can never
+rejoin with the same ID, because it might still act on an old vote.
 
-The simulator's clusters don't record their members here. Their changes act on Raft alone.
+Simulated clusters do not record their members here, so their changes affect only Raft.
 
 Source: etcd 3.4 etcdserver/api/membership/cluster.go, store.go; etcdserver/apply_v2.go, Put.
 
-Differs: an etcd member exits if the attributes of an unknown member are published, or attributes
-that are not JSON. A learnetcd member ignores them and goes on. And it learns the name of another
-member only when that member publishes it, not from `--initial-cluster`.
+Differs: an etcd member exits if attributes are published for an unknown member or are not valid
+JSON. A learnetcd member ignores them and keeps running. It also learns another member's name only
+when that member publishes it, not from `--initial-cluster`.
 """
 
 from __future__ import annotations
@@ -51,24 +51,24 @@ class ClusterMember:
 
     id: int
     name: str = ""
-    """"" until it has published its name."""
+    """Empty until the member has published its name."""
     peer_urls: tuple[str, ...] = ()
     client_urls: tuple[str, ...] = ()
     is_learner: bool = False
 
 
 def name_of(member_id: int) -> str:
-    """An id as text: hexadecimal, without zeros before it."""
+    """Format an ID in hexadecimal, without leading zeros."""
     return f"{member_id:x}"
 
 
 def key_of(member_id: int) -> str:
-    """The key below which a member is recorded."""
+    """The directory that holds a member's attributes."""
     return child(MEMBERS, name_of(member_id))
 
 
 def described(member: ClusterMember) -> dict[str, object]:
-    """A member as the peer port and the database have it: the id is a number."""
+    """Describe a member for the peer API and the database, where the ID is a number."""
     document: dict[str, object] = {"id": member.id, "peerURLs": list(member.peer_urls)}
     if member.is_learner:
         document["isLearner"] = True
@@ -83,18 +83,18 @@ def described(member: ClusterMember) -> dict[str, object]:
 
 
 def members(store: Store) -> tuple[ClusterMember, ...]:
-    """All members, by their ids."""
+    """Return all members, sorted by ID."""
     found = (_member(int(node.name, 16), store) for node in _listed(store, MEMBERS))
     return tuple(sorted(found, key=lambda member: member.id))
 
 
 def removed(store: Store) -> frozenset[int]:
-    """The ids that never come back."""
+    """Return the IDs of removed members, which can never be reused."""
     return frozenset(int(node.name, 16) for node in _listed(store, REMOVED))
 
 
 def version(store: Store) -> str:
-    """The version that the members agree on; "" as long as they have none."""
+    """Return the cluster version, or "" if none has been agreed yet."""
     return _value(store, VERSION)
 
 
@@ -127,30 +127,30 @@ def _value(store: Store, key: str) -> str:
 
 
 def publish(store: Store, request: ClusterRequest) -> Event | EtcdError | None:
-    """Write what a member or the cluster publishes; None if there is no such member."""
+    """Write a member's attributes or other cluster data. Return None for an unknown member."""
     directory, _, name = request.path.rpartition("/")
     value = request.value
     try:
         if name == ATTRIBUTES and directory.startswith(f"{MEMBERS}/"):
             if find(store.root, directory) is None:
-                return None  # it was removed meanwhile
+                return None  # it has since been removed
             own = json.loads(value)
             value = own_attributes(own.get("name", ""), tuple(own.get("clientURLs") or ()))
         return store.set(request.path, value)
     except EtcdError as error:
         return error.with_traceback(None)
-    except (ValueError, AttributeError, TypeError):  # no JSON, or not that of a member
+    except (ValueError, AttributeError, TypeError):  # not JSON, or the wrong structure
         return EtcdError(INVALID_FIELD, value, store.etcd_index)
 
 
 def own_attributes(name: str, client_urls: tuple[str, ...]) -> str:
-    """The attributes that a member publishes itself, as etcd writes them."""
+    """Serialize the attributes that a member publishes about itself, in etcd's format."""
     named = [("name", event_json.string(name))] if name else []
     return event_json.fields(named + ([("clientURLs", _urls(client_urls))] if client_urls else []))
 
 
 def raft_attributes(peer_urls: tuple[str, ...], *, is_learner: bool = False) -> str:
-    """The addresses at which other members reach it, as etcd writes them."""
+    """Serialize a member's peer URLs and learner flag, in etcd's format."""
     learner = [("isLearner", "true")] if is_learner else []
     return event_json.fields([("peerURLs", _urls(peer_urls)), *learner])
 
@@ -163,7 +163,7 @@ def _urls(urls: tuple[str, ...]) -> str:
 
 
 def context(member: ClusterMember, *, is_promotion: bool = False) -> bytes:
-    """The context of a change: what it says about the member, as etcd writes it."""
+    """Serialize a member as the context of a membership change, in etcd's format."""
     named = [("id", str(member.id)), ("peerURLs", _urls(member.peer_urls))]
     if member.is_learner:
         named.append(("isLearner", "true"))
@@ -175,7 +175,7 @@ def context(member: ClusterMember, *, is_promotion: bool = False) -> bytes:
 
 
 def refusal(store: Store, change: ConfigChange) -> str:
-    """Why a change must not act, in etcd's words; "" if it may, or no members are recorded."""
+    """Return etcd's error for an invalid change; "" if valid or if no members are recorded."""
     if find(store.root, MEMBERS) is None:
         return ""
     known = {member.id: member for member in members(store)}
@@ -211,7 +211,7 @@ def _refusal(
 
 
 def write_change(store: Store, change: ConfigChange) -> None:
-    """Record the members after a change, if its context says anything about them."""
+    """Record a membership change in the store, using the member details in its context."""
     details = _details(change)
     for one in change.changes:
         key = key_of(one.member)
@@ -231,7 +231,7 @@ def write_change(store: Store, change: ConfigChange) -> None:
 
 
 def _details(change: ConfigChange) -> dict[str, object]:
-    """What the context of a change says about the member; empty if it says nothing."""
+    """Parse the member details in a change's context. The result is empty if there are none."""
     written = context_of(change)
     if not written.startswith(b"{"):
         return {}

@@ -1,4 +1,4 @@
-"""Commands: requests on their way through the log, in etcd's own bytes.
+"""Commands: requests as they are stored in the log, in etcd's binary format.
 
     put /greeting=hi         08 07 12 03 50 55 54 1a 0b 2f 31 2f 67 ...    7, PUT, /1/greeting
     put /x=1 with 5 s        ... Expiration: the member that takes it adds 5 s to its wall clock
@@ -7,12 +7,12 @@
     users and roles          the same as of keys, below /2
     let keys expire          SYNC, with the time by the leader's clock
 
-Every member applies the very same bytes. So everything that could differ between members is decided
-before: the member that takes a request turns its time to live into a deadline, because the clocks
-of members differ.
+Every member applies exactly the same bytes, so anything that could vary between members must be
+decided beforehand. For example, because clocks differ, the member that receives a request converts
+its time to live (TTL) into a deadline.
 
-Requests of the v3 interface have messages of their own (`v3_request`), which never begin with 08.
-Those of later releases keep their place in the log, and have no effect here (`Foreign`).
+v3 requests use their own messages (`v3_request`), which never start with 08. Requests from later
+etcd releases keep their place in the log, but have no effect here (`Foreign`).
 
 Source: etcd 3.4 etcdserver/v2_server.go, apply_v2.go; etcdserver/apply.go, applyEntryNormal.
 """
@@ -39,26 +39,26 @@ V2 = re.compile(
     rb"\x12 (?: \x03PUT | \x04POST | \x06DELETE | \x04QGET | \x04SYNC )",
     re.VERBOSE,
 )
-"""How a v2 request begins: with an id, a varint of 64 bits, and one of the methods."""
+"""The start of a v2 request: its ID as a 64-bit varint, followed by one of the methods."""
 
 HEADER = b"\xa2\x06"
-"""How field 100 begins, in which a v3 request has its id."""
+"""The tag of field 100, which holds a v3 request's ID."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Command:
-    """A request on its way through the log."""
+    """A request as it is replicated through the log."""
 
     request_id: int
-    """The member that took the request finds the waiting client by it."""
+    """Lets the member that received the request find the waiting client."""
 
     request: KeyRequest | ClusterRequest | AuthRequest
 
     expires_ns: int | None = None
-    """When the key expires, in nanoseconds since 1970. It stands for the request's `ttl`."""
+    """When the key expires, in nanoseconds since 1970. This replaces the request's `ttl`."""
 
     def encode(self) -> bytes:
-        """Bytes for a log entry."""
+        """Encode the command as a log entry payload."""
         request = self.request
         if isinstance(request, ClusterRequest):
             put = etcdserverpb.Request(self.request_id, "PUT", request.path, request.value)
@@ -89,38 +89,39 @@ class Command:
 
 @fast_dataclass(frozen=True, slots=True)
 class Expiry:
-    """The time by the leader's clock: what was due by then expires, at all members alike."""
+    """A timestamp from the leader's clock. Every member expires the keys due by then."""
 
     cutoff_ns: int
     """In nanoseconds since 1970."""
 
     def encode(self) -> bytes:
-        """Bytes for a log entry. No client waits for it, so it has no id."""
+        """Encode as a log entry payload. It has no ID, because no client is waiting for it."""
         return etcdserverpb.Request(method=SYNC, time=self.cutoff_ns).encode()
 
     def __str__(self) -> str:
-        """Say it in words."""
+        """Describe the command."""
         return f"let expire what was due by {self.cutoff_ns / SECOND_NS:.3f} s"
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Foreign:
-    """A request that this member does not execute: that of a later release of etcd."""
+    """A request that this member does not execute, such as one from a later etcd release."""
 
     def __str__(self) -> str:
-        """Say it in words."""
+        """Describe the command."""
         return "what has no effect here"
 
 
 Written: TypeAlias = Command | Expiry | V3Command | Foreign
-"""What can stand in a log entry."""
+"""Anything that a log entry's payload can decode to."""
 
 
 def deadline_after(wall_ns: int, ttl: int) -> int:
-    """When a key with `ttl` seconds to live expires.
+    """Return the expiration time of a key with a TTL of `ttl` seconds.
 
-    etcd computes in 64 bits, so a time to live of centuries ends in the past. So does ours: in a
-    mixed cluster, a key must not live longer because the client asked another member.
+    etcd uses 64-bit arithmetic, so a TTL of several centuries overflows into the past. We do the
+    same, so that in a mixed cluster a key's lifetime does not depend on which member received the
+    request.
     """
     deadline_ns = (wall_ns + ttl * SECOND_NS) % (1 << 64)
     return deadline_ns - (1 << 64) if deadline_ns >> 63 else deadline_ns
@@ -129,15 +130,16 @@ def deadline_after(wall_ns: int, ttl: int) -> int:
 # -- reading ----------------------------------------------------------------------------------
 
 KNOWN: dict[bytes, Written] = {}
-"""The last commands, by their bytes. A member applies what it has just written, and all members of
-a simulated cluster apply the same."""
+"""A cache of recent commands, keyed by payload. It pays off because a member applies what it has
+just encoded, and all members of a simulated cluster apply the same entries.
+"""
 MOST_KNOWN = 4096
 LONGEST_KNOWN = 16_384
-"""In bytes: longer ones are read again, for so many of them would fill the memory."""
+"""Payloads longer than this many bytes are not cached, to limit memory use."""
 
 
 def decode_command(payload: bytes) -> Written:
-    """Read what stands in a log entry; `Malformed` if it begins as a v2 request and is none."""
+    """Decode a log entry payload, raising `Malformed` for an invalid v2 request."""
     command = KNOWN.get(payload)
     if command is None:
         command = read_command(payload)
@@ -146,7 +148,7 @@ def decode_command(payload: bytes) -> Written:
 
 
 def remember(payload: bytes, command: Written) -> None:
-    """Spare the next reader of these bytes the work."""
+    """Cache a decoded command."""
     if len(payload) > LONGEST_KNOWN:
         return
     if len(KNOWN) >= MOST_KNOWN:
@@ -155,10 +157,10 @@ def remember(payload: bytes, command: Written) -> None:
 
 
 def is_read_as_written(request: KeyRequest, key: str) -> bool:
-    """Whether a request comes out of the log as the client has made it: nearly always.
+    """Whether encoding and decoding a request leaves it unchanged, as it usually does.
 
-    A time to live does not, nor another spelling of the key. And Python can hold a text that is not
-    ASCII in two ways (PEP 383), of which only one comes back.
+    The exceptions include a TTL and a key that is not normalized. Python can also represent
+    non-ASCII text in two ways (PEP 383), only one of which survives the round trip.
     """
     return (
         request.ttl is None
@@ -171,7 +173,7 @@ def is_read_as_written(request: KeyRequest, key: str) -> bool:
 
 
 def read_command(payload: bytes) -> Written:
-    """Read a command from its bytes alone."""
+    """Decode a payload without using the cache."""
     if not is_v2(payload):
         of_v3 = command_in(InternalRaftRequest.decode(payload)) if HEADER in payload else None
         return of_v3 or Foreign()
@@ -189,12 +191,12 @@ def read_command(payload: bytes) -> Written:
 
 def is_v2(payload: bytes) -> bool:
     """Whether a payload is a v2 request: an id, and then one of the five methods."""
-    # No v3 message looks so: there the second field is a message, and no name begins like one.
+    # No v3 message matches: its second field is a message, and no method name starts like one.
     return V2.match(payload) is not None
 
 
 def is_v3(payload: bytes | ConfigChange) -> bool:
-    """Whether a payload is a request of etcd's newer interface: they all have a field 100."""
+    """Whether a payload is a v3 request. All v3 requests have a field 100."""
     return isinstance(payload, bytes) and HEADER in payload and not is_v2(payload)
 
 
@@ -207,7 +209,7 @@ def may_hold_password(payload: bytes) -> bool:
 
 
 def key_request(written: etcdserverpb.Request, place: str = namespace.CLIENTS) -> KeyRequest:
-    """What the client asked, in its own keys."""
+    """Rebuild the client's request, removing the namespace prefix from its key."""
     is_get = written.method == QUORUM_GET
     return KeyRequest(
         Method.GET if is_get else BY_NAME[written.method],

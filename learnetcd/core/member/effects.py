@@ -1,7 +1,7 @@
-"""Effects: what a member wants done, one class for each kind.
+"""Effects: the actions that a member asks its driver to perform.
 
-`Member.step(input)` returns effects; a driver carries them out in the order given and reports back
-by inputs. A driver is a `match` over this handful of classes and nothing more.
+`Member.step(input)` returns a list of effects. The driver performs them in order and reports the
+results as further inputs. A driver is essentially a `match` over these few classes.
 
     WriteWal, SyncWal(batch)   -> WalSynced(batch)       written is not yet durable
     SaveSnapshot               -> SnapshotSaved(index)   only for the member's own snapshots
@@ -36,7 +36,7 @@ class WriteWal:
 
 @fast_dataclass(frozen=True, slots=True)
 class SyncWal:
-    """Make all that was written so far survive a power cut, then report `WalSynced(batch)`."""
+    """Make everything written so far durable, then report `WalSynced(batch)`."""
 
     batch: int
 
@@ -45,11 +45,12 @@ class SyncWal:
 class SaveSnapshot:
     """Save a snapshot (file first, then its marker in the write-ahead log).
 
-    `own`: the member took it itself, and wants `SnapshotSaved`. Otherwise it came from the leader;
-    it belongs to the batch whose `SyncWal` follows and is durable before that batch is.
+    If `own` is true, the member took the snapshot itself and expects `SnapshotSaved`. Otherwise the
+    snapshot came from the leader. It then belongs to the batch whose `SyncWal` follows, and must be
+    durable before that batch is.
 
-    `snapshot.v3` is the store of the v3 interface. What it changes in the database
-    (`learnetcd.core.mvcc.buckets`) must be durable before the snapshot counts.
+    `snapshot.v3` is the v3 store. Its changes to the database (`learnetcd.core.mvcc.buckets`) must
+    be durable before the snapshot is considered saved.
     """
 
     snapshot: Snapshot
@@ -58,21 +59,21 @@ class SaveSnapshot:
 
 @fast_dataclass(frozen=True, slots=True)
 class SendMessage:
-    """Send, without waiting: messages may be lost."""
+    """Send a message without waiting. Delivery is not guaranteed."""
 
     message: Message
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Apply:
-    """Entries up to `through` are committed and durable here: ask for them by `ApplyDue`."""
+    """Entries up to `through` are committed and durable here. Apply them with `ApplyDue`."""
 
     through: int
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Reply:
-    """Answer the client that waits for `request_id`."""
+    """Respond to the client that is waiting for `request_id`."""
 
     request_id: int
     answer: Answer
@@ -80,30 +81,31 @@ class Reply:
 
 @fast_dataclass(frozen=True, slots=True)
 class NotifyWatcher:
-    """Tell a watching client of an event. It got the reply `WAITING` before."""
+    """Notify a watcher of an event. The watcher has already received a `WAITING` reply."""
 
     request_id: int
     event: Event | None
-    """None: the watcher missed events that the history has forgotten. The watch ends as if its time
-    had run out; a client that asks again from its last index gets the error 401."""
+    """None if the watcher missed events that are no longer in the history. The watch then ends as
+    if it had timed out, and a client that resumes from its last index gets error 401.
+    """
     done: bool
-    """Whether this was the last event: a plain watch gets one, a stream gets many."""
+    """Whether this is the last event. A one-shot watch gets one event; a stream gets many."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class NotifyV3Watcher:
-    """Tell a client that watches keys of the v3 store. It got the reply `WAITING` before."""
+    """Notify a v3 watcher. The watcher has already received a `WAITING` reply."""
 
     request_id: int
     response: WatchResponse
-    """Complete but for `watch_id`, which belongs to the client's stream: the driver adds it."""
+    """Complete except for `watch_id`, which is per stream and is added by the driver."""
     done: bool
-    """Whether the watch ends here, because what it wants is compacted."""
+    """Whether the watch ends here because the revision it needs has been compacted."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class LearnToken:
-    """Let clients with this token in as a user, until they have not used it for a while."""
+    """Accept this token for the user, until it expires from disuse."""
 
     token: str
     user: str
@@ -111,10 +113,10 @@ class LearnToken:
 
 @fast_dataclass(frozen=True, slots=True)
 class ForgetTokens:
-    """Let no client in any more by a token that it has."""
+    """Invalidate existing tokens."""
 
     user: str | None
-    """Of this user; None for all users."""
+    """The user whose tokens are invalidated, or None for all users."""
 
 
 Effect = (
@@ -129,4 +131,4 @@ Effect = (
     | LearnToken
     | ForgetTokens
 )
-"""Any of them: a driver's `match` ends in `assert_never`."""
+"""Any effect. A driver's `match` can end in `assert_never` to check that it is exhaustive."""

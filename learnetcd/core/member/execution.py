@@ -1,4 +1,4 @@
-"""Execution: which operation of the store carries out a request.
+"""Execution: mapping a request to a store operation.
 
     PUT                                    set
     PUT  prev_exist=false                  create
@@ -9,12 +9,12 @@
     DELETE with prev_value or prev_index   compare and delete
     GET                                    get
 
-The result of a request depends on the store's content alone. So each member executes it when it
-applies the entry, and all members get the same result. A member's own clock only decides how many
-seconds the answer says that a key has left.
+A request's result depends only on the contents of the store, so every member gets the same result
+when it applies the entry. A member's own clock affects only the remaining TTL reported in the
+response.
 
-Source: etcd 3.4 etcdserver/apply_v2.go. "Must not be there" goes before the other two conditions,
-and POST and GET look at none.
+Source: etcd 3.4 etcdserver/apply_v2.go. `prev_exist=false` takes precedence over the other two
+conditions, and POST and GET ignore all three.
 """
 
 from __future__ import annotations
@@ -37,23 +37,23 @@ def result_of(
     now_ns: int = 0,
     place: str = namespace.CLIENTS,
 ) -> Event | EtcdError:
-    """Execute a request: what was done, or why it was refused, in the keys of the store."""
+    """Execute a request and return its event or error, using the store's internal keys."""
     try:
         return execute(store, request, namespace.inside(request.path, place), expires_ns, now_ns)
     except EtcdError as error:
-        # An answer is kept for long, and a traceback would keep the whole member with it.
+        # Results are long-lived, and a traceback would keep the whole member alive.
         return error.with_traceback(None)
 
 
 def for_client(result: Event | EtcdError) -> Event | EtcdError:
-    """Say it in the keys of clients."""
+    """Translate a result's internal keys to client keys."""
     if isinstance(result, EtcdError):
         return namespace.error_outside(result)
     return namespace.event_outside(result)
 
 
 def without_secrets(result: Event | EtcdError) -> Event | EtcdError:
-    """Say of a request about users and roles only what was done, not what is written there."""
+    """Strip the stored values from the result of a user or role request."""
     if isinstance(result, EtcdError):
         return result
     node = replace(result.node, value=None, nodes=())
@@ -63,7 +63,7 @@ def without_secrets(result: Event | EtcdError) -> Event | EtcdError:
 def execute(
     store: Store, request: KeyRequest, path: str, expires_ns: int | None, now_ns: int
 ) -> Event:
-    """Execute a request at a path of the store; an `EtcdError` if it is refused."""
+    """Execute a request on an internal path, raising `EtcdError` if it is rejected."""
     is_dir, recursive = request.is_dir, request.recursive
     match request.method:
         case Method.GET:
@@ -89,7 +89,7 @@ def execute(
 
 
 def put(store: Store, path: str, request: KeyRequest, expires_ns: int | None, now_ns: int) -> Event:
-    """Write a key, under the conditions that the request names."""
+    """Write a key, subject to the request's conditions."""
     value, is_dir, refresh = request.value, request.is_dir, request.refresh
     if request.prev_exist is False:
         return store.create(path, value, is_dir=is_dir, expires_ns=expires_ns, now_ns=now_ns)

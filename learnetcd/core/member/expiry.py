@@ -1,20 +1,21 @@
 """Expiry: keys expire by the leader's clock, at the same index on every member.
 
-    S1 takes  put /x ttl 5    its wall clock says 10:00:00: the entry says "until 10:00:05"
-    S2 leads  10:00:05.2      proposes SYNC 10:00:05.2
-    all       apply it        /x goes, at the same index everywhere
+    S1 receives  put /x ttl 5   its wall clock reads 10:00:00, so the deadline is 10:00:05
+    S2 leads     10:00:05.2     proposes SYNC 10:00:05.2
+    all          apply it       /x is deleted, at the same index everywhere
 
-No member removes a key because of its own clock. Clocks differ, and stores must not: a write that
-comes just before the deadline on one member and just after it on another would find the key on one
-only, and their stores would differ for ever. So time goes through the log like everything else.
+No member deletes a key based on its own clock, because clocks differ and stores must not. A write
+applied just before the deadline on one member and just after it on another would find the key on
+only one of them, and their stores would diverge permanently. Time is therefore replicated through
+the log like everything else.
 
-The leader proposes its time every 500 ms, as long as any key has a deadline. So a key may live up
-to half a second too long, and longer while there is no leader. It expires early only if the
-leader's clock is ahead of the clock by which the deadline was set.
+While any key has a deadline, the leader proposes its current time every 500 ms. A key may therefore
+outlive its TTL by up to half a second, or longer while there is no leader. It expires early only if
+the leader's clock is ahead of the clock that set the deadline.
 
 Source: etcd 3.4 etcdserver/server.go, the sync ticker in run; apply_v2.go, Sync.
 
-Leases of the v3 interface end at the same ticks, but one by one (`leases`).
+v3 leases expire on the same timer, but each gets its own entry (`leases`).
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ if TYPE_CHECKING:
 
 
 def set_timer(member: Member) -> None:
-    """Let the timer run as long as the member leads and some key or lease may end."""
+    """Keep the timer running while this member is the leader and a key or lease can expire."""
     if not isinstance(member.raft.role, Leader):
         member.expiry_at = None
         leases.drop_clock(member)
@@ -47,7 +48,7 @@ def set_timer(member: Member) -> None:
 
 
 def propose_if_due(member: Member) -> None:
-    """Propose the leader's time, and the end of leases, if that is due."""
+    """If the timer is due, revoke expired leases and propose the leader's current time."""
     if member.expiry_at is None or member.now_ms < member.expiry_at:
         return
     member.expiry_at = None  # set again at the end of this step
@@ -59,14 +60,14 @@ def propose_if_due(member: Member) -> None:
 
 
 def look_at_own_clock(member: Member, effects: list[Effect]) -> None:
-    """Ask the rule, after each entry, whether the own clock may expire keys. It always says no."""
+    """Ask the rule whether the local clock may expire keys. When enabled, it always says no."""
     if member.store.deadlines:
         apply(member, Expiry(member.wall_ns), effects, by_entry=False)
 
 
 def apply(member: Member, expiry: Expiry, effects: list[Effect], *, by_entry: bool = True) -> None:
-    """Remove all keys that were due by then, the earliest first, and tell the watchers."""
-    # etcd #2802: by clocks of their own, members would have different stores at one index.
+    """Delete all keys due by the cutoff, earliest first, and notify watchers."""
+    # etcd #2802: using local clocks, members would have different stores at the same index.
     if not member.config.rules.let_expire.allows(ExpiryFacts(by_entry)):
         return
     store, keys = member.store, []

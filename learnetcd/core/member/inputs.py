@@ -1,8 +1,8 @@
-"""Inputs: what can happen to a member, one class for each kind.
+"""Inputs: the events that a driver reports to a member.
 
-An input is a fact that a driver reports: a timer came due, a message arrived, the disk finished.
-Each carries `at`, the member's own clock in milliseconds; nothing else in a member knows the time.
-The list of a member's inputs is its whole history: fed again, they give the same effects.
+An input is a fact: a timer fired, a message arrived, or a disk write finished. Each carries `at`,
+the member's clock in milliseconds, which is the member's only source of time. A member's inputs are
+its complete history, and replaying them produces the same effects.
 
 Next page: `effects`.
 """
@@ -18,15 +18,15 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Timed:
-    """What all inputs have."""
+    """The base class of all inputs."""
 
     at: int
-    """The member's clock when it happened, in milliseconds; it never falls."""
+    """When the input occurred, in milliseconds on the member's monotonic clock."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class TimerFired(Timed):
-    """The member's next deadline has come: `Member.deadline()` said when that would be."""
+    """The time returned by `Member.deadline()` has arrived."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class MessageReceived(Timed):
 
 @fast_dataclass(frozen=True, slots=True)
 class RequestSubmitted(Timed):
-    """A client asks for something, and waits for the answer."""
+    """A client sent a request and is waiting for the response."""
 
     request_id: int
     """Chosen by the driver, unique in the whole run."""
@@ -47,17 +47,17 @@ class RequestSubmitted(Timed):
 
 @fast_dataclass(frozen=True, slots=True)
 class RequestCancelled(Timed):
-    """A client went away: it needs no answer any more."""
+    """A client disconnected and no longer needs a response."""
 
     request_id: int
 
 
 @fast_dataclass(frozen=True, slots=True)
 class WallClockRead(Timed):
-    """The driver read a wall clock. Only times to live depend on it.
+    """The driver read the wall clock, which is used only for TTLs.
 
-    The member adds its own clock to it from then on. A driver feeds this input first of all, and
-    again when it finds the two clocks more than 100 ms apart.
+    From then on, the member derives wall time from its own clock. A driver sends this input first,
+    and again whenever the two clocks drift more than 100 ms apart.
     """
 
     wall_ms: int
@@ -66,7 +66,7 @@ class WallClockRead(Timed):
 
 @fast_dataclass(frozen=True, slots=True)
 class WalSynced(Timed):
-    """Everything written up to and including `batch` survives a power cut now."""
+    """Everything written up to and including `batch` is now durable."""
 
     batch: int
 
@@ -80,7 +80,7 @@ class SnapshotSaved(Timed):
 
 @fast_dataclass(frozen=True, slots=True)
 class DatabaseMeasured(Timed):
-    """The database of the v3 store has this size on disk. Only its quota depends on it."""
+    """The driver measured the v3 database's size on disk, which is used only for the quota."""
 
     size: int
     """In bytes."""
@@ -88,11 +88,11 @@ class DatabaseMeasured(Timed):
 
 @fast_dataclass(frozen=True, slots=True)
 class ApplyDue(Timed):
-    """The driver lets committed entries through to the store, up to and including `through`."""
+    """The driver allows committed entries up to and including `through` to be applied."""
 
     through: int
     prepared: Execution | None = None
-    """One of these entries, if the driver has executed it in advance. It only saves time."""
+    """One of these entries, if the driver executed it in advance. Purely an optimization."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -104,7 +104,7 @@ class PeerUnreachable(Timed):
 
 @fast_dataclass(frozen=True, slots=True)
 class SnapshotReported(Timed):
-    """The transport is done with sending a snapshot to `member`."""
+    """The transport has finished sending a snapshot to `member`, successfully or not."""
 
     member: int
     delivered: bool
@@ -112,12 +112,12 @@ class SnapshotReported(Timed):
 
 @fast_dataclass(frozen=True, slots=True)
 class CampaignAsked(Timed):
-    """Stand for election now: what an election timer would do, without waiting for it."""
+    """Start an election now, without waiting for the election timeout."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class TransferAsked(Timed):
-    """Hand leadership to `target`."""
+    """Transfer leadership to `target`."""
 
     target: int
 
@@ -129,14 +129,14 @@ class LeaderForgotten(Timed):
 
 @fast_dataclass(frozen=True, slots=True)
 class ElectionTimerSet(Timed):
-    """A teacher sets the election timer: it fires after `ticks` ticks from now."""
+    """Set the election timer to fire `ticks` ticks from now. Used for teaching."""
 
     ticks: int
 
 
 @fast_dataclass(frozen=True, slots=True)
 class RulesChanged(Timed):
-    """A teacher switches safety rules off or on again."""
+    """Disable or re-enable safety rules. Used for teaching."""
 
     rules: Rules
 
@@ -159,4 +159,4 @@ Input = (
     | ElectionTimerSet
     | RulesChanged
 )
-"""Any of them: a `match` over an input can be checked to forget none."""
+"""Any input. A type checker can verify that a `match` over this union is exhaustive."""

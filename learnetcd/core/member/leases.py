@@ -1,24 +1,26 @@
-"""Leases: the leader measures their time, and ends them through the log.
+"""Leases: the leader tracks their TTLs and revokes expired ones through the log.
 
-    S1 leads   grant lease 7 for 30 s       applied everywhere; S1 starts its clock for it
-               keep lease 7 alive           S1 answers out of its memory: no entry
-               30 s without a word          S1 proposes: end lease 7
-    all        apply it                     the lease goes, and its keys with it, as one revision
+    S1 leads   grant lease 7 for 30 s       applied everywhere; S1 starts timing the lease
+               keep lease 7 alive           S1 responds from memory, without a log entry
+               30 s without a keepalive     S1 proposes revoking lease 7
+    all        apply it                     the lease and its keys are deleted in one revision
 
-Only a leader has a clock for leases (`learnetcd.core.mvcc.lease_clock`). It makes one when it has
-applied an entry of its own term, because it knows then what the leaders before it have granted, and
-drops it when it steps down. All others must not end any lease, and can't say how long one lives.
+Only the leader has a lease clock (`learnetcd.core.mvcc.lease_clock`). It creates the clock after
+applying an entry from its own term, since it then knows every lease that earlier leaders granted,
+and discards it on stepping down. Other members must not expire leases and cannot report their
+remaining time.
 
-The leader looks for leases whose time is over as often as it looks for keys of the v2 store that
-expire: every 500 ms. If it was asked to end one and nothing came of it for 7 s, it asks again.
+The leader checks for expired leases every 500 ms, on the same timer as v2 key expiry. If a proposed
+revocation has not been applied after 7 s, it proposes it again.
 
 Source: etcd 3.4 etcdserver/server.go, run (the leader ends expired leases); lease/lessor.go.
 
 Differs: on a real server, the leader confirms its leadership with a round of heartbeats before it
-renews a lease. A deposed leader of etcd 3.4 still renews, which its successor knows nothing about.
+renews a lease. In etcd 3.4, a deposed leader can still renew leases without its successor's
+knowledge.
 
-Left out: checkpoints, in which a leader notes the time that is left. etcd makes none unless it is
-told to. Those of other leaders are applied.
+Left out: creating checkpoints, which record a lease's remaining time. etcd creates them only if
+configured to. Checkpoints from other leaders are applied.
 """
 
 from __future__ import annotations
@@ -57,7 +59,7 @@ ASK_AGAIN_MS = 7_000
 
 
 def begin_if_elected(member: Member, applied: Entry) -> None:
-    """Start to measure, if the member leads and has applied an entry of its term."""
+    """Start the lease clock if this member is the leader and has applied an entry of its term."""
     raft, v3 = member.raft, member.v3
     if v3.lease_clock is None and applied.term == raft.term and isinstance(raft.role, Leader):
         election_ms = member.config.election_ticks * member.config.tick_ms
@@ -68,19 +70,19 @@ def begin_if_elected(member: Member, applied: Entry) -> None:
 
 
 def drop_clock(member: Member) -> None:
-    """Stop measuring: the member does not lead any more."""
+    """Discard the lease clock, because this member is no longer the leader."""
     if member.v3.lease_clock is not None:
         member.v3.lease_clock = None
         member.v3.ending = {}
 
 
 def now_ns(member: Member) -> int:
-    """The time of the lease clock: the member's own."""
+    """The current time for the lease clock, taken from the member's monotonic clock."""
     return member.now_ms * 1_000_000
 
 
 def note(member: Member, request: object, answer: object) -> None:
-    """Begin to measure a lease that was granted, and stop for one that has ended."""
+    """Start timing a newly granted lease, or stop timing a revoked one."""
     clock = member.v3.lease_clock
     if clock is None:
         return
@@ -93,7 +95,7 @@ def note(member: Member, request: object, answer: object) -> None:
 
 
 def end_what_is_due(member: Member) -> None:
-    """Propose the end of each lease whose time is over."""
+    """Propose revoking each expired lease."""
     clock, ending, now_ms = member.v3.lease_clock, member.v3.ending, member.now_ms
     if clock is None:
         return
@@ -111,14 +113,14 @@ def end_what_is_due(member: Member) -> None:
 
 
 def require_clock(member: Member) -> LeaseClock:
-    """The clock for leases; `Refused` if this member has none."""
+    """Return the lease clock, raising `Refused` if this member has none."""
     if member.v3.lease_clock is None:
         raise Refused(NOT_LEADER)
     return member.v3.lease_clock
 
 
 def answer(member: Member, message: Message) -> Message:
-    """Keep a lease alive, or say how long it lives. A lease that is not there is no error."""
+    """Renew a lease or report its remaining TTL. An unknown lease is not an error."""
     clock = require_clock(member)
     if isinstance(message, LeaseKeepAliveRequest):
         return keep_alive(member, clock, message.ID)
@@ -133,21 +135,21 @@ def answer(member: Member, message: Message) -> Message:
 
 
 def keep_alive(member: Member, clock: LeaseClock, lease_id: int) -> LeaseKeepAliveResponse:
-    """Give a lease its whole time again."""
+    """Renew a lease for its full TTL."""
     header = ResponseHeader(revision=member.v3.store.revision)
     lease = member.v3.store.leases.by_id.get(lease_id)
     if lease is None:
         return LeaseKeepAliveResponse(header, lease_id)
     ttl = clock.renew(lease, now_ns(member))
     if ttl and lease.RemainingTTL:
-        # The log says that it lives shorter: the next leader must not believe that.
+        # Clear the checkpoint, or the next leader would use its shorter remaining TTL.
         whole = LeaseCheckpoint(lease_id, remaining_TTL=0)
         v3_clients.propose_own(member, LeaseCheckpointRequest((whole,)))
     return LeaseKeepAliveResponse(header, lease_id, ttl)
 
 
 def listed(member: Member) -> LeaseLeasesResponse:
-    """All leases that this member knows; a leader lists the next to end first."""
+    """List the leases known to this member. A leader sorts them by remaining time."""
     v3 = member.v3
     clock = v3.lease_clock
     ids = [lease.ID for lease in v3.store.leases.all()] if clock is None else clock.by_time_left()

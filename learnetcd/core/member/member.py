@@ -10,23 +10,23 @@
 
     effects = member.step(RequestSubmitted(at=1200, request_id=7, request=put))
 
-`step` does no input or output of its own: it reads no clock and touches no disk. So the very same
-code serves clients on a socket, runs in a simulator, and can be stepped by a reader. The same list
-of inputs always gives the same effects, byte for byte.
+`step` performs no I/O: it never reads a clock or touches a disk. The same code can therefore serve
+clients over a socket, run in a simulator, or be stepped through by hand. The same sequence of
+inputs always produces the same effects, byte for byte.
 
-A member that restarts is a new `Member`, made of what its disk holds (`Stored`): the last snapshot,
-the log after it, and term and vote. It applies the entries after the snapshot again, as soon as it
-knows that they are committed.
+A restart creates a new `Member` from the contents of the disk (`Stored`): the latest snapshot, the
+log after it, and the term and vote. The member reapplies the entries after the snapshot as soon as
+it knows that they are committed.
 
-**Time.** Every input says when it happened, on the member's own clock in milliseconds. The core
-counts ticks; a tick is `config.tick_ms` long. No timer fires by itself when time passes: the driver
-asks for `deadline()` and reports `TimerFired`, and only that input fires the timer. `WallClockRead`
-reports the time of day; only times to live depend on it.
+**Time.** Every input carries a timestamp in milliseconds on the member's own clock. The Raft core
+counts ticks of `config.tick_ms` each. Timers do not fire merely because time has passed: the driver
+calls `deadline()` and must report `TimerFired` at that time. `WallClockRead` reports the time of
+day, which is used only for TTLs.
 
 Invariants: applied_index <= raft.log.commit_index; apply_queue holds exactly the entries from
-applied_index + 1 up to the last one that the core has handed out, and is empty while a snapshot
-from the leader waits for the disk; asked_reads, fresh_reads and held are parts of waiting; waiting
-is in the order of the requests.
+applied_index + 1 to the last one delivered by the core, and is empty while a snapshot from the
+leader is being saved; the keys of asked_reads, fresh_reads and held are all in waiting; waiting is
+in arrival order.
 
 Source: etcd 2.3 etcdserver/server.go, the loop in run; one goroutine there, one function here.
 """
@@ -84,7 +84,7 @@ from learnetcd.core.tracing.storage import MemberStarted
 
 
 class Member:
-    """One participant of a cluster."""
+    """One member of a cluster."""
 
     __slots__ = (
         "applied_index",
@@ -124,10 +124,10 @@ class Member:
         cluster_id: int = 0,
         tracer: Tracer = discard,
     ) -> None:
-        """Start from what the disk holds, at `started_at` on the member's clock.
+        """Start from the stored state, at `started_at` on the member's clock.
 
-        `seed` and `first_draw` fix its election timeouts: see `Raft`. `cluster_id` stands in the
-        answers of the v3 interface.
+        `seed` and `first_draw` determine the election timeouts; see `Raft`. `cluster_id` appears in
+        v3 response headers.
         """
         self.id = member_id
         self.config = config
@@ -140,38 +140,39 @@ class Member:
         )
         self.store = snapshots.store_of(stored.snapshot, config)
         self.v3 = V3(store_in(stored.snapshot, config), cluster_id)
-        """The store of the v3 interface, its leases and its watchers."""
+        """The v3 store, with its leases and watchers."""
         self.applied_index = stored.snapshot.index
-        """The last entry that the store has."""
+        """The index of the last entry applied to the store."""
         self.snapshot_index = stored.snapshot.index
-        """Where the last snapshot was taken, or came from the leader."""
+        """The index of the latest snapshot, whether taken here or received from the leader."""
         self.apply_queue: Chunks[Entry] = Chunks(start=stored.snapshot.index + 1)
-        """Committed entries that the driver has not let through yet, by their index."""
+        """Committed entries that the driver has not yet released for applying, by index."""
         self.unsaved: list[Save] = []
-        """Batches that are written and not confirmed to the core, oldest first."""
+        """Batches that are written but not yet reported to the core as saved, oldest first."""
         self.own_snapshot: Snapshot | None = None
-        """A snapshot of the own store that is being saved."""
+        """The snapshot of this member's store that is being saved, if any."""
         self.waiting: dict[int, Waiting] = {}
-        """Clients without an answer, by request id."""
+        """Clients waiting for a response, by request ID."""
         self.asked_reads: dict[int, int] = {}
-        """Request ids of reads whose read index has not come, with the time of the last question;
-        oldest first."""
+        """Reads that still need a read index, oldest first. Maps the request ID to the time of the
+        latest attempt.
+        """
         self.fresh_reads: dict[int, int] = {}
-        """Request ids of reads whose read index is known, with that index."""
+        """Reads whose read index is known. Maps the request ID to that index."""
         self.held: dict[int, bytes | ConfigChange] = {}
-        """Requests that wait to be proposed, by request id."""
+        """Requests waiting to be proposed, by request ID."""
         self.held_for_others: list[bytes | ConfigChange] = []
-        """Requests that other members have passed on, and that wait to be proposed."""
+        """Requests forwarded by other members and waiting to be proposed."""
         self.known_leader = NO_MEMBER
-        """The leader, after the last input."""
+        """The leader as of the last input."""
         self.leader_since_ms: int | None = None
-        """The member's clock when it last found a new leader."""
+        """When this member last learned of a new leader, on its own clock."""
         self.watchers = WatcherHub()
-        """Clients that wait for something to happen to a key."""
+        """Clients that are watching v2 keys."""
         self.wall_minus_now_ms = 0
-        """How far a wall clock is ahead of the member's own, as it was last read."""
+        """The wall clock's offset from the member's clock, as of the last reading."""
         self.expiry_at: int | None = None
-        """When it proposes its time next; None unless it leads and a key may expire."""
+        """When to next propose the time; None unless this is the leader and a key can expire."""
         hard_state, log = stored.hard_state, self.raft.log
         self.trace(
             MemberStarted(stored.snapshot.index, log.last_index, hard_state.term, hard_state.vote)
@@ -180,7 +181,7 @@ class Member:
     # -- the one function ---------------------------------------------------------------------
 
     def step(self, input: Input) -> list[Effect]:
-        """Take one input, and return what is to be done about it, in order."""
+        """Process one input and return the effects to perform, in order."""
         effects: list[Effect] = []
         raft = self.raft
         self.now_ms = input.at
@@ -189,7 +190,7 @@ class Member:
         match input:
             case RequestSubmitted():
                 if not clients.submit(self, input.request_id, input.request, effects):
-                    return effects  # the core knows of nothing new, so it has no new work
+                    return effects  # the Raft core was not called, so it has no new work
             case MessageReceived(message=ForwardProposal() as message):
                 proposing.take_forwarded(self, message)
             case MessageReceived():
@@ -231,10 +232,9 @@ class Member:
         return effects
 
     def start(self) -> list[Effect]:
-        """The effects before the first input: apply the entries that the disk knows to be
-        committed.
+        """Return the initial effects, which apply the entries stored as committed.
 
-        A driver that does not call this gets them with the effects of the first input.
+        If a driver does not call this, these effects are returned with those of the first input.
         """
         effects: list[Effect] = []
         self._hand_out_work(effects)
@@ -250,7 +250,8 @@ class Member:
     def _hand_out_work(self, effects: list[Effect]) -> None:
         """Turn the core's work into effects, until it has no more."""
         while (work := self.raft.poll()) is not None:
-            # Thesis §10.2.1: these need not wait for the disk, so let them travel while it writes.
+            # Thesis §10.2.1: these need not wait for the disk, so send them in parallel with the
+            # write.
             for message in work.send:
                 effects.append(SendMessage(message))
             if work.save is not None:
@@ -263,7 +264,7 @@ class Member:
     # -- time ---------------------------------------------------------------------------------
 
     def deadline(self) -> int | None:
-        """When the driver must report `TimerFired` next, on the member's clock; None for never."""
+        """When the driver must next report `TimerFired`, on the member's clock; None if never."""
         if v3_backlog.is_pending(self):
             return self.now_ms
         first = clients.deadline(self)
@@ -277,7 +278,7 @@ class Member:
     # -- looking ------------------------------------------------------------------------------
 
     def node_at(self, path: str) -> Node | None:
-        """The node at a client's path in its own store, or None. Statistics don't count it."""
+        """Look up a client path in the local store, without affecting the statistics."""
         item = find(self.store.root, namespace.inside(path))
         return None if item is None else namespace.node_outside(node_of(item))
 
@@ -288,17 +289,17 @@ class Member:
 
     @property
     def wall_ns(self) -> int:
-        """What a wall clock shows now, in nanoseconds since 1970."""
+        """The current wall-clock time, in nanoseconds since 1970."""
         return (self.now_ms + self.wall_minus_now_ms) * 1_000_000
 
     # -- watching -----------------------------------------------------------------------------
 
     def trace(self, event: TraceEvent) -> None:
-        """Give a trace event to the tracer."""
+        """Pass a trace event to the tracer."""
         self.tracer(self.id, event)
 
     def set_tracer(self, tracer: Tracer) -> None:
-        """Give trace events to this tracer from now on; `discard` switches them off."""
+        """Replace the tracer. Pass `discard` to disable tracing."""
         self.tracer = self.raft.tracer = guarded(tracer)
 
     def tell(self, tracer: Tracer) -> None:
@@ -307,11 +308,11 @@ class Member:
 
     @property
     def tracer_failure(self) -> Exception | None:
-        """What the tracer raised, if it did: it was dropped then, and the member went on."""
+        """The exception that the tracer raised, if any. The member continued without it."""
         return self.tracer.failure if isinstance(self.tracer, GuardedTracer) else None
 
     def fork(self, tracer: Tracer) -> Member:
-        """Copy it, for time travel: what grows with a run is shared."""
+        """Copy the member for time travel, sharing the structures that grow during a run."""
         copy = Member.__new__(Member)
         copy.id = self.id
         copy.config = self.config
@@ -340,7 +341,7 @@ class Member:
 
 
 def guarded(tracer: Tracer) -> Tracer:
-    """Make sure that a tracer can't change what it watches."""
+    """Wrap a tracer so that its failures cannot affect the member."""
     return (
         tracer if tracer is discard or isinstance(tracer, GuardedTracer) else GuardedTracer(tracer)
     )

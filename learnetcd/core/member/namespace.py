@@ -1,4 +1,4 @@
-"""Namespaces: clients' keys lie below `/1` in the store, the cluster's own below `/0` and `/2`.
+"""Namespaces: client keys are stored under `/1`, and cluster data under `/0` and `/2`.
 
     a client says     the store has
     /greeting         /1/greeting             what clients write
@@ -7,11 +7,11 @@
     -                 /0/version
     -                 /2/users/...            users and roles, if there are any
 
-So one log, one tree and one snapshot hold everything, and no client can read, list or watch the
-cluster's own keys. A client's path gets its `/1` here on the way in, and loses it here on the way
-out. In the log, in snapshots and in the store it is always there.
+This lets one log, one tree and one snapshot hold everything, while preventing clients from reading,
+listing or watching the internal keys. This module adds the `/1` prefix to incoming paths and
+removes it from outgoing ones. The log, snapshots and the store always include it.
 
-The root, seen from outside, has no name at all: etcd leaves its key out.
+To clients, the root directory has no name: etcd omits its key.
 
 Source: etcd 3.4 etcdserver/server.go, StoreClusterPrefix and StoreKeysPrefix;
 etcdserver/api/v2http/client.go, trimEventPrefix; etcdserver/api/v2auth/auth.go, StorePermsPrefix.
@@ -27,7 +27,7 @@ from learnetcd.core.store.node import Node
 from learnetcd.core.store.path import ROOT, clean
 
 NAMES = ("0", "1")
-"""The directories that are always there."""
+"""The directories that always exist."""
 
 CLUSTER = "/0"
 CLIENTS = "/1"
@@ -35,28 +35,28 @@ AUTH = "/2"
 
 
 def inside(path: str, namespace: str = CLIENTS) -> str:
-    """Write a client's path as the store knows it: `/x` is `/1/x`."""
+    """Convert a client path to a store key: `/x` becomes `/1/x`."""
     key = clean(path)
     return namespace if key == ROOT else namespace + key
 
 
 def is_about_auth(key: str) -> bool:
-    """Whether a key of the store belongs to users and roles."""
+    """Whether a store key is in the namespace for users and roles."""
     return key == AUTH or key.startswith("/2/")
 
 
 def is_clients(key: str) -> bool:
-    """Whether a key of the store belongs to clients."""
+    """Whether a store key is in the client namespace."""
     return key == CLIENTS or key.startswith("/1/")
 
 
 def outside(key: str) -> str:
-    """Write a key of the store as its clients know it: `/1/x` is `/x`, `/1` has no name."""
+    """Convert a store key to a client path: `/1/x` becomes `/x`, and `/1` becomes ""."""
     return key.removeprefix(CLIENTS)
 
 
 def event_outside(event: Event) -> Event:
-    """Write an event with the keys that clients know."""
+    """Convert an event's keys to client paths."""
     previous = event.prev_node
     return Event(
         event.action,
@@ -67,7 +67,7 @@ def event_outside(event: Event) -> Event:
 
 
 def node_outside(node: Node) -> Node:
-    """Show a node, and what is listed in it, under the keys of clients."""
+    """Convert the keys of a node and its children to client paths."""
     if node.nodes:
         below = tuple([node_outside(one) for one in node.nodes])
         return replace(node, key=outside(node.key), nodes=below)
@@ -83,5 +83,5 @@ def node_outside(node: Node) -> Node:
 
 
 def error_outside(error: EtcdError) -> EtcdError:
-    """Write an error with the keys that clients know."""
+    """Convert the key in an error to a client path."""
     return EtcdError(error.code, outside(error.cause), error.index)

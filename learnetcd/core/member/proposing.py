@@ -1,42 +1,43 @@
-"""Proposing: how a request gets to the leader, and what the client hears if nothing comes back.
+"""Proposing: how a request reaches the leader, and what happens if it gets lost.
 
     S1 leads, and dies      PUT a   proposed at S2, sent to S1: lost, and S2 never learns of it
     no leader               PUT b   held at S2
     S3 is elected           PUT b   proposed now
     7 s after it was asked  PUT a   "request timed out, possibly due to previous leader failure"
 
-While the cluster has no leader, a member holds requests back: an election takes a second or two,
-and the client sees a slow answer in place of an error. A request that was proposed already is never
-proposed again: it may be in some log, and would then happen twice.
+While the cluster has no leader, a member holds new requests. An election takes a second or two, so
+the client sees a slow response instead of an error. A request that has already been proposed is
+never proposed again, because it may be in some member's log and would then be applied twice.
 
-**Batches.** While the disk is busy, new requests wait for it, and are proposed together:
+**Batching.** While the disk is busy, new requests are held and then proposed together:
 
     disk       sync (5) ............ | sync (6 7 8) ............ | sync (9 10 11 12)
     proposed   5                     | 6 7 8                     | 9 10 11 12
     comes        PUT b, PUT c, PUT d |  PUT e, PUT f ...
 
-No client waits longer for that: entries 6 to 8 could not be on the disk any sooner, and an answer
-needs them there. But one append with three entries costs each member hardly more than an append
-with one: it is sent, written, acknowledged and committed once.
+This adds no latency: entries 6 to 8 could not have reached the disk any sooner, and must be durable
+before their clients get a response. It saves work, because an append with three entries costs
+little more than an append with one. It is sent, written, acknowledged and committed only once.
 
-**Hand-over.** While a leader hands over, other members may still forward requests to it. It holds
-them as well, and passes them to the next leader. So a gentle stop of a leader loses no request.
+**Leadership transfer.** During a transfer, other members may still forward requests to the old
+leader. It holds these too and forwards them to its successor, so a graceful shutdown of the leader
+loses no requests.
 
-**Time-outs.** The error names a probable reason, if the member knows one: a new leader was found
-within two election timeouts after the request came. That is as long as it may take to notice that a
-leader is gone, and to elect another. (A lost connection is a reason, too, but the member knows no
-connections: see `learnetcd.etcd.api.answers`.)
+**Timeouts.** The error gives leader failure as the probable cause if a new leader appeared within
+two election timeouts of the request's arrival, which is how long it can take to detect a failed
+leader and elect another. (A lost connection is another possible cause, but the member knows nothing
+about connections; see `learnetcd.etcd.api.answers`.)
 
-**Too large.** A request that the log can't hold is refused before it is proposed: a leader that
-can't write an entry stops, and so would the next leader.
+**Oversized requests.** A request that is too large for the log is rejected before it is proposed.
+Otherwise the leader would stop when it failed to write the entry, and so would the next leader.
 
-Source: etcd 3.4 raft/node.go (run: without a leader it takes no proposals, forwarded ones neither),
-etcdserver/server.go (parseProposeCtxErr); Thesis §10.2.2 for the batches.
+Source: etcd 3.4 raft/node.go (run: without a leader it accepts neither local nor forwarded
+proposals), etcdserver/server.go (parseProposeCtxErr); Thesis §10.2.2 for batching.
 
-Differs: a leader of etcd appends each proposal on its own, and drops proposals that come while it
-hands over to another member. Ours appends waiting proposals together, and passes them to the next
-leader. etcd also accepts a write of nearly 10 MiB, and then can't read its own log at the next
-start; ours refuses such a write.
+Differs: an etcd leader appends each proposal separately, and drops proposals that arrive during a
+leadership transfer. Ours appends pending proposals as a batch, and forwards them to the next
+leader. etcd also accepts a write of nearly 10 MiB and then cannot read its own log on restart; we
+reject such a write.
 
 Next page: `apply`.
 """
@@ -62,13 +63,13 @@ TOO_LARGE = "etcdserver: request is too large"
 
 
 def fits(payload: bytes | ConfigChange) -> bool:
-    """Whether the log can hold it."""
+    """Whether the payload is small enough for a log entry."""
     data = payload if isinstance(payload, bytes) else payload.context
     return len(data) <= LARGEST_PAYLOAD
 
 
 def propose(member: Member, request_id: int, payload: bytes | ConfigChange) -> bool:
-    """Let a command or a change be proposed: now (True), or when there is no reason to wait."""
+    """Propose a payload now and return True, or hold it for later and return False."""
     member.held[request_id] = payload
     reason = why_to_wait(member)
     if reason:
@@ -79,7 +80,7 @@ def propose(member: Member, request_id: int, payload: bytes | ConfigChange) -> b
 
 
 def take_forwarded(member: Member, message: ForwardProposal) -> None:
-    """Propose what another member passes on, now or when there is a leader."""
+    """Propose requests forwarded by another member, holding them if that is not yet possible."""
     message = replace(message, payloads=tuple(filter(fits, message.payloads)))
     if not message.payloads:
         return
@@ -90,28 +91,28 @@ def take_forwarded(member: Member, message: ForwardProposal) -> None:
 
 
 def why_to_wait(member: Member) -> str:
-    """Why nothing is proposed now; empty if there is no reason."""
+    """Return the reason for holding proposals, or "" if there is none."""
     if not member.config.hold_proposals:
         return ""
-    if member.raft.leader == NO_MEMBER:  # another member may lead already, unknown to this one
+    if member.raft.leader == NO_MEMBER:  # a leader may exist that this member has not heard from
         return "it is waiting to hear from a leader"
     return refusal(member.raft) or ("its disk is busy" if member.unsaved else "")
 
 
 def propose_what_is_held(member: Member) -> None:
-    """Hand all that was held to the core, as one proposal."""
+    """Pass all held requests to the Raft core as one batch."""
     held, member.held = member.held, {}
     for_others, member.held_for_others = member.held_for_others, []
     try:
         member.raft.propose(*held.values(), *for_others)
     except ProposalRefused:
-        # The core emits the reason as a trace event; the client gets its time-out.
+        # The core traces the reason. The client gets no error until its request times out.
         if member.config.hold_proposals:
             member.held, member.held_for_others = held, for_others
 
 
 def refresh_leader(member: Member) -> None:
-    """Note a new leader, and propose what was held until now."""
+    """Record a leader change, and propose any held requests that no longer need to wait."""
     leader = member.raft.leader
     if leader != member.known_leader:
         member.known_leader = leader
@@ -122,7 +123,7 @@ def refresh_leader(member: Member) -> None:
 
 
 def timed_out(member: Member, since_ms: int) -> EtcdError:
-    """The error for a client that has waited in vain since then."""
+    """Build the timeout error for a request that arrived at `since_ms`."""
     election_ms = member.config.election_ticks * member.config.tick_ms
     found_ms = member.leader_since_ms
     leader_failed = found_ms is not None and found_ms - 2 * election_ms < since_ms < found_ms

@@ -1,18 +1,19 @@
-"""Requests and answers: what clients ask of a member, and what they get.
+"""Requests and responses: what clients send to a member, and what they get back.
 
-A request is a value; how it came in (HTTP, a key of the TUI, a scenario) is the driver's business.
-Writes travel through the log as bytes (`command`), so that every member applies the very same one.
+A request is a plain value, and only the driver knows where it came from (HTTP, a key press in the
+TUI, or a scenario). Writes are replicated through the log as bytes (`command`), so every member
+applies exactly the same request.
 
-    GET  local      from this member's own tree, at once: may be old
-    GET  quorum     through the log, like a write
-    GET  index      by a read index: no log entry, one round of heartbeats
+    GET  local      served immediately from this member's store; may be stale
+    GET  quorum     goes through the log, like a write
+    GET  index      uses ReadIndex: no log entry, one round of heartbeats
 
-A write may name conditions: whether the key must exist, which value it must have, at which index it
-must have been modified last. They travel with the write, and every member checks them when it
-applies it.
+A write can be conditional on whether the key exists, on its current value, or on the index at which
+it was last modified. The conditions are replicated with the write, and every member checks them
+when applying it.
 
-A client that watches a key is answered twice: with `WAITING` at once, and with the event when there
-is one (`NotifyWatcher`).
+A watch gets two responses: `WAITING` immediately, and then the event when it occurs
+(`NotifyWatcher`).
 """
 
 from __future__ import annotations
@@ -40,12 +41,12 @@ class Method(Enum):
     GET = "GET"
     PUT = "PUT"
     POST = "POST"
-    """Make a key in a directory, named by its index: an in-order key."""
+    """Create an in-order key: a key in a directory, named after its index."""
     DELETE = "DELETE"
 
 
 class ReadKind(Enum):
-    """How a GET is answered."""
+    """How a GET is served."""
 
     LOCAL = "local"
     QUORUM = "quorum"
@@ -54,7 +55,7 @@ class ReadKind(Enum):
 
 @fast_dataclass(frozen=True, slots=True)
 class KeyRequest:
-    """A request about one key. Most requests need no field after `read`."""
+    """A request for one key. Most requests need only the fields up to `read`."""
 
     method: Method
     path: str
@@ -62,22 +63,24 @@ class KeyRequest:
     read: ReadKind = ReadKind.LOCAL
 
     is_dir: bool = False
-    """It is about a directory: make one, or remove one that is empty."""
+    """Operate on a directory: create one, or delete an empty one."""
     recursive: bool = False
-    """With all that is below: list it, or remove it."""
+    """List or delete everything under the directory too."""
     prev_exist: bool | None = None
-    """Whether the key must be there (True) or must not be (False); None if either will do."""
+    """Whether the key must exist (True) or must not exist (False); None for no condition."""
     prev_value: str = ""
-    """The value that the key must have; "" if any will do."""
+    """The value that the key must have; "" for no condition."""
     prev_index: int = 0
-    """The index at which the key must have been modified last; 0 if any will do."""
+    """The index at which the key must have last been modified; 0 for no condition."""
     ttl: int | None = None
-    """Seconds to live, from when the member takes the request; None for ever, 0 for not at all."""
+    """The TTL in seconds, counted from when the member receives the request. None means that the
+    key never expires, and 0 that it is due immediately.
+    """
     refresh: bool = False
-    """Only a new deadline: the value stays, and watchers hear nothing."""
+    """Only reset the deadline, without changing the value or notifying watchers."""
 
     def __post_init__(self) -> None:
-        """Refuse what can't be asked, by a `UserError`."""
+        """Validate the request, raising `UserError` if it is invalid."""
         refuse_nothing(self.path)
         refuse_what_is_no_text(self.path, self.value, self.prev_value)
         if not 0 <= self.prev_index < 1 << 64:
@@ -85,22 +88,22 @@ class KeyRequest:
 
     @property
     def key(self) -> str:
-        """The key that it is about, as clients write it: `/x`."""
+        """The normalized client key, such as `/x`."""
         return clean(self.path)
 
     @property
     def options(self) -> dict[str, bool | str | int]:
-        """The fields that are not at their defaults, by name: for recordings and for words."""
+        """The options that differ from their defaults, for recordings and descriptions."""
         named = {name: getattr(self, name) for name in OPTIONS}
         return {name: value for name, value in named.items() if value != OPTIONS[name]}
 
     @property
     def answered_locally(self) -> bool:
-        """Whether this member's own store is enough: a plain GET, which may be old."""
+        """Whether this is a local read, which needs no other member but may be stale."""
         return self.method is Method.GET and self.read is ReadKind.LOCAL
 
     def __str__(self) -> str:
-        """Say it in words: `put /x=1`, `get /x (quorum)`, `put /x=2 (prev_value 1)`."""
+        """Describe the request: `put /x=1`, `get /x (quorum)`, `put /x=2 (prev_value 1)`."""
         words = ", ".join(f"{name} {value}" for name, value in self.options.items())
         return f"{self._plainly()} ({words})" if words else self._plainly()
 
@@ -128,27 +131,27 @@ OPTIONS: dict[str, bool | str | int | None] = {
 
 @fast_dataclass(frozen=True, slots=True)
 class WatchRequest:
-    """A request to hear of changes of a key."""
+    """A request to be notified of changes to a key."""
 
     path: str
     recursive: bool = False
-    """Also of changes below it."""
+    """Also report changes to keys under it."""
     stream: bool = False
-    """Of every event, not only of the first one."""
+    """Report every event, not just the first."""
     since_index: int = 0
-    """Of events with this etcd index or a later one; 0 for what comes from now on."""
+    """Report events starting at this etcd index; 0 for future events only."""
 
     def __post_init__(self) -> None:
-        """Refuse a request that names nothing, by a `UserError`."""
+        """Raise `UserError` if the path is empty."""
         refuse_nothing(self.path)
 
     @property
     def key(self) -> str:
-        """The key that it is about, as clients write it: `/x`."""
+        """The normalized client key, such as `/x`."""
         return clean(self.path)
 
     def __str__(self) -> str:
-        """Say it in words: `watch /x`, `watch /x (recursive, stream, since 7)`."""
+        """Describe the request: `watch /x`, `watch /x (recursive, stream, since 7)`."""
         named = {"recursive": self.recursive, "stream": self.stream}
         words = [name for name, is_so in named.items() if is_so]
         words += [f"since {self.since_index}"] if self.since_index else []
@@ -157,39 +160,40 @@ class WatchRequest:
 
 @fast_dataclass(frozen=True, slots=True)
 class ClusterRequest:
-    """A write to the cluster's own keys, below `/0`.
+    """A write to the cluster's internal keys, under `/0`.
 
-    These are `/0/members/<hex id>/attributes`, by which a member publishes its name and its client
-    addresses, and `/0/version`.
+    These are `/0/members/<hex id>/attributes`, where a member publishes its name and client URLs,
+    and `/0/version`.
     """
 
     path: str
     value: str
 
     def __post_init__(self) -> None:
-        """Refuse what does not belong there, by a `UserError`."""
+        """Raise `UserError` if the path is not under `/0` or the text is invalid."""
         if not self.path.startswith("/0/"):
             raise UserError(f"The keys of the cluster lie below /0, and {self.path!r} does not.")
         refuse_what_is_no_text(self.path, self.value)
 
     def __str__(self) -> str:
-        """Say it in words: `put /0/version=3.4.0`."""
+        """Describe the request: `put /0/version=3.4.0`."""
         return f"put {self.path}={self.value}"
 
 
 @fast_dataclass(frozen=True, slots=True)
 class AuthRequest:
-    """A request about users and roles, which the cluster keeps below `/2`.
+    """A request for user or role data, which is stored under `/2`.
 
-    Its answer only says whether it was done, because the data holds hashes of passwords. The HTTP
-    interface reads the data from the store instead. So no trace of a run shows it.
+    Because the data includes password hashes, the response reports only whether the request
+    succeeded, and the HTTP API reads the data directly from the store. This keeps the hashes out of
+    traces.
     """
 
     asked: KeyRequest = field(repr=False)
-    """The operation, with its path after `/2`: `/users/alice`."""
+    """The operation, with a path relative to `/2`, such as `/users/alice`."""
 
     def __str__(self) -> str:
-        """Say it in words, without the value."""
+        """Describe the request, omitting its value."""
         return f"{self.asked.method.value.lower()} {inside(self.asked.path, AUTH)}"
 
 
@@ -200,7 +204,7 @@ class MembershipRequest:
     change: ConfigChange
 
     def __str__(self) -> str:
-        """Say it in words: `add voter S4`."""
+        """Describe the request: `add voter S4`."""
         return describe(self.change)
 
 
@@ -208,16 +212,17 @@ Request = KeyRequest | WatchRequest | ClusterRequest | AuthRequest | MembershipR
 
 
 def refuse_nothing(path: str) -> None:
-    """A request must name a key."""
+    """Reject an empty path."""
     if not path:
         raise UserError("A key is needed, such as /x; the root is /.")
 
 
 def refuse_what_is_no_text(*texts: str) -> None:
-    """Refuse texts that can't be written as bytes.
+    """Reject strings that cannot be encoded as bytes.
 
-    Bytes that are no UTF-8 are allowed, as in etcd; they are held as Python holds them in file
-    names (PEP 383). Half of a surrogate pair, which a terminal or a JSON text may give, is refused.
+    As in etcd, bytes that are not valid UTF-8 are allowed; they are represented as in Python file
+    names (PEP 383). Any other lone surrogate, which can come from a terminal or from JSON, is
+    rejected.
     """
     for text in texts:
         if not text.isascii():
@@ -228,34 +233,34 @@ def refuse_what_is_no_text(*texts: str) -> None:
 
 
 class Outcome(Enum):
-    """What a client can know."""
+    """What a client can know about the fate of its request."""
 
     DONE = "done"
-    """It happened, and here is the result."""
+    """The request succeeded, and the result is included."""
     REFUSED = "refused"
-    """It did not happen: the store said no."""
+    """The request was rejected and had no effect."""
     UNKNOWN = "unknown"
-    """It may have happened, it may still happen, or it never will."""
+    """The request may have taken effect, may do so later, or may never do so."""
     WAITING = "waiting"
-    """Nothing happened yet: `NotifyWatcher` will tell the watcher."""
+    """The watch is registered. Events will be delivered by `NotifyWatcher`."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Answer:
-    """What a client is told."""
+    """A member's response to a client."""
 
     outcome: Outcome
     event: Event | None = None
-    """The store's event, for requests about keys that were done."""
+    """The store's event, for a successful key request."""
     error: EtcdError | None = None
     raft_index: int = 0
-    """The answering member's applied index: header X-Raft-Index."""
+    """The responding member's applied index: the X-Raft-Index header."""
     raft_term: int = 0
     etcd_index: int = 0
     """The store's index after the request: header X-Etcd-Index."""
 
     def __str__(self) -> str:
-        """Say it in words."""
+        """Describe the response."""
         if self.error is not None:
             return f"{self.outcome.value}, {self.error}"
         if self.event is None:
@@ -270,15 +275,15 @@ class Answer:
 
 @fast_dataclass(frozen=True, slots=True)
 class V3Answer(Answer):
-    """What a client of the v3 interface is told, unless the outcome is unknown."""
+    """The response to a v3 request whose outcome is known."""
 
     response: Message | None = None
-    """The answer to its request, with its header."""
+    """The response message, including its header."""
     refused: Refused | None = None
-    """Why it was refused: the status has the code and the text for the client."""
+    """Why the request was rejected. Its status holds the code and message for the client."""
 
     def __str__(self) -> str:
-        """Say it in words."""
+        """Describe the response."""
         if self.refused is None:
             return f"{self.outcome.value}, {response_in_words(self.response)}"
         why = f" ({self.refused.because()})" if isinstance(self.refused, RefusedByRule) else ""
@@ -286,7 +291,7 @@ class V3Answer(Answer):
 
 
 def stamped(change: ConfigChange, request_id: int) -> ConfigChange:
-    """Write the request id before a change's context, so that it is found again when applied."""
+    """Prefix a change's context with the request ID, so that its client can be found later."""
     return replace(change, context=b"%d %b" % (request_id, change.context))
 
 
@@ -297,6 +302,6 @@ def context_of(change: ConfigChange) -> bytes:
 
 
 def request_id_of(change: ConfigChange) -> int:
-    """The request id that `stamped` wrote; 0 for a change that no client asked for."""
+    """Return the request ID that `stamped` wrote, or 0 if no client requested the change."""
     stamp, _, _ = change.context.partition(b" ")
     return int(stamp) if stamp.isdigit() else 0

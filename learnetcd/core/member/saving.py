@@ -1,4 +1,4 @@
-"""Saving: the batches of writes that the core wants on disk, and the order in which they get there.
+"""Saving: writing the Raft core's batches to disk, and confirming them in order.
 
     core             member                      driver              disk
     Save 5   --->    WriteWal, SyncWal(5)  --->  write, fsync ...    1 2 3 4 | 5
@@ -6,13 +6,13 @@
                      WalSynced(6)          <---  ... done            1 2 3 4 5 6 |
     saved(6) <---
 
-A batch is *written* at once and *durable* later; until then the core keeps back every vote and
-acknowledgement that rests on it. One sync may cover several batches (group commit): the driver then
-reports the highest one, and thereby all of them.
+A batch is *written* immediately but becomes *durable* later. Until then, the core withholds every
+vote and acknowledgment that depends on it. One sync may cover several batches (group commit), in
+which case the driver reports only the highest.
 
-Some batches need no sync: a new commit index alone, which can always be learned again, or a batch
-without writes. It counts as saved when it is written. But batches are confirmed in order, so it may
-have to wait for the one before it.
+Some batches need no sync: those with no writes, and those that only update the commit index, which
+can always be learned again. Such a batch counts as saved as soon as it is written. Batches are
+confirmed in order, however, so it may have to wait for an earlier one.
 
 Source: etcd 2.3 etcdserver/raft.go; raft.MustSync; Thesis §10.2.1 for writing in parallel.
 """
@@ -31,10 +31,10 @@ if TYPE_CHECKING:
 
 
 def save(member: Member, batch: Save, effects: list[Effect]) -> None:
-    """Let a batch be written, and synced if it must be."""
+    """Emit the effects that write a batch and, if necessary, sync it."""
     if batch.snapshot is not None:
-        # The snapshot goes first: a hard state whose commit index lies beyond the log would refer
-        # to something that is not there if the power failed between the two (etcd #10219).
+        # Save the snapshot first. Otherwise a power failure between the two writes could leave a
+        # hard state whose commit index is beyond the end of the log (etcd #10219).
         effects.append(SaveSnapshot(batch.snapshot, own=False))
         snapshots.receive(member, batch.snapshot)
     if batch.entries or batch.hard_state is not None:
@@ -50,7 +50,7 @@ def save(member: Member, batch: Save, effects: list[Effect]) -> None:
 
 
 def written(batch: Save) -> LogWritten:
-    """Say what a batch puts into the log on disk."""
+    """Build the trace event that describes what a batch writes to the WAL."""
     state = batch.hard_state
     return LogWritten(
         batch.batch,

@@ -1,33 +1,35 @@
-"""Snapshots: the content of the store, in place of the log that led to it.
+"""Snapshots: replacing a prefix of the log with the state that it produced.
 
-**Its own.** When many entries were applied since the last snapshot, the member takes one, and
-forgets the old part of its log once it is on disk:
+**Taking a snapshot.** Once enough entries have been applied since the last snapshot, the member
+takes a new one. When that is on disk, the member compacts its log:
 
-    applied   ... 98 99 100 | 101          snapshot at 100: to the disk, in the background
-    log       1 2 ... 95 96 ... 100 101    saved: forget up to 95, keep 5 for slow followers
+    applied   ... 98 99 100 | 101        snapshot at 100, saved in the background
+    log       1 2 ... 95 96 ... 100 101  once saved: discard up to 95, keep 5 for slow followers
 
-The snapshot is a fork of the store, so it costs the same for ten keys and for a million. It is
-turned into bytes only when it is written to disk, sent or shown. It holds what etcd's snapshot
-holds: the keys of clients and of the cluster, deadlines, the last events, the statistics; and the
-v3 store, which etcd keeps in its database. Watchers are no part of it.
+A snapshot is a fork of the store, so it costs the same for ten keys as for a million. It is
+serialized only when it is written to disk, sent or displayed. Like etcd's, it contains client and
+cluster keys, deadlines, recent events and statistics. It also contains the v3 store, which etcd
+keeps in its database. It does not contain watchers.
 
-**From the leader.** A follower that is too far behind gets the leader's snapshot in place of its
-log. Three moments follow each other, and a crash may come between any two:
+**Installing the leader's snapshot.** A follower that is too far behind receives the leader's
+snapshot instead of log entries. This happens in three stages, and a crash can occur between any
+two:
 
-    received     the core has thrown its log away; the store is still the old one,
-                 and so is the disk: a crash leads back to before
-    durable      the snapshot is on disk: a crash leads to it. Now the store is replaced,
-                 in the same step in which the core learns of it ...
-    confirmed    ... and only after that the leader is told, and later entries are applied
+    received     the core has discarded its log, but the store and the disk are unchanged,
+                 so a crash returns to the previous state
+    durable      the snapshot is on disk and survives a crash. The store is replaced in the
+                 same step in which the core learns this
+    confirmed    only now is the snapshot acknowledged to the leader, and later entries applied
 
-So the store never holds anything that a crash could take back, and no client hears of anything that
-could be lost. Entries that waited to be applied when the snapshot came are dropped: the snapshot
-holds their effects, and a change of members among them must not act twice.
+As a result, the store never contains anything that a crash could undo, and clients never see
+anything that could be lost. Entries that were waiting to be applied when the snapshot arrived are
+dropped: the snapshot already includes their effects, and a membership change must not be applied
+twice.
 
 Source: Raft §7, Figure 13; etcd 2.3 etcdserver/server.go, snapshot and applySnapshot.
 
-Differs: the documentation of etcd says that a member takes a snapshot after `--snapshot-count`
-entries. Like etcd's code, ours takes it after one entry more.
+Differs: etcd's documentation says that a member takes a snapshot after `--snapshot-count` entries.
+Like etcd's code, ours takes it one entry later.
 """
 
 from __future__ import annotations
@@ -55,13 +57,13 @@ if TYPE_CHECKING:
 
 
 def store_of(snapshot: Snapshot, config: Config) -> Store:
-    """A new store with the content of a snapshot."""
+    """Create a store from the contents of a snapshot."""
     if snapshot.state is None:
         assert snapshot.index == 0, f"the snapshot at {snapshot.index} has no content"
         store = Store(namespace.NAMES)  # before the first entry
     else:
         assert isinstance(snapshot.state, Store), f"the content is {snapshot.state!r}"
-        store = snapshot.state.fork()  # the snapshot is a value that other members may hold, too
+        store = snapshot.state.fork()  # other members may share this snapshot
     store.history.limit(config.kept_events)
     return store
 
@@ -70,7 +72,7 @@ def store_of(snapshot: Snapshot, config: Config) -> Store:
 
 
 def take_if_due(member: Member, effects: list[Effect]) -> None:
-    """Take a snapshot when enough was applied since the last one, one at a time."""
+    """Take a snapshot if enough entries have been applied and none is being saved."""
     entries = member.applied_index - member.snapshot_index
     enough = entries > member.config.snapshot_entries
     if not enough or member.own_snapshot is not None:
@@ -85,14 +87,14 @@ def take_if_due(member: Member, effects: list[Effect]) -> None:
 
 
 def picture(member: Member, index: int, term: int) -> Snapshot:
-    """Both stores and the members, as they are after this entry."""
-    # Changes of members act when they are applied, so the configuration is that of the index.
+    """Capture both stores and the configuration as of this entry."""
+    # Membership changes take effect when applied, so the configuration matches this index.
     configuration, v3 = member.raft.configuration, member.v3.picture(index)
     return Snapshot(index, term, configuration, member.store.fork(), v3)
 
 
 def saved(member: Member, index: int) -> None:
-    """The own snapshot is on disk: from now on it can stand in for the entries before it."""
+    """Compact the log, now that this member's snapshot is on disk and can replace entries."""
     snapshot = member.own_snapshot
     if snapshot is None or snapshot.index != index:
         return
@@ -107,17 +109,17 @@ def saved(member: Member, index: int) -> None:
 
 
 def renew(member: Member, entry: Entry) -> None:
-    """After a change of members, keep a snapshot that knows the new members.
+    """Take a snapshot after a membership change, so that it includes the new members.
 
-    A member refuses a snapshot that does not list it as a member (etcd/raft restore). A new member
-    that needs entries which the log has no more would get the last snapshot, and refuse it for
-    ever. If the cluster can't commit without that member, it would never take a later one either.
-    This snapshot need not be on disk here, because everything in it is committed: only forgetting
-    entries has to wait for the disk.
+    A member rejects a snapshot that does not list it (etcd/raft restore). A new member that needs
+    compacted entries would be sent the previous snapshot and reject it forever. If the cluster
+    cannot commit without that member, no newer snapshot would ever be taken either. This snapshot
+    need not be saved locally, because everything in it is committed; only log compaction has to
+    wait for the disk.
     """
-    # Differs: a leader of etcd makes a new snapshot each time it sends one to a follower
-    # (etcdserver/snapshot_merge.go). Ours sends its last one, and makes a new one only if the
-    # follower could not use that.
+    # Differs: an etcd leader creates a new snapshot each time it sends one to a follower
+    # (etcdserver/snapshot_merge.go). Ours sends its latest snapshot, and creates a new one only if
+    # the follower could not use that one.
     member.raft.snapshot_taken(picture(member, entry.index, entry.term))
 
 
@@ -125,7 +127,7 @@ def renew(member: Member, entry: Entry) -> None:
 
 
 def receive(member: Member, snapshot: Snapshot) -> None:
-    """The core took a snapshot in place of its log. Drop the entries that wait to be applied."""
+    """Drop the entries waiting to be applied, since a snapshot has replaced the core's log."""
     queue = member.apply_queue
     if len(queue):
         member.trace(EntriesSkipped(queue.start, queue.end - 1, snapshot.index))
@@ -133,7 +135,7 @@ def receive(member: Member, snapshot: Snapshot) -> None:
 
 
 def restore(member: Member, snapshot: Snapshot, effects: list[Effect]) -> None:
-    """The leader's snapshot is durable here: go on from it."""
+    """Replace the stores with the leader's snapshot, which is now durable on this member."""
     assert snapshot.index > member.applied_index, (
         f"the snapshot at {snapshot.index} would take back what was applied: {member.applied_index}"
     )

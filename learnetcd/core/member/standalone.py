@@ -1,4 +1,4 @@
-"""Standalone: a member that goes on alone, with all committed entries, when the others are lost.
+"""Disaster recovery: restarting one surviving member as a single-member cluster.
 
     log on the disk                      the same, forced (commit 7)
     1-3  add 1, add 2, add 3             1-3  add 1, add 2, add 3
@@ -6,27 +6,27 @@
     8    PUT /x   (not committed)        8    remove 2        term as it was
                                          9    remove 3        commit 9
 
-Two of three members are lost for ever: the last one can commit nothing, not even the removal of the
-other two. So the operator decides in place of a quorum. `--force-new-cluster` writes into the log
-that the others were removed, and marks that as committed. Entries that the member does not know to
-be committed are dropped, as in etcd. The last write that a client got an answer for may be among
-them: only a quorum could say whether a quorum has it.
+If two of three members are permanently lost, the survivor cannot commit anything, not even their
+removal. The operator must then make the decision that a quorum normally would.
+`--force-new-cluster` appends entries that remove the other members and marks them as committed. As
+in etcd, entries that the member does not know to be committed are dropped. These may include the
+last acknowledged write, since only a quorum could have confirmed that it was committed.
 
-A backup belongs to no member: its log knows neither the member that starts on it nor its addresses.
-So the changes come in this order. The new member is added without an address, because its address
-may still belong to an old member. The old members are removed. The new member gets its address. (At
-no time may the cluster be without a voter.)
+A backup is not tied to a member, so its log contains neither the ID nor the URLs of the member that
+starts from it. The new member is therefore first added without a URL, because an old member may
+still have that URL. Next the old members are removed, and finally the new member's URL is set. This
+order ensures that the cluster always has a voter.
 
-What can go wrong: if the other members still run, there are two clusters with the same
-history and the same ids, and each accepts the other's messages. So use it for the last member left.
+Use this only on the last surviving member. If the others are still running, the result is two
+clusters with the same history and IDs, each accepting the other's messages.
 
 Source: etcd 3.4 etcdserver/raft.go, restartAsStandaloneNode, createConfigChangeEnts.
 
-Differs: with `--force-new-cluster`, etcd gives the member the peer URL http://localhost:2380,
-whatever URL it advertises, and the user must correct that by `member update`. Ours takes the
+Differs: with `--force-new-cluster`, etcd gives the member the peer URL http://localhost:2380
+regardless of the URL it advertises, and the user must correct it with `member update`. We use the
 advertised URL.
 
-Left out: joint configurations, which no server makes.
+Left out: joint configurations, which no server creates.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ from learnetcd.core.raft.entry import Entry, Stored
 
 
 def forced(stored: Stored, member_id: int, peer_urls: tuple[str, ...]) -> Stored:
-    """What the only member begins with. Write it to disk before the member starts."""
+    """Build the sole member's initial state. Write it to disk before starting the member."""
     commit_index = max(stored.hard_state.commit_index, stored.snapshot.index)
     decided = tuple(entry for entry in stored.entries if entry.index <= commit_index)
     configuration = configuration_after(stored.snapshot.configuration, decided)
@@ -62,9 +62,10 @@ def forced(stored: Stored, member_id: int, peer_urls: tuple[str, ...]) -> Stored
 
 
 def with_own_commits(stored: Stored, member_id: int) -> Stored:
-    """Count as committed what a member has saved while it was the only voter.
+    """Mark as committed the entries that a member saved while it was the only voter.
 
-    Its disk was the quorum. The member answers its client first, and saves the commit index later.
+    Its own disk formed the quorum, and it may have responded to a client before saving the commit
+    index.
     """
     configuration, commit_index = stored.snapshot.configuration, stored.hard_state.commit_index
     for entry in stored.entries:
@@ -80,7 +81,7 @@ def configuration_after(configuration: Configuration, entries: Iterable[Entry]) 
     """The configuration after these entries are applied."""
     for entry in entries:
         if isinstance(entry.payload, ConfigChange):
-            with suppress(ConfigChangeRefused):  # as all members did
+            with suppress(ConfigChangeRefused):  # every member rejected it too
                 configuration = changed(configuration, entry.payload)
     return configuration
 
@@ -88,7 +89,7 @@ def configuration_after(configuration: Configuration, entries: Iterable[Entry]) 
 def changes_to_be_alone(
     configuration: Configuration, member: ClusterMember
 ) -> Iterator[ConfigChange]:
-    """The changes after which this member is the only one."""
+    """Yield the changes that leave this member as the only one."""
     is_new = member.id not in configuration.members
     if is_new:
         yield change(ChangeKind.ADD_VOTER, member.id, context(ClusterMember(member.id)))
@@ -100,5 +101,5 @@ def changes_to_be_alone(
 
 
 def change(kind: ChangeKind, member_id: int, context: bytes = b"") -> ConfigChange:
-    """One change, as etcd 3.4 writes it."""
+    """Build a single change in etcd 3.4's format."""
     return ConfigChange((Change(kind, member_id),), context=context, legacy=True)

@@ -4,11 +4,12 @@
     v2 store       /x=1                             -
     v3 store                        a=1
 
-Both stores are changed by one log, so there is one order for all writes. Neither looks at the
-other. A member holds both, and a cluster that uses only one of them pays nothing for the other.
+Both stores are driven by the same log, so all writes are totally ordered, but the stores are
+otherwise independent. Every member has both, and an unused store costs nothing.
 
-The v3 store is saved with each snapshot, in a database beside the snapshot's file. The database may
-be further than the snapshot: a member that starts again then skips the entries that are in it.
+The v3 store is saved with each snapshot, in a database next to the snapshot file. The database may
+be ahead of the snapshot, in which case a restarting member skips the entries that it already
+contains.
 
 Source: etcd 3.4 etcdserver/server.go, applyEntryNormal.
 """
@@ -27,7 +28,7 @@ from learnetcd.core.tracing.v3 import BranchTaken
 
 
 class V3:
-    """What a member has for the v3 interface."""
+    """A member's v3 state."""
 
     __slots__ = (
         "cluster_id",
@@ -44,44 +45,44 @@ class V3:
     NOT_STATE = ("database_bytes_in_use", "last_branch", "on_applied", "shares_store")
 
     def __init__(self, store: Mvcc, cluster_id: int) -> None:
-        """Begin with what was saved."""
+        """Start from a saved store."""
         self.cluster_id = cluster_id
-        """For the headers of answers."""
+        """Used in response headers."""
         self.store = store
-        """To look at. `own_store` gives it for a change."""
+        """For reading only. Call `own_store` to modify it."""
         self.shares_store = False
-        """Whether a fork of this member has the same store."""
+        """Whether the store is shared with a fork of this member."""
         self.watchers = WatcherHub(store.revision)
         self.lease_clock: LeaseClock | None = None
-        """When leases end; None unless the member leads."""
+        """Tracks lease expiry. None unless this member is the leader."""
         self.ending: dict[int, int] = {}
-        """Leases whose end this leader has proposed, with its clock then."""
+        """Leases that this leader has proposed revoking, with the time of each proposal."""
         self.database_bytes = 0
-        """The size of the database on disk, as the driver has measured it last."""
+        """The database's size on disk, as last measured by the driver."""
         self.database_bytes_in_use = 0
         """That size without free pages. Only status reports read it, so it is not an input."""
         self.last_branch: BranchTaken | None = None
-        """That of the last transaction here. Nothing but views looks at it."""
+        """The branch that this member's last transaction took. Used only for display."""
         self.on_applied: Callable[[object], None] | None = None
         """Called with the result of each applied command, for a server's metrics."""
 
     def own_store(self) -> Mvcc:
-        """The store, to be changed: a copy, if a fork of this member has it, too."""
+        """Return the store for modification, first copying it if it is shared with a fork."""
         if self.shares_store:
             self.store, self.shares_store = self.store.fork(), False
         return self.store
 
     def picture(self, applied_index: int) -> Mvcc | None:
-        """The store as it is now, for a snapshot; None if nothing was ever written there."""
+        """Fork the store for a snapshot, or return None if it has never been written to."""
         if self.store.is_new:
             return None
-        # Entries of the v2 interface don't touch the store, so it learns of them only here.
+        # v2 entries do not touch this store, so its consistent index catches up with them here.
         if applied_index > self.store.consistent_index:
             self.own_store().pass_by(applied_index)
         return self.store.fork()
 
     def fork(self) -> V3:
-        """Copy it, for time travel. Both share the store, until one of them changes it."""
+        """Copy this state for time travel. The store is copied on write."""
         copy = V3.__new__(V3)
         copy.cluster_id = self.cluster_id
         copy.store = self.store
@@ -101,7 +102,7 @@ def store_in(snapshot: Snapshot, config: Config) -> Mvcc:
     if snapshot.v3 is None:
         return Mvcc(shortest_ttl(config))
     assert isinstance(snapshot.v3, Mvcc), f"the v3 store of a snapshot is {snapshot.v3!r}"
-    # A fork: the snapshot is a value that other members may hold, too.
+    # Fork it, because other members may share this snapshot.
     store = snapshot.v3.fork()
     # The minimum TTL is a setting of this member: a database does not contain it.
     leases = store.leases
@@ -113,6 +114,7 @@ def store_in(snapshot: Snapshot, config: Config) -> Mvcc:
 
 
 def shortest_ttl(config: Config) -> int:
-    """The shortest life of a lease in seconds: one and a half election timeouts, rounded up."""
-    # etcd 3.4 etcdserver/server.go, NewServer (minTTL). The same on all members: it is applied.
+    """The minimum lease TTL: one and a half election timeouts, rounded up to whole seconds."""
+    # etcd 3.4 etcdserver/server.go, NewServer (minTTL). It is used when applying entries, so it
+    # must be the same on all members.
     return -(-3 * config.election_ticks * config.tick_ms // 2000)

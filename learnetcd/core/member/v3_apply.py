@@ -1,11 +1,12 @@
-"""Applying entries of the v3 interface: the store changes; clients and watchers hear of it.
+"""Applying v3 entries: updating the store, then notifying clients and watchers.
 
     entry 9    put a=1       revision 5    the client that asked, the watchers of a
     entry 10   end lease 7   revision 6    the watchers of its keys, the leader's clock
 
-The store decides alone what comes of a request, so it is the same on all members. What differs from
-member to member happens here, and changes nothing in the store: whether a client waits here for the
-answer, how large the database is, and whether this member leads and measures the time of leases.
+The store alone determines a request's result, so the result is the same on every member. This
+module handles what varies between members, none of which affects the store: whether a client is
+waiting locally, how large the database is, and whether this member is the leader and tracks lease
+expiry.
 
 Source: etcd 3.4 etcdserver/server.go, applyEntryNormal; etcdserver/apply.go, quotaApplierV3.
 """
@@ -37,7 +38,7 @@ if TYPE_CHECKING:
 
 
 def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect]) -> None:
-    """Carry out a request of the v3 interface, unless the database had it at the start."""
+    """Apply a v3 command, unless the database already contained it at startup."""
     store = member.v3.own_store()
     if entry.index <= store.consistent_index:
         member.trace(EntryApplied(entry.index, entry.term, command.request, None))
@@ -46,7 +47,7 @@ def apply(member: Member, entry: Entry, command: V3Command, effects: list[Effect
 
 
 def finish(member: Member, entry: Entry, execution: Execution, effects: list[Effect]) -> None:
-    """Continue with the store of an executed command, and notify its client and the watchers."""
+    """Adopt the store of an executed command, and notify its client and the watchers."""
     member.v3.store, member.v3.shares_store = execution.store, False
     command, result = execution.command, execution.result
     request, written = command.request.message, execution.written
@@ -63,7 +64,7 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
     if not isinstance(result, Refused):
         tell_of_tokens(request, result, effects)
     if command.request_id in member.waiting and v3_clients.is_over_quota(member, written):
-        # What is committed is done, on all members. Only the next writes can be refused.
+        # A committed write takes effect on every member. Only later writes can be prevented.
         v3_clients.raise_alarm(member)
         result = Refused(NO_SPACE)
     clients.answer_waiting(member, command.request_id, result, effects)
@@ -71,7 +72,7 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
 
 
 def tell_of_tokens(request: Message, answer: Message | None, effects: list[Effect]) -> None:
-    """Say whose tokens let clients in: each server knows them, for as long as they are used."""
+    """Tell the driver which auth tokens to accept or invalidate. Each server tracks them."""
     match request:
         case InternalAuthenticateRequest():
             assert isinstance(answer, AuthenticateResponse), f"{answer} has no token"

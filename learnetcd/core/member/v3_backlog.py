@@ -5,10 +5,11 @@
     ...           heartbeats, other clients
     TimerFired                                the last records
 
-While a member computes, it sends no heartbeats. So one step does at most `config.step_work` units
-of this work: it sweeps compacted records, and it syncs watchers that are behind. As long as work
-remains, `Member.deadline()` is now, and each `TimerFired` does another batch. The batches are
-counted in records, not in time, so a replay does the same.
+A member cannot send heartbeats while it is computing. Each step therefore does at most
+`config.step_work` units of background work, which consists of removing compacted records and
+syncing lagging watchers. While work remains, `Member.deadline()` returns the current time, and each
+`TimerFired` processes another batch. Batches are measured in records rather than time, so replay is
+deterministic.
 
 Source: etcd 3.4 mvcc/kvstore_compaction.go; mvcc/watchable_store.go, syncWatchersLoop.
 """
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
 
 
 def is_pending(member: Member) -> bool:
-    """Whether the next timer has a batch to do."""
+    """Whether any background work remains."""
     return member.v3.watchers.some_are_behind or may_sweep(member)
 
 

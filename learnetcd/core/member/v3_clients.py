@@ -1,28 +1,28 @@
-"""Clients of the v3 interface: which way a request takes, and when its answer may leave.
+"""v3 clients: how a member handles each request, and when it may respond.
 
-    get                         ask the leader for a read index; answered when it is applied here
-    get, serializable           answered at once, from this member's own store: may be old
-    put, delete, txn, compact   through the log; answered when the entry is applied here
-    a txn that only reads       like a get
-    grant or end a lease        through the log
-    keep a lease alive          the leader answers, out of its memory; others say "not leader"
-    watch                       told at once that it waits, then of events (`v3_watching`)
+    get                         get a read index from the leader; respond once it is applied here
+    get, serializable           served immediately from this member's store; may be stale
+    put, delete, txn, compact   through the log; respond once the entry is applied here
+    a read-only txn             like a get
+    grant or revoke a lease     through the log
+    keep a lease alive          the leader responds from memory; others return "not leader"
+    watch                       confirm immediately, then send events (`v3_watching`)
 
-A follower does not pass a question about the time of a lease on: its driver asks the leader, and
-gives the client that answer. Messages between members have no place for it.
+Raft messages cannot carry lease keepalive or TTL requests, so a follower does not forward them. Its
+driver contacts the leader instead and relays the response.
 
-What a request names may be wrong. What can be seen without the store is refused here, before it
-costs an entry. One thing more is checked: a transaction that writes, and reads at a revision. If
-that revision can't be read, members of etcd may disagree on what the transaction did (see
-`learnetcd.core.mvcc.transaction`). So it is refused here, by a store that is fresh enough.
+Errors that can be detected without the store are rejected here, before they cost a log entry. There
+is one further check, for a transaction that both writes and reads at a given revision. If that
+revision is unavailable, etcd members may disagree about what the transaction did (see
+`learnetcd.core.mvcc.transaction`). Such a transaction is therefore checked against an up-to-date
+store before it is proposed.
 
-Whether the client may do what it asks is decided when the request is applied. A read is not, so it
-is checked when it is answered.
+Permissions are checked when a request is applied. Reads do not go through the log, so they are
+checked when they are served.
 
 Source: etcd 3.4 etcdserver/v3_server.go, etcdserver/quota.go.
 
-Left out: what belongs to a connection, such as the ids of watchers within a stream. That is the
-driver's.
+Left out: per-connection state, such as the watch IDs within a stream, which the driver manages.
 """
 
 from __future__ import annotations
@@ -81,7 +81,7 @@ if TYPE_CHECKING:
 
 
 def submit(member: Member, request_id: int, request: V3Request, effects: list[Effect]) -> bool:
-    """Take a request. True if the core was asked to act."""
+    """Serve a request now or leave it pending. Return True if the Raft core was called."""
     message = request.message
     try:
         if isinstance(message, RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest):
@@ -103,10 +103,10 @@ def submit(member: Member, request_id: int, request: V3Request, effects: list[Ef
                 if member.config.confirm_renewals and isinstance(message, LeaseKeepAliveRequest):
                     clients.ask_for_index(member, request_id)
                     return True
-                # A lease that the cluster has granted may not be applied here yet.
+                # The lease's grant may be committed but not yet applied on this member.
                 member.fresh_reads[request_id] = member.raft.log.commit_index
                 clients.answer_fresh_reads(member, effects)
-                return True  # to keep a lease alive may take an entry
+                return True  # a keepalive may propose an entry
             case RangeRequest() | TxnRequest() if may_be_old(message):
                 answer_at_once(member, request_id, request, effects)
                 return False
@@ -129,7 +129,7 @@ def submit(member: Member, request_id: int, request: V3Request, effects: list[Ef
 
 
 def may_be_old(message: RangeRequest | TxnRequest) -> bool:
-    """Whether the client is content with what this member has: all its reads are serializable."""
+    """Whether the client accepts stale data, that is, all its reads are serializable."""
     if isinstance(message, RangeRequest):
         return message.serializable
     reads = [one.request_range for one in (*message.success, *message.failure)]
@@ -137,7 +137,7 @@ def may_be_old(message: RangeRequest | TxnRequest) -> bool:
 
 
 def names_a_revision(request: TxnRequest) -> bool:
-    """Whether a read of a transaction, or of one in it, is about a revision."""
+    """Whether a transaction, or one nested in it, reads at a specific revision."""
 
     def names(operation: RequestOp) -> bool:
         if operation.request_txn is not None:
@@ -150,13 +150,13 @@ def names_a_revision(request: TxnRequest) -> bool:
 def answer_at_once(
     member: Member, request_id: int, request: V3Request, effects: list[Effect]
 ) -> None:
-    """Answer a read from this member's own store."""
+    """Serve a read from this member's store."""
     result = read(member, request)
     clients.reply(member, request_id, request, result, effects, event_type=LocalReadAnswered)
 
 
 def read(member: Member, request: V3Request) -> Message | Refused:
-    """Look into this member's own store, if the client may."""
+    """Read from this member's store, subject to the client's permissions."""
     result, branch = read_from(member.v3.store, request)
     if branch is not None:
         member.v3.last_branch = branch_taken(branch)
@@ -180,7 +180,7 @@ def read_from(store: Mvcc, request: V3Request) -> tuple[Message | Refused, Branc
 
 
 def check_access(store: Mvcc, request: V3Request) -> None:
-    """Refuse what the client may not read or watch, by the roles that it has now."""
+    """Reject a read or watch that the client's current roles do not permit."""
     caller = access.known_as(store.accounts, request.caller.name)
     access.check(store.accounts, store.leases, caller, request.message)
 
@@ -192,11 +192,11 @@ def is_large(member: Member, message: Message) -> bool:
 
 
 def attempt(action: Callable[[], Message]) -> Message | Refused:
-    """The answer, or why there is none."""
+    """Call `action` and return its response, or the `Refused` that it raised."""
     try:
         return action()
     except Refused as refused:
-        # An answer is kept for long, and a traceback would keep the whole member with it.
+        # Results are long-lived, and a traceback would keep the whole member alive.
         return refused.with_traceback(None)
 
 
@@ -204,11 +204,11 @@ def attempt(action: Callable[[], Message]) -> Message | Refused:
 
 
 def propose(member: Member, request_id: int, request: V3Request, effects: list[Effect]) -> bool:
-    """Let a request that waits be proposed, if there is room. True if the core was asked to act."""
+    """Propose a pending request if it is within limits. Return True if the core was called."""
     message = request.message
     if isinstance(message, LeaseGrantRequest) and not message.ID:
-        # The id must be the same on all members, so it is chosen before. Negative ones are allowed,
-        # but etcd chooses none.
+        # The lease ID must be the same on every member, so choose it before proposing. Negative IDs
+        # are valid, but etcd never generates them.
         message = replace(message, ID=request_id & (1 << 63) - 1)
     command = V3Command(request_id, V3Request(message, request.caller))
     written = command.message()
@@ -226,7 +226,7 @@ def propose(member: Member, request_id: int, request: V3Request, effects: list[E
 
 
 def is_plain_put(request: V3Request) -> bool:
-    """Whether it is a put that comes out of the log just as it went in."""
+    """Whether this is a put that encoding and decoding leave unchanged."""
     put = request.message
     return (
         isinstance(put, PutRequest) and abs(put.lease) < 1 << 63 and request.caller.name.isascii()
@@ -234,20 +234,20 @@ def is_plain_put(request: V3Request) -> bool:
 
 
 def is_over_quota(member: Member, request: InternalRaftRequest) -> bool:
-    """Whether the database has no room for what a request writes."""
+    """Whether a request's writes would exceed the database quota."""
     cost = alarms.cost(request)
     return cost > 0 and member.v3.database_bytes + cost >= member.config.quota_bytes
 
 
 def raise_alarm(member: Member) -> None:
-    """Let the cluster know that the database of this member is full."""
+    """Raise the NOSPACE alarm for this member, unless it is already active."""
     alarm = AlarmMember(member.id, AlarmType.NOSPACE)
     if alarm not in member.v3.store.alarms:
         propose_own(member, AlarmRequest(AlarmAction.ACTIVATE, member.id, AlarmType.NOSPACE))
 
 
 def propose_own(member: Member, *messages: Logged) -> None:
-    """Propose what no client asks for. If that can't be now, the next occasion will do."""
+    """Propose internal requests. If the proposal is rejected, a later attempt will retry."""
     root = access.as_root(member.v3.store.accounts)
     with suppress(ProposalRefused):
         member.raft.propose(*(V3Command(0, V3Request(one, root)).encode() for one in messages))
@@ -257,7 +257,7 @@ def propose_own(member: Member, *messages: Logged) -> None:
 
 
 def is_fresh(member: Member, request_id: int, request: V3Request, effects: list[Effect]) -> None:
-    """This store is as far as the leader's log was when the client asked: go on."""
+    """Resume a request, now that the store has caught up to the request's read index."""
     message = request.message
     result: Message | Refused
     match message:
@@ -277,7 +277,7 @@ def is_fresh(member: Member, request_id: int, request: V3Request, effects: list[
 
 
 def answer_of(member: Member, result: Message | Refused) -> V3Answer:
-    """Put into an answer what came of a request, and how far this member is."""
+    """Wrap a result in a `V3Answer`, along with this member's applied index and term."""
     index, term = member.applied_index, member.raft.term
     if isinstance(result, Refused):
         return V3Answer(Outcome.REFUSED, raft_index=index, raft_term=term, refused=result)
@@ -286,15 +286,15 @@ def answer_of(member: Member, result: Message | Refused) -> V3Answer:
 
 
 def with_ids(member: Member, response: Message) -> Message:
-    """Complete the header of an answer. Those within a transaction stay as they are."""
+    """Complete a response's header. Headers nested in a transaction are left unchanged."""
     made = getattr(response, "header", None)
     if made is None:
-        return response  # an answer about alarms has none
+        return response  # alarm responses have no header
     return replace(response, header=header(member, made.revision))  # type: ignore[type-var]
 
 
 def header(member: Member, revision: int | None = None) -> ResponseHeader:
-    """Say which member answers, and how far it is."""
+    """Build a header with the cluster and member IDs, the revision and the term."""
     v3 = member.v3
     revision = v3.store.revision if revision is None else revision
     return ResponseHeader(v3.cluster_id, member.id, revision, member.raft.term)

@@ -2,10 +2,10 @@
 
     execution = execute(store, index, command)
 
-This depends on nothing but its arguments. A member usually does it while it applies the entry. For
-an entry that deletes 100,000 keys, a server does it in advance, in a thread and on a fork of the
-store, and passes the result in with `ApplyDue`. The member's effects are the same either way, so a
-recording need not say which way it was.
+Execution depends only on its arguments, and usually happens while the member applies the entry. For
+an entry that deletes 100,000 keys, a server instead executes it in advance, in a thread and on a
+fork of the store, and passes in the result with `ApplyDue`. The member's effects are the same
+either way, so a recording need not distinguish the two.
 """
 
 from __future__ import annotations
@@ -26,10 +26,10 @@ class Execution:
     """A command that was executed."""
 
     index: int
-    """Of its log entry."""
+    """The index of its log entry."""
     command: V3Command
     written: InternalRaftRequest
-    """The command as the log has it."""
+    """The command in its log representation."""
     store: Mvcc
     """The store after the command."""
     result: Message | Refused | None
@@ -38,7 +38,7 @@ class Execution:
 
 
 def execute(store: Mvcc, index: int, command: V3Command) -> Execution:
-    """Change a store by the command of a log entry. A compaction is only begun."""
+    """Execute a log entry's command on a store. A compaction is started but not finished."""
     request, written = command.request.message, command.message()
     leased = store.leases.keys_of(request.ID) if isinstance(request, LeaseRevokeRequest) else []
     applied = store.apply(written, index, sweep=False)

@@ -1,13 +1,13 @@
-"""Requests of the v3 interface: its messages, as a member takes them.
+"""v3 requests: the API's messages, wrapped for submission to a member.
 
     V3Request(PutRequest(b"a", b"1"))           put a=1
     V3Request(RangeRequest(b"a", b"b"))         get a to b
     V3Request(LeaseKeepAliveRequest(7))         keep lease 7 alive
     V3Request(..., Caller("alice", 5))          the same, asked by the user alice
 
-What changes the store travels through the log, in etcd's own bytes: an `InternalRaftRequest`, in
-which exactly one message is set. Its header has the id by which the member finds the client again,
-and the name of the user who asks.
+Requests that modify the store are replicated through the log in etcd's binary format: an
+`InternalRaftRequest` with exactly one message set. Its header holds the request ID, which the
+member uses to find the waiting client, and the name of the requesting user.
 
 Source: etcd 3.4 etcdserver/v3_server.go, processInternalRaftRequestOnce.
 """
@@ -77,7 +77,7 @@ Logged: TypeAlias = (
     | AlarmRequest
     | AboutAccounts
 )
-"""What goes through the log. A transaction that only reads does not."""
+"""Requests that go through the log. A read-only transaction does not."""
 LOGGED = frozenset(get_args(Logged))
 
 Unlogged: TypeAlias = (
@@ -92,42 +92,42 @@ Unlogged: TypeAlias = (
 
 @fast_dataclass(frozen=True, slots=True)
 class V3Request:
-    """A request of the v3 interface."""
+    """A v3 request and the user who made it."""
 
     message: Logged | Unlogged
     caller: Caller = NOBODY
 
     def __str__(self) -> str:
-        """Say it in words: `put a=1 (lease 7)`, `put a=1 as alice`."""
+        """Describe the request: `put a=1 (lease 7)`, `put a=1 as alice`."""
         name = f" as {printable(self.caller.name)}" if self.caller.name else ""
         return f"{in_words(self.message)}{name}"
 
 
 @fast_dataclass(frozen=True, slots=True)
 class V3Command:
-    """A request of the v3 interface on its way through the log."""
+    """A v3 request as it is replicated through the log."""
 
     request_id: int
-    """0 if no client waits for it."""
+    """0 if no client is waiting for it."""
     request: V3Request
 
     def message(self) -> InternalRaftRequest:
-        """The data of the entry, as a message."""
+        """Build the message that is stored in the log entry."""
         message, caller = self.request.message, self.request.caller
         named: dict[str, Any] = {FIELDS[type(message)]: message}
         return InternalRaftRequest(header=RequestHeader(self.request_id, *caller), **named)
 
     def encode(self) -> bytes:
-        """Bytes for a log entry."""
+        """Encode the command as a log entry payload."""
         return self.message().encode()
 
     def __str__(self) -> str:
-        """Say it in words."""
+        """Describe the command."""
         return str(self.request)
 
 
 def command_in(written: InternalRaftRequest) -> V3Command | None:
-    """The command in the data of an entry; None if this release does not know it."""
+    """Extract the command from an entry's message, or None if this release does not know it."""
     message, header = content(written), written.header or RequestHeader()
     if message is None:
         return None

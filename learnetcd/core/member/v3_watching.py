@@ -1,4 +1,4 @@
-"""Watching in the v3 store: each watcher is a request of its own.
+"""Watching the v3 store. Each watcher is a separate request.
 
     watch a                 Reply(WAITING, created)
     ... put a=1 applied     NotifyV3Watcher(put a=1)               and so on, until it is cancelled
@@ -6,11 +6,11 @@
     watch a from 1          Reply(WAITING), NotifyV3Watcher(done)  compacted: the watch ends
     how far is the store?   Reply(DONE, revision 9)                all events up to 9 have left
 
-A client of gRPC has many watchers on one stream, with ids of its own. The driver knows which
-request belongs to which of them.
+A gRPC client multiplexes many watchers on one stream, each with its own watch ID. The driver maps
+these to requests.
 
-A step delivers as many events as `config.step_work` allows. Watchers that remain behind get the
-rest in later steps (`v3_backlog`); the answer about progress does not cover them.
+A step delivers as many events as `config.step_work` allows. Watchers that are still behind receive
+the rest in later steps (`v3_backlog`), and progress responses do not cover them.
 
 Source: etcd 3.4 etcdserver/api/v3rpc/watch.go; see `learnetcd.core.mvcc.watch`.
 """
@@ -40,7 +40,7 @@ SMALL_SHARE = 10
 
 
 def take(member: Member, request_id: int, request: V3Request, effects: list[Effect]) -> None:
-    """Let a client watch, or tell it how far the store is; `Refused` if it can't watch this."""
+    """Start a watch or report progress. Raise `Refused` if the watch is not allowed."""
     header = v3_clients.header(member)
     if not isinstance(request.message, WatchCreateRequest):
         clients.reply(member, request_id, request, WatchResponse(header), effects)
@@ -58,7 +58,7 @@ def take(member: Member, request_id: int, request: V3Request, effects: list[Effe
     )
     effects.append(Reply(request_id, waits))
     member.trace(WatchBegan(request_id, request))
-    # Otherwise it waits for the timer, so that watchers that resume together share their batches.
+    # Otherwise wait for the timer, so that watchers that resume together can share batches.
     if is_alone and v3.watchers.some_are_behind:
         missed = v3.store.keys.records.count(Revision(request.message.start_revision))
         if missed <= member.config.step_work // SMALL_SHARE:
@@ -66,14 +66,14 @@ def take(member: Member, request_id: int, request: V3Request, effects: list[Effe
 
 
 def notify(member: Member, effects: list[Effect]) -> None:
-    """Tell all watchers what has just happened to the store."""
+    """Notify watchers of the store's latest changes."""
     watchers = member.v3.watchers
     for notice in watchers.notify(member.v3.store.keys):
         tell_one(member, notice, effects)
 
 
 def catch_up(member: Member, effects: list[Effect]) -> None:
-    """Tell watchers what they missed, until none is behind or the budget is spent."""
+    """Send missed events to watchers, until none is behind or the budget is spent."""
     watchers = member.v3.watchers
     while watchers.some_are_behind and watchers.budget > 0:
         for notice in watchers.catch_up(member.v3.store.keys):
@@ -82,8 +82,8 @@ def catch_up(member: Member, effects: list[Effect]) -> None:
 
 def tell_one(member: Member, notice: Notice, effects: list[Effect]) -> None:
     """Send a notice to its client."""
-    if not notice.events:  # its past is compacted, perhaps at revision 0
-        # etcd 3.4 says no revision here.
+    if not notice.events:  # its start revision was compacted; compact_revision may be 0
+        # etcd 3.4 leaves the revision unset here.
         header = ResponseHeader(member.v3.cluster_id, member.id, raft_term=member.raft.term)
         response = WatchResponse(header, canceled=True, compact_revision=notice.compact_revision)
     else:
@@ -91,5 +91,5 @@ def tell_one(member: Member, notice: Notice, effects: list[Effect]) -> None:
         response = WatchResponse(header, events=notice.events)
     is_over = response.canceled
     effects.append(NotifyV3Watcher(notice.watcher_id, response, is_over))
-    if member.tracer is not discard:  # the words cost more than the notice
+    if member.tracer is not discard:  # the description costs more than the notice
         member.trace(V3WatcherTold(notice.watcher_id, response_in_words(response)))

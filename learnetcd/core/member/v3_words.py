@@ -1,10 +1,10 @@
-"""Words: requests and answers of the v3 interface as short texts for people.
+"""Short, human-readable descriptions of v3 requests and responses.
 
     PutRequest(b"a", b"1", lease=7)            put a=1 (lease 7)
     TxnRequest(...)                            if version(a)=0 then put a=1 else get a
     RangeResponse(...)                         a=1 at revision 9
 
-The texts are for sentences. They are no language: nothing reads them back.
+These descriptions are used in trace sentences. They are never parsed.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ SIGNS = {
 
 
 def in_words(message: Message) -> str:
-    """Say a request in a few words."""
+    """Describe a request in a few words."""
     match message:
         case PutRequest():
             value = "" if message.ignore_value else f"={shown(message.value)}"
@@ -100,7 +100,7 @@ def in_words(message: Message) -> str:
 
 def permission_in_words(permission: Permission) -> str:
     """What a role may do: `write a to c`."""
-    kind = getattr(permission.permType, "name", "nothing")  # a number without a name opens nothing
+    kind = getattr(permission.permType, "name", "nothing")  # an unknown type grants nothing
     return f"{kind.lower()} {keys_in_words(permission.key, permission.range_end)}"
 
 
@@ -132,7 +132,7 @@ def compare_in_words(compare: Compare) -> str:
 
 
 def operation_in_words(operation: RequestOp) -> str:
-    """One operation of a transaction; a transaction in it stands in brackets."""
+    """Describe one operation of a transaction, putting a nested transaction in parentheses."""
     if operation.request_txn is not None:
         return f"({in_words(operation.request_txn)})"
     parts = (operation.request_range, operation.request_put, operation.request_delete_range)
@@ -143,12 +143,12 @@ def alarm_in_words(request: AlarmRequest) -> str:
     """List, raise or disarm alarms."""
     if request.action == AlarmAction.GET:
         return "list alarms"
-    kind = getattr(request.alarm, "name", request.alarm)  # a number that has no name stays one
+    kind = getattr(request.alarm, "name", request.alarm)  # show an unknown type as a number
     return f"{'raise' if request.action == AlarmAction.ACTIVATE else 'disarm'} the alarm {kind}"
 
 
 def lease_in_words(message: Message) -> str:
-    """What a client or a leader does with leases."""
+    """Describe a lease request from a client or the leader."""
     match message:
         case LeaseGrantRequest():
             which = id_text(message.ID) if message.ID else "with a free id"
@@ -184,21 +184,21 @@ ABOUT_ACCOUNTS = {
     auth.AuthRoleGetRequest: "show the role {0.role}",
     auth.AuthRoleListRequest: "list roles",
 }
-"""Requests about users and roles. No password and no token is shown."""
+"""Templates for user and role requests. They never show passwords or tokens."""
 
 
 # --- answers ------------------------------------------------------------------------------------
 
 
 def response_in_words(message: Message | None) -> str:
-    """Say an answer in a few words: `a=1 at revision 9`."""
+    """Describe a response in a few words: `a=1 at revision 9`."""
     header = getattr(message, "header", None)
     at = f" at revision {header.revision}" if header is not None and header.revision else ""
     return f"{content_in_words(message)}{at}"
 
 
 def content_in_words(message: Message | None) -> str:
-    """What an answer says, without its header."""
+    """Describe a response without its header."""
     match message:
         case RangeResponse():
             return listed(message.kvs, pair_in_words) or f"{message.count} keys"
@@ -223,13 +223,13 @@ def content_in_words(message: Message | None) -> str:
 
 
 def listed(items: Sequence[Item], describe: Callable[[Item], str]) -> str:
-    """`a=1, b=2`; of very many items only the first ones, and how many more there are."""
+    """Join items as `a=1, b=2`, truncating a long list and counting what was omitted."""
     more = f" and {len(items) - MOST_LISTED} more" if len(items) > MOST_LISTED else ""
     return ", ".join(map(describe, items[:MOST_LISTED])) + more
 
 
 def part_in_words(part: ResponseOp) -> str:
-    """The answer to one operation of a transaction."""
+    """Describe the response to one operation of a transaction."""
     parts = (part.response_range, part.response_put, part.response_delete_range, part.response_txn)
     return content_in_words(next((one for one in parts if one is not None), None))
 

@@ -1,20 +1,21 @@
-"""The cluster version: the highest one that all members understand.
+"""The cluster version: the highest version that all members support.
 
     8e9e...: 3.4.23    2d2e...: 3.3.25    b7f1...: 3.4.23       the cluster speaks 3.3.0
     8e9e...: 3.4.23    2d2e...: 3.4.23    b7f1...: 3.4.23       ... and 3.4.0 when it was replaced
 
-An operator upgrades a running cluster one member at a time. Until the last member is new, no member
-may write anything into the log that an old one does not understand. So the leader asks all members
-for their versions, again and again, and writes the lowest as `/0/version`.
+An operator upgrades a running cluster one member at a time. Until the last member has been
+upgraded, nothing may be written to the log that an old member would not understand. The leader
+therefore polls all members for their versions and writes the lowest to `/0/version`.
 
-The cluster version never falls: what it once allowed may be in the log already. And it rises only
-when all members have answered, for a silent one might be old. A cluster that has no version yet
-gets one at once: if a member is silent, the oldest version that any member can work with.
+The cluster version never decreases, because the log may already use the features it allowed. It
+increases only when every member has responded, since an unreachable member might be running an old
+version. A cluster with no version yet gets one immediately; if a member is unreachable, that is the
+oldest supported version.
 
 Source: etcd 3.4 etcdserver/cluster_util.go, decideClusterVersion; server.go, monitorVersions.
 
-Left out: stopping when the cluster speaks a newer version than we do. etcd calls that an invalid
-downgrade, and ends.
+Left out: stopping when the cluster version is newer than ours. etcd treats that as an invalid
+downgrade and exits.
 """
 
 from __future__ import annotations
@@ -22,18 +23,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 SERVER_VERSION = "3.4.23"
-"""The etcd whose behaviour this is."""
+"""The etcd version that we emulate."""
 OLDEST = (3, 0)
-"""The version of a new cluster while a member is silent."""
+"""The version of a new cluster while any member is unreachable."""
 
 Release = tuple[int, int]
-"""The first two numbers of a version: all that counts here."""
+"""The major and minor version numbers, which are all that matter here."""
 
 
 def version_to_write(agreed: str, versions: Sequence[str]) -> str:
-    """The version to write as `/0/version`, by the answers of all members; "" to leave it.
+    """Return the version to write to `/0/version`, or "" to leave it unchanged.
 
-    `agreed`: the version now; "" if it was never written. The answer of a silent member is "".
+    `agreed` is the current cluster version, or "" if there is none. `versions` has each member's
+    version, or "" for a member that did not respond.
 
     >>> version_to_write("", ["3.4.23", "3.3.25", "3.4.23"])
     '3.3.0'
@@ -47,7 +49,7 @@ def version_to_write(agreed: str, versions: Sequence[str]) -> str:
 
 
 def is_spoken_here(version: str) -> bool:
-    """Whether a member of ours may join a cluster of this version, or of none yet.
+    """Whether we can join a cluster with this version, or with no version yet.
 
     etcdserver/cluster_util.go, isCompatibleWithVers.
     """
@@ -57,14 +59,14 @@ def is_spoken_here(version: str) -> bool:
 
 
 def lowest_of(versions: Sequence[str]) -> Release | None:
-    """The lowest version of all members; None if one of them is not known."""
+    """Return the lowest member version, or None if any version is unknown."""
     releases = [release(one) for one in versions]
     known = [one for one in releases if one is not None]
     return min(known) if len(known) == len(releases) else None
 
 
 def release(version: str) -> Release | None:
-    """Read the first two numbers of a version; None if there are none."""
+    """Parse the major and minor numbers of a version, or return None if it is invalid."""
     parts = version.split(".")
     if len(parts) < 2 or not all(part.isascii() and part.isdigit() for part in parts[:2]):
         return None
@@ -72,5 +74,5 @@ def release(version: str) -> Release | None:
 
 
 def written(release: Release) -> str:
-    """As the cluster writes it."""
+    """Format a release as a cluster version, such as `3.4.0`."""
     return f"{release[0]}.{release[1]}.0"

@@ -1,4 +1,4 @@
-"""Watching: clients that wait for a change of a key, and how they hear of it.
+"""Watching: notifying clients of changes to v2 keys.
 
     watch /x                 Reply(WAITING)                        nothing happened yet
     ... set /x 1 applied     NotifyWatcher(event, done=True)       once, and forgotten
@@ -7,15 +7,15 @@
     watch /x since 7         Reply(WAITING), NotifyWatcher         it happened already: at 8
     watch /x since 1         Reply(REFUSED, 401)                   too long ago: forgotten
 
-A watcher belongs to the member that it asked, and hears of an event when *that* member applies the
-entry. Watchers at other members may hear of it sooner or later, but all of them hear of the same
-events in the same order, because all members apply the same log.
+A watcher belongs to the member it connected to, and is notified when *that* member applies the
+entry. Watchers on other members may be notified earlier or later, but all of them see the same
+events in the same order, because every member applies the same log.
 
-Watchers are not in the log: when the member stops, they are gone. A client that asks again, from
-the index after the last event that it saw, misses nothing.
+Watchers are not replicated, so they are lost when the member stops. A client that resumes from the
+index of its last event plus one misses nothing.
 
-When the member gets a snapshot from its leader, the watchers stay. They then get the events that
-the snapshot's own history holds.
+Watchers survive the installation of a snapshot from the leader. They receive the events they missed
+from the snapshot's event history.
 
 Source: etcd 3.4 etcdserver/api/v2http/client.go, handleKeyWatch; etcdserver/v2_server.go.
 """
@@ -37,9 +37,9 @@ if TYPE_CHECKING:
 
 
 def begin(member: Member, watcher_id: int, request: WatchRequest) -> Event | None:
-    """Let a client wait; or return the event, if it has happened already.
+    """Register a watcher, and return its event if that has already occurred.
 
-    Raises `EtcdError` if the history has forgotten events since `since_index`.
+    Raises `EtcdError` if `since_index` is older than the event history.
     """
     notice = member.watchers.watch(
         watcher_id,
@@ -53,7 +53,7 @@ def begin(member: Member, watcher_id: int, request: WatchRequest) -> Event | Non
 
 
 def notify_watchers(member: Member, event: Event, before: Directory, effects: list[Effect]) -> None:
-    """Tell all watchers of an event that has just happened to the tree `before`."""
+    """Notify watchers of an event. `before` is the tree as it was before the event."""
     notices = member.watchers.notify(event, before)
     if notices:
         shown = namespace.event_outside(event)
@@ -65,7 +65,7 @@ def notify_watchers(member: Member, event: Event, before: Directory, effects: li
 def tell_one(
     member: Member, watcher_id: int, event: Event, effects: list[Effect], *, done: bool
 ) -> None:
-    """Tell one watcher. The event has the keys that clients know."""
+    """Notify one watcher. The event must already use client keys."""
     effects.append(NotifyWatcher(watcher_id, event, done))
     member.trace(WatcherTold(watcher_id, event.action, event.node.key, event.node.modified_index))
 
@@ -74,13 +74,13 @@ def tell_one(
 
 
 def catch_up(member: Member, etcd_index: int, effects: list[Effect]) -> None:
-    """The store was replaced: tell watchers the events since `etcd_index` that are still known.
+    """After a snapshot replaces the store, send watchers the events since `etcd_index`.
 
-    A snapshot holds the last thousand events. A watcher that waits for an older one would wait for
-    ever, without a sign that it missed something. So its watch ends.
+    A snapshot holds only the last thousand events. A watcher that needs an older one would wait
+    forever without knowing that it had missed something, so its watch is ended.
     """
-    # Differs: when a member gets a snapshot from the leader, its watchers in etcd stay open and
-    # miss the events that the snapshot holds (etcd 3.4 v2store/store.go, Recovery). Ours get these
+    # Differs: when an etcd member receives a snapshot from the leader, its watchers stay open and
+    # miss the events in the snapshot (etcd 3.4 v2store/store.go, Recovery). Ours receive these
     # events, or their watch ends if the member no longer has them.
     for watcher in tuple(member.watchers):
         since_index = max(watcher.since_index, etcd_index + 1)
@@ -89,7 +89,7 @@ def catch_up(member: Member, etcd_index: int, effects: list[Effect]) -> None:
 
 
 def catch_one_up(member: Member, watcher: Watcher, since_index: int, effects: list[Effect]) -> None:
-    """Tell a watcher the events that it missed; if they are forgotten, end its watch."""
+    """Send a watcher the events that it missed, or end its watch if they were discarded."""
     history = member.store.history
     if since_index < history.start_index:
         member.watchers.cancel(watcher.id)
