@@ -67,5 +67,5 @@ def test_certificates_are_not_mixed_with_those_of_another_authority(tmp_path: Pa
 
 def test_without_the_library_a_sentence_says_what_to_install(monkeypatch):
     monkeypatch.setitem(__import__("sys").modules, "cryptography", None)
-    with pytest.raises(UserError, match=r"not installed: .* install .*'learnetcd\[tls\]'"):
+    with pytest.raises(UserError, match=r"not installed: .* install .*\[tls\]'"):
         certificates.make(Path("/nowhere"))

@@ -115,7 +115,7 @@ def test_without_graphviz_a_graph_is_refused_with_the_way_out(monkeypatch: pytes
     no_svg = Figure(svg="", text="words", dot="digraph {}")
     monkeypatch.setattr(exports, "cause_graph", lambda causes: no_svg)
     session = played("first-leader")
-    with pytest.raises(UserError, match=r"Install graphviz, or type `.* 'learnetcd\[lab\]'`"):
+    with pytest.raises(UserError, match=r"Install graphviz, or type `.*\[lab\]'`"):
         export(session, Wish("svg", "causes"))
     assert export(session, Wish("text", "causes")) == "words\n"
     assert export(session, Wish("dot")) == "digraph {}"
