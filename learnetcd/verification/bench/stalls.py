@@ -53,7 +53,7 @@ TIMEOUT_S = 300
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
     refuse_unless_comparable("stalls")
-    print(f"Measuring the longest stall with {KEYS:,} keys of 1 KB; this takes two minutes.\n")
+    print(f"Measuring the longest stall with {KEYS:,} keys of 1 KB; this takes minutes.\n")
     with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
         return measure([("Stalls", partial(figures, Path(folder)))])
 
