@@ -1,8 +1,8 @@
-"""The v3 store: keys with all their versions, transactions, leases, watchers, users and roles.
+"""The v3 store: multi-version keys, transactions, leases, watchers, users and roles.
 
-It is the key space of etcd's v3 interface. Kubernetes keeps its state in one. Beside it stands the
-older v2 store (`learnetcd.core.store`), a tree of directories; a member holds both, and one log
-changes them. This package knows no network, no disk, no clock and no other member.
+This is the key-value store behind etcd's v3 API, where Kubernetes keeps its state. Every member
+also has the older v2 store (`learnetcd.core.store`), a tree of directories, and one log drives
+both. This package knows nothing about networks, disks, clocks or other members.
 
     store = Mvcc()
     store.apply(InternalRaftRequest(put=PutRequest(b"a", b"1")), index=1)
@@ -10,7 +10,7 @@ changes them. This package knows no network, no disk, no clock and no other memb
     store.range(RangeRequest(b"a")).kvs               a=2, version 2
     store.range(RangeRequest(b"a", revision=2)).kvs   a=1, version 1: the past is still there
 
-Pages, in reading order: `revision`, `sorted_map`, `key_range`, `key_space`, `errors`, `rules`,
+Modules, in reading order: `revision`, `sorted_map`, `key_range`, `key_space`, `errors`, `rules`,
 `checks`, `reading`, `leases`, `writing`, `transaction`, `alarms`; for users and roles `passwords`,
 `permissions`, `account_rules`, `accounts`, `access`; then `mvcc`, `work`, `interval_tree`,
 `watcher_group`, `watch`, `lease_clock`, `hash_kv`, `buckets`.

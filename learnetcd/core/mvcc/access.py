@@ -1,22 +1,22 @@
-"""Access: whether a client may do what it asks, while authentication is on.
+"""Access control: the permissions that a request needs when authentication is enabled.
 
-    put a=1                      its roles must let it write a
-    put a=1 with lease 7         ... and all keys that hang on the lease: it could end them with it
-    delete a to c, and show      ... write and read all from a to c
-    a transaction                ... all that stands in it, also in the branch that is not taken
-    end lease 7                  ... write all keys that hang on the lease
-    add a user                   it must have the role root
-    compact, grant a lease       nothing: any client may
+    put a=1                      write access to a
+    put a=1 with lease 7         also to every key attached to the lease, which it could revoke
+    delete a to c, with prev_kv  write and read access to the whole range
+    a transaction                access for every operation, even in the branch not taken
+    revoke lease 7               write access to every key attached to the lease
+    add a user                   the root role
+    compact, grant a lease       nothing: any client may do this
 
-The user root and all others with the role root may do everything.
+The root user, and any other user with the root role, may do anything.
 
-Requests from the log are checked here when they are applied, by every member alike. Reads and
-watchers are checked by the member that answers them.
+Every member checks a logged request in the same way when applying it. Reads and watches are checked
+only by the member that serves them.
 
 Source: etcd 3.4 etcdserver/apply_auth.go; auth/store.go, isOpPermitted and IsAdminPermitted.
 
-Differs: these checks go on while an alarm stands. Members of etcd 3.4.23 then let every client do
-everything, until they are started again.
+Differs: these checks remain in force while an alarm is active. In that case, etcd 3.4.23 members
+let any client do anything until they are restarted.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ READ, WRITE = PermissionType.READ, PermissionType.WRITE
 
 
 def check(accounts: Accounts, leases: Leases, caller: Caller, request: Message) -> None:
-    """Raise `RefusedByRule` if the client may not do this."""
+    """Raise `RefusedByRule` if the caller lacks permission for this request."""
     if not accounts.enabled:
         return
     match request:
@@ -85,11 +85,11 @@ FOR_ROOT = {
     *(auth.AuthUserGetRequest, auth.AuthUserListRequest),
     *(auth.AuthRoleGetRequest, auth.AuthRoleListRequest),
 }
-"""Requests about users and roles. A user may ask for itself and for its own roles."""
+"""User and role requests. Users may still look up themselves and their own roles."""
 
 
 def check_txn(accounts: Accounts, caller: Caller, request: TxnRequest) -> None:
-    """Check a transaction, with those in it."""
+    """Check a transaction, including nested ones."""
     for compare in request.compare:
         require_keys(accounts, caller, READ, compare.key, compare.range_end)
     for one in (*request.success, *request.failure):
@@ -97,7 +97,7 @@ def check_txn(accounts: Accounts, caller: Caller, request: TxnRequest) -> None:
             read = one.request_range
             require_keys(accounts, caller, READ, read.key, read.range_end)
         elif one.request_put is not None:
-            # etcd 3.4 asks here neither for the right to read what was there, nor for the lease.
+            # Here etcd 3.4 checks neither read access for prev_kv nor access to the lease.
             require_keys(accounts, caller, WRITE, one.request_put.key)
         elif one.request_delete_range is not None:
             check_delete(accounts, caller, one.request_delete_range)
@@ -106,7 +106,7 @@ def check_txn(accounts: Accounts, caller: Caller, request: TxnRequest) -> None:
 
 
 def check_delete(accounts: Accounts, caller: Caller, request: DeleteRangeRequest) -> None:
-    """Check a delete: it may show what it deletes."""
+    """Check a delete, which also needs read access if it returns the deleted values."""
     require_keys(accounts, caller, WRITE, request.key, request.range_end)
     if request.prev_kv:
         require_keys(accounts, caller, READ, request.key, request.range_end)
@@ -119,7 +119,7 @@ def check_lease(
     lease_id: int,
     kind: PermissionType = WRITE,
 ) -> None:
-    """Check all keys that hang on a lease."""
+    """Check access to every key attached to a lease."""
     if not has_role(accounts, caller, ROOT):
         for key in leases.keys_of(lease_id):
             require_keys(accounts, caller, kind, key)
@@ -128,7 +128,7 @@ def check_lease(
 def require_keys(
     accounts: Accounts, caller: Caller, kind: PermissionType, key: bytes, range_end: bytes = b""
 ) -> None:
-    """Demand that a client may read, or write, a range of keys."""
+    """Require read or write access to a key range."""
     user, keys = accounts.users.get(in_bytes(caller.name)), key_range(key, range_end)
     is_open = user is not None and (
         ROOT in user.roles or allow(accounts.roles_of(user), kind, keys)
@@ -137,7 +137,7 @@ def require_keys(
 
 
 def require_root(accounts: Accounts, caller: Caller) -> None:
-    """Demand that a client has the role root, if authentication is on."""
+    """Require the root role, if authentication is enabled."""
     if accounts.enabled:
         require(ADMINISTER, AdminFacts(caller.name, has_role(accounts, caller, ROOT)))
 
@@ -149,10 +149,10 @@ def has_role(accounts: Accounts, caller: Caller, role: str) -> bool:
 
 
 def known_as(accounts: Accounts, name: str) -> Caller:
-    """A client that is let in now, by this name; "" if it has not said who it is."""
+    """Build a `Caller` at the current auth revision. An empty name means anonymous."""
     return Caller(name, accounts.revision) if name and accounts.enabled else NOBODY
 
 
 def as_root(accounts: Accounts) -> Caller:
-    """The name in which a member asks for something itself, such as the end of a lease."""
+    """The caller for a member's internal requests, such as revoking an expired lease."""
     return known_as(accounts, ROOT)

@@ -1,18 +1,18 @@
-"""The rules of users and roles, each a tuple of named clauses, each clause with its error.
+"""Rules for users and roles. Each rule is a tuple of named clauses, each with an error.
 
-    rule                              asked when
-    ADD_USER, ADD_ROLE                a user or a role is to be made
+    rule                              checked when
+    ADD_USER, ADD_ROLE                a user or a role is created
     FIND_USER, FIND_ROLE              a request names a user or a role
-    SWITCH_ON                         clients are to say from now on who they are
-    KEEP_ROOT                         a user or a role is to go, or a role is to be revoked
-    REVOKE_ROLE, REVOKE_PERMISSION    what was granted is to go
-    LOG_IN                            a user gets a token
-    ACCESS                            a client wants to read or write keys
-    ADMINISTER                        a client wants what only the role root may do
+    SWITCH_ON                         authentication is enabled
+    KEEP_ROOT                         a user or a role is deleted, or a role is revoked
+    REVOKE_ROLE, REVOKE_PERMISSION    a grant is revoked
+    LOG_IN                            a user requests a token
+    ACCESS                            a client reads or writes keys
+    ADMINISTER                        a request needs the root role
 
-A client is checked when its request is applied, against the roles of that moment. The request says
-what its member knew of users and roles when it let the client in. If they have changed since then,
-it is refused: the client may be another one by now.
+Permissions are checked when a request is applied, against the roles in effect at that point. Each
+request records the auth revision at which its client was authenticated. If users or roles have
+changed since, the request is rejected, because that authentication may no longer be valid.
 
 Source: etcd 3.4 auth/store.go.
 """
@@ -32,20 +32,20 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import printable
 
 ROOT = "root"
-"""The user that must be there, and the role that may do everything."""
+"""The name of the required administrator, and of the role that may do anything."""
 
 
 LONGEST_NAME = 32_768
-"""In bytes: it is a key of the database."""
+"""In bytes. The limit exists because a name is used as a database key."""
 
 
 class Caller(NamedTuple):
-    """The client behind a request, as the member that it asked knows it."""
+    """The client that sent a request, as identified by the member that received it."""
 
     name: str
-    """That of a user; "" if the client has not said who it is."""
+    """The user name, or "" for an unauthenticated client."""
     auth_revision: int
-    """That of users and roles, when the member let the client in; 0 without a name."""
+    """The auth revision at which the client was authenticated; 0 if it was not."""
 
 
 NOBODY = Caller("", 0)
@@ -56,7 +56,7 @@ NOBODY = Caller("", 0)
 
 @fast_dataclass(frozen=True, slots=True)
 class NameFacts:
-    """The name of a user or a role in a request, and whether there is one."""
+    """A user or role name from a request, and whether it exists."""
 
     name: str
     exists: bool
@@ -114,7 +114,7 @@ ADD_USER, ADD_ROLE = _add("user"), _add("role")
 
 @fast_dataclass(frozen=True, slots=True)
 class RootFacts:
-    """The user root."""
+    """The state of the root user."""
 
     exists: bool
     has_role: bool
@@ -143,12 +143,12 @@ SWITCH_ON: Rule[RootFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class LossFacts:
-    """Something that is to go."""
+    """A user, role or grant that is about to be removed."""
 
     enabled: bool
     """Whether authentication is on."""
     what: str
-    """`the user root`."""
+    """A description, such as `the user root`."""
     is_of_root: bool
 
 
@@ -171,7 +171,7 @@ KEEP_ROOT: Rule[LossFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class GrantedFacts:
-    """The role of a user, or the permission of a role, that is to go."""
+    """A user's role or a role's permission that is about to be revoked."""
 
     what: str
     owner: str
@@ -202,12 +202,12 @@ REVOKE_PERMISSION = _revoke("permission", "RoleRevokePermission")
 
 @fast_dataclass(frozen=True, slots=True)
 class LogInFacts:
-    """A user whose password was right."""
+    """A user whose password has been verified."""
 
     name: str
     enabled: bool
     has_password: bool
-    """Whether there is such a user, and it has a password."""
+    """Whether the user exists and has a password."""
 
 
 LOG_IN: Rule[LogInFacts] = Rule(
@@ -237,15 +237,15 @@ class AccessFacts:
 
     caller: Caller
     auth_revision: int
-    """That of users and roles now."""
+    """The current auth revision."""
     kind: PermissionType
     keys: KeyRange
     is_open: bool
-    """Whether the user is there, and its roles open these keys."""
+    """Whether the user exists and has roles that grant access to these keys."""
 
 
 def _wish(facts: AccessFacts) -> str:
-    """`read a to c`."""
+    """Describe the requested access, such as `read a to c`."""
     low, high = facts.keys
     to = " and all after it" if high is None else f" to {shown(high)}"
     is_one = high == low + b"\0"
@@ -283,11 +283,11 @@ ACCESS: Rule[AccessFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class AdminFacts:
-    """A client that wants what only root may do, while authentication is on."""
+    """A client whose request needs the root role, while authentication is enabled."""
 
     name: str
     has_role: bool
-    """Whether there is such a user, and it has the role root."""
+    """Whether the user exists and has the root role."""
 
 
 ADMINISTER: Rule[AdminFacts] = Rule(
@@ -332,7 +332,7 @@ ERRORS: dict[str, errors.Status] = {
     "administrator has a name": errors.USER_EMPTY,
     "administrator has the role root": errors.PERMISSION_DENIED,
 }
-"""What a client reads when a clause does not hold."""
+"""The error returned to the client when each clause fails."""
 
 require = partial(require_by, ERRORS)
 """`require(rule, facts)` raises the error of the first clause that does not hold."""

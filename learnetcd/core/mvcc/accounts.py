@@ -1,4 +1,4 @@
-"""Accounts: the users and roles of the v3 interface, and whether each client must be a user.
+"""Accounts: v3 users and roles, and whether authentication is enabled.
 
     role add clerk                             revision 2
     role grant-permission clerk read /jobs     revision 3
@@ -6,13 +6,13 @@
     user grant-role alice clerk                revision 5
     auth enable                                clients need the name of a user from now on
 
-Accounts are changed by the log, like keys, so they are the same on all members. They have a
-revision of their own, which each change raises. By it a member notices that a request was let in
-before a change, and applied after it.
+Like keys, accounts change only through the log, so they are identical on all members. They have
+their own revision, the *auth revision*, which every change increments. It lets a member detect a
+request that was authenticated before a change but applied after it.
 
-**Tokens.** For its password a user gets a token, and sends that with each request. The token's name
-ends with the index of its log entry, so no two are the same. The accounts don't keep it: each
-server does, for as long as it is used.
+**Tokens.** A user exchanges a password for a token and sends it with each request. A token ends
+with the index of its log entry, which makes it unique. Tokens are not stored with the accounts;
+each server keeps them for as long as they are in use.
 
 Source: etcd 3.4 auth/store.go, auth/simple_token.go.
 """
@@ -55,29 +55,29 @@ FIRST_REVISION = 1
 class Accounts:
     """The users and roles of a cluster.
 
-    Invariants: names are not empty; the roles of a user are in order, and so are the permissions of
-    a role; while clients must say who they are, there is a user root with the role root.
+    Invariants: names are non-empty; a user's roles and a role's permissions are sorted; while
+    authentication is enabled, the root user exists and has the root role.
     """
 
     __slots__ = ("enabled", "revision", "roles", "users")
 
     def __init__(self) -> None:
-        """Begin without any, and let every client do everything."""
+        """Start with no accounts and with authentication disabled."""
         self.enabled = False
-        """Whether each client must show a user."""
+        """Whether clients must authenticate."""
         self.revision = FIRST_REVISION
         self.users: SortedMap[bytes, User] = SortedMap()
         self.roles: SortedMap[bytes, Role] = SortedMap()
 
     @property
     def are_new(self) -> bool:
-        """Whether nothing was ever changed."""
+        """Whether the accounts have never been modified."""
         return self.revision == FIRST_REVISION
 
     def apply(self, request: Message, header: ResponseHeader, index: int) -> Message:
-        """Carry out the request of the log entry with this index; `RefusedByRule` if it can't be.
+        """Apply the request in the log entry at `index`, or raise `RefusedByRule`.
 
-        `header` is for the answer.
+        `header` is used in the response.
         """
         match request:
             case auth.AuthUserGetRequest():
@@ -96,7 +96,7 @@ class Accounts:
         return ANSWERS[type(request)](header)  # type: ignore[call-arg]  # each has a header
 
     def change(self, request: Message, index: int) -> None:
-        """Change what a request says."""
+        """Apply a request that modifies the accounts."""
         match request:
             case auth.AuthEnableRequest():
                 self.enable()
@@ -126,39 +126,39 @@ class Accounts:
     # -- on and off ---------------------------------------------------------------------------
 
     def enable(self) -> None:
-        """Demand a user from each client. That raises no revision."""
+        """Enable authentication. This does not increment the auth revision."""
         root = self.users.get(ROOT.encode())
         has_role = root is not None and ROOT in root.roles
         require(SWITCH_ON, RootFacts(root is not None, has_role))
         self.enabled = True
 
     def disable(self) -> None:
-        """Let every client do everything again."""
+        """Disable authentication."""
         if self.enabled:
             self.enabled = False
             self.revision += 1
 
     def keep_root(self, what: str, *, is_of_root: bool) -> None:
-        """Refuse to take away what authentication needs."""
+        """Reject the removal of anything that authentication depends on."""
         require(KEEP_ROOT, LossFacts(self.enabled, what, is_of_root))
 
     # -- users --------------------------------------------------------------------------------
 
     def user(self, name: str) -> User:
-        """The user with a name; `RefusedByRule` if there is none."""
+        """Look up a user, raising `RefusedByRule` if there is none."""
         user = self.users.get(in_bytes(name))
         require(FIND_USER, NameFacts(name, user is not None))
         assert user is not None
         return user
 
     def log_in(self, name: str) -> None:
-        """Refuse a token to a user that has no password."""
+        """Reject a token request unless authentication is on and the user has a password."""
         user = self.users.get(in_bytes(name))
         has_password = user is not None and not has_none(user)
         require(LOG_IN, LogInFacts(name, self.enabled, has_password))
 
     def add_user(self, request: auth.AuthUserAddRequest, index: int) -> None:
-        """Make a user without a role."""
+        """Create a user with no roles."""
         name, options = request.name, request.options or UserAddOptions()
         require(ADD_USER, NameFacts(name, self.users.get(in_bytes(name)) is not None))
         password = b""
@@ -167,7 +167,7 @@ class Accounts:
         self.keep_user(User(in_bytes(name), password, options=options))
 
     def change_password(self, request: auth.AuthUserChangePasswordRequest, index: int) -> None:
-        """Give a user another password, unless it has none by its options."""
+        """Change a user's password, unless the user has the `no_password` option."""
         user = self.user(request.name)
         password = b""
         if not has_none(user):
@@ -175,13 +175,13 @@ class Accounts:
         self.keep_user(replace(user, password=password))
 
     def delete_user(self, name: str) -> None:
-        """Forget a user."""
+        """Delete a user."""
         self.keep_root("the user root", is_of_root=name == ROOT)
         del self.users[self.user(name).name]
         self.revision += 1
 
     def grant_role(self, name: str, role: str) -> None:
-        """Give a user a role. The role root need not be there."""
+        """Grant a role to a user. The role must exist, unless it is root."""
         user = self.user(name)
         if role != ROOT:
             self.role(role)
@@ -189,38 +189,38 @@ class Accounts:
             self.keep_user(replace(user, roles=tuple(sorted((*user.roles, role), key=in_bytes))))
 
     def revoke_role(self, name: str, role: str) -> None:
-        """Take a role from a user."""
+        """Revoke a role from a user."""
         self.keep_root("root in its role", is_of_root=name == role == ROOT)
         user = self.user(name)
         require(REVOKE_ROLE, GrantedFacts(role, name, role in user.roles))
         self.keep_user(without(user, role))
 
     def keep_user(self, user: User) -> None:
-        """Keep a user as it is now."""
+        """Store a new or updated user."""
         self.users[user.name] = user
         self.revision += 1
 
     # -- roles --------------------------------------------------------------------------------
 
     def role(self, name: str) -> Role:
-        """The role with a name; `RefusedByRule` if there is none."""
+        """Look up a role, raising `RefusedByRule` if there is none."""
         role = self.roles.get(in_bytes(name))
         require(FIND_ROLE, NameFacts(name, role is not None))
         assert role is not None
         return role
 
     def roles_of(self, user: User) -> list[Role]:
-        """The roles of a user that are there."""
+        """Return those of a user's roles that exist."""
         found = (self.roles.get(in_bytes(name)) for name in user.roles)
         return [role for role in found if role is not None]
 
     def add_role(self, name: str) -> None:
-        """Make a role, which opens no key yet."""
+        """Create a role with no permissions."""
         require(ADD_ROLE, NameFacts(name, self.roles.get(in_bytes(name)) is not None))
         self.keep_role(Role(in_bytes(name)))
 
     def delete_role(self, name: str) -> None:
-        """Forget a role, and take it from all users."""
+        """Delete a role and revoke it from all users."""
         self.keep_root("the role root", is_of_root=name == ROOT)
         del self.roles[self.role(name).name]
         for key, user in list(self.users):
@@ -229,12 +229,12 @@ class Accounts:
         self.revision += 1
 
     def grant_permission(self, name: str, permission: Permission) -> None:
-        """Let a role open a range of keys, or open it in another way."""
+        """Grant a role access to a key range, or change the type of its existing access."""
         role = self.role(name)
         self.keep_role(replace(role, keyPermission=granted(role.keyPermission, permission)))
 
     def revoke_permission(self, request: auth.AuthRoleRevokePermissionRequest) -> None:
-        """Take from a role what it has for exactly this range."""
+        """Revoke a role's permission for exactly this range."""
         role, keys = self.role(request.role), (request.key, request.range_end)
         left = tuple(one for one in role.keyPermission if (one.key, one.range_end) != keys)
         is_granted = len(left) < len(role.keyPermission)
@@ -242,16 +242,16 @@ class Accounts:
         self.keep_role(replace(role, keyPermission=left))
 
     def keep_role(self, role: Role) -> None:
-        """Keep a role as it is now."""
+        """Store a new or updated role."""
         self.roles[role.name] = role
         self.revision += 1
 
     def content(self) -> tuple[object, ...]:
-        """All of it, for a digest."""
+        """Return the complete state, for computing a digest."""
         return self.enabled, self.revision, list(self.users), list(self.roles)
 
     def fork(self) -> Accounts:
-        """Copy them, sharing all."""
+        """Return a copy-on-write fork."""
         copy = Accounts.__new__(Accounts)
         copy.enabled = self.enabled
         copy.revision = self.revision
@@ -273,11 +273,11 @@ ANSWERS: dict[type[Message], type[Message]] = {
     auth.AuthRoleGrantPermissionRequest: auth.AuthRoleGrantPermissionResponse,
     auth.AuthRoleRevokePermissionRequest: auth.AuthRoleRevokePermissionResponse,
 }
-"""To requests that change something: each says only that it was done."""
+"""The response type for each modifying request. These responses contain only a header."""
 
 
 def in_bytes(name: str) -> bytes:
-    """A name as the accounts keep it."""
+    """Encode a name for storage."""
     return name.encode("utf-8", "surrogateescape")
 
 
@@ -287,10 +287,10 @@ def names(kept: SortedMap[bytes, User] | SortedMap[bytes, Role]) -> tuple[str, .
 
 
 def has_none(user: User) -> bool:
-    """Whether a user shows who it is by its certificate, and has no password."""
+    """Whether a user has no password and authenticates only by certificate."""
     return user.options is not None and user.options.no_password
 
 
 def without(user: User, role: str) -> User:
-    """A user that has lost a role."""
+    """Return a copy of the user without this role."""
     return replace(user, roles=tuple(one for one in user.roles if one != role))

@@ -1,18 +1,18 @@
-"""Alarms: why the whole cluster refuses writes.
+"""Alarms: conditions that make the whole cluster reject writes.
 
     NOSPACE    the database of a member has reached its quota: no puts, no new leases
     CORRUPT    the keys of two members differ: no writes at all
 
-A member raises an alarm through the log, so it stands on all members at the same index. It stands
-until a client disarms it: free space alone changes nothing.
+A member raises an alarm through the log, so it becomes active on all members at the same index. It
+stays active until a client disarms it; freeing space is not enough.
 
-The quota itself is no business of the log, because the size of the database differs from member to
-member. A member asks `cost` what a request would take, and compares.
+The quota itself is enforced outside the log, because database size varies between members. Each
+member compares its remaining space with the request's estimated `cost`.
 
 Source: etcd 3.4 etcdserver/apply.go (Alarm), etcdserver/api/v3alarm/alarms.go, etcdserver/quota.go.
 
-Differs: if both alarms stood and one is disarmed, the other one still counts. etcd then forgets it
-until the next start.
+Differs: if both alarms are active and one is disarmed, the other remains in force. etcd ignores it
+until the next restart.
 """
 
 from __future__ import annotations
@@ -36,13 +36,13 @@ LEASE_OVERHEAD = 64
 def after(
     alarms: tuple[AlarmMember, ...], request: AlarmRequest
 ) -> tuple[tuple[AlarmMember, ...], AlarmResponse]:
-    """Carry out a request: the alarms that stand now, and the answer."""
+    """Apply an alarm request, returning the resulting active alarms and the response."""
     named = AlarmMember(request.memberID, request.alarm)
     match request.action:
         case AlarmAction.GET:
             wanted = [one for one in alarms if request.alarm in {AlarmType.NONE, one.alarm}]
             return alarms, AlarmResponse(alarms=tuple(wanted))
-        case AlarmAction.ACTIVATE if named != AlarmMember():  # no database can hold an empty one
+        case AlarmAction.ACTIVATE if named != AlarmMember():  # an empty alarm cannot be stored
             return in_order({*alarms, named}), AlarmResponse(alarms=(named,))
         case AlarmAction.DEACTIVATE if named in alarms:
             others = tuple(one for one in alarms if one != named)
@@ -51,12 +51,12 @@ def after(
 
 
 def in_order(alarms: Iterable[AlarmMember]) -> tuple[AlarmMember, ...]:
-    """The same alarms, by member: the order is equal on all members."""
+    """Sort alarms by member, so that every member lists them in the same order."""
     return tuple(sorted(alarms, key=lambda one: (one.memberID, one.alarm)))
 
 
 def concern(request: InternalRaftRequest) -> bool:
-    """Whether an alarm may stop a request: one that changes keys or leases."""
+    """Whether an alarm can block this request, that is, whether it changes keys or leases."""
     return any(
         one is not None
         for one in (
@@ -78,11 +78,11 @@ def cost(request: InternalRaftRequest) -> int:
 
 
 def cost_of_put(request: PutRequest) -> int:
-    """What one key takes."""
+    """Estimate the space that one put needs."""
     return PUT_OVERHEAD + len(request.key) + len(request.value)
 
 
 def cost_of_branch(operations: tuple[RequestOp, ...]) -> int:
-    """What the puts of one branch take. etcd does not look into nested transactions."""
+    """Estimate the space for a branch's puts. Like etcd, this ignores nested transactions."""
     puts = [operation.request_put for operation in operations]
     return sum(cost_of_put(put) for put in puts if put is not None)

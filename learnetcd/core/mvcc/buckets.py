@@ -1,6 +1,6 @@
-"""Buckets: the store as etcd's file `db` holds it.
+"""Buckets: how the store is laid out in etcd's bbolt database file, `db`.
 
-The file is a set of buckets, each a sorted map from bytes to bytes. Seven of them are ours:
+The file is a set of buckets, each a sorted map from bytes to bytes. The store uses seven:
 
     bucket      key                        value
     key         revision                   KeyValue; of a tombstone only its key
@@ -14,15 +14,16 @@ The file is a set of buckets, each a sorted map from bytes to bytes. Seven of th
                 scheduledCompactRev        revision of the last compaction that was asked for
                 finishedCompactRev         the same, when the old records are gone
 
-A member does not write the file anew each time. It keeps a fork of the store as it was saved last,
-and writes in what the store differs from it:
+A member does not rewrite the whole file each time. It keeps a fork of the store as it was last
+saved, and writes only the differences:
 
     saved = store.fork()
     ...
     writes = changes(store, since=saved)          [(b"key", b"...", b"..."), ...]
 
-All writes of a list belong into one transaction of the file. The consistent index is among them:
-were it saved apart, a crash between the two would let entries be applied twice, or never.
+The whole list must be written in one database transaction, including the consistent index. If the
+index were saved separately, a crash between the two writes could cause entries to be applied twice
+or not at all.
 
 Source: etcd 3.4 mvcc/kvstore.go (restore), lease/lessor.go, etcdserver/api/v3alarm/alarms.go,
 auth/store.go.
@@ -59,7 +60,7 @@ SIGNED = Struct(">q")
 
 
 class BucketWrite(NamedTuple):
-    """One change of the file."""
+    """A single write to the database."""
 
     bucket: bytes
     key: bytes
@@ -71,7 +72,7 @@ class BucketWrite(NamedTuple):
 
 
 def changes(store: Mvcc, since: Mvcc | None = None) -> list[BucketWrite]:
-    """What must be written so that a file with `since` in it holds `store`."""
+    """Return the writes that bring a database containing `since` up to date with `store`."""
     since = since or new_file()
     keys, before = store.keys, since.keys
     writes = []
@@ -83,7 +84,7 @@ def changes(store: Mvcc, since: Mvcc | None = None) -> list[BucketWrite]:
         else:
             writes.append(BucketWrite(KEY, *stored(record)))
     for lease_id, lease in store.leases.by_id.changes_since(since.leases.by_id):
-        # The remaining time stays out of the file: see `Leases.checkpoint`.
+        # The remaining TTL is not persisted: see `Leases.checkpoint`.
         value = None if lease is None else Lease(lease.ID, lease.TTL).encode()
         writes.append(BucketWrite(LEASE, SIGNED.pack(lease_id), value))
     for alarm in {**dict.fromkeys(since.alarms), **dict.fromkeys(store.alarms)}:
@@ -102,14 +103,14 @@ def changes(store: Mvcc, since: Mvcc | None = None) -> list[BucketWrite]:
 
 
 def new_file() -> Mvcc:
-    """What is in a file before the first write: not even the revision of the accounts."""
+    """The contents of a new database, which lacks even an auth revision."""
     store = Mvcc()
     store.accounts.revision = 0
     return store
 
 
 def changes_of_accounts(accounts: Accounts, since: Accounts) -> Iterator[BucketWrite]:
-    """What must be written of users and roles."""
+    """Yield the writes that update users and roles."""
     if accounts.enabled != since.enabled:
         yield BucketWrite(AUTH, AUTH_ENABLED, bytes([accounts.enabled]))
     if accounts.revision != since.revision:
@@ -126,7 +127,7 @@ def changes_of_accounts(accounts: Accounts, since: Accounts) -> Iterator[BucketW
 def load(
     buckets: Mapping[bytes, Iterable[tuple[bytes, bytes]]], shortest_ttl: int = SHORTEST_TTL
 ) -> Mvcc:
-    """Read a store back. Each bucket gives its items in the order of their keys."""
+    """Load a store from its buckets, each of which must yield its items in key order."""
     store = Mvcc(shortest_ttl)
     meta = dict(buckets.get(META, ()))
     if CONSISTENT_INDEX in meta:
@@ -150,7 +151,7 @@ def load(
 
 
 def load_accounts(buckets: Mapping[bytes, Iterable[tuple[bytes, bytes]]]) -> Accounts:
-    """Read users and roles back."""
+    """Load users and roles."""
     accounts, about = Accounts(), dict(buckets.get(AUTH, ()))
     accounts.enabled = about.get(AUTH_ENABLED) == b"\1"
     if AUTH_REVISION in about:
@@ -163,14 +164,15 @@ def load_accounts(buckets: Mapping[bytes, Iterable[tuple[bytes, bytes]]]) -> Acc
 
 
 def restore_compaction(keys: KeySpace, meta: Mapping[bytes, bytes]) -> None:
-    """Say how far the past is forgotten, and finish a compaction that a crash interrupted."""
+    """Restore the compact revision, and finish any compaction that a crash interrupted."""
     never = Revision(NEVER_COMPACTED)
     scheduled, finished = (
         read_revision(meta[name])[0] if name in meta else never
         for name in (SCHEDULED_COMPACTION, FINISHED_COMPACTION)
     )
     keys.compact_revision = finished.main
-    # Compaction may have removed the newest records: tombstones. Their revisions are used up.
+    # Compaction may have removed the newest records, if they were tombstones. Their revisions must
+    # not be reused.
     keys.revision = max(keys.revision, finished.main, scheduled.main)
     if scheduled > finished:
         keys.compact(scheduled.main)

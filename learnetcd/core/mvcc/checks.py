@@ -1,4 +1,4 @@
-"""Checks: what is refused before it becomes a log entry, whatever the store holds.
+"""Checks: validation that needs no store, and runs before a request is proposed.
 
     put ""                                     key is not provided
     put a=1, ignore_value                      value is provided
@@ -6,9 +6,9 @@
     txn: 129 operations                        too many operations in txn request
     role grant-permission, without any         permission not given
 
-A transaction may write a key only once, because all it does is one revision. So no branch may put a
-key twice, or put one that it deletes. The two branches of a nested transaction exclude each other,
-and may put the same key.
+A transaction may write each key only once, because all its changes share one revision. A branch
+therefore may not put a key twice, or put a key that it also deletes. The two branches of a nested
+transaction are mutually exclusive, so both may put the same key.
 
 Source: etcd 3.4 etcdserver/api/v3rpc/key.go.
 """
@@ -49,14 +49,14 @@ from learnetcd.core.wire.rpcpb.kv import (
 from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
 
 MOST_OPERATIONS = 128
-"""In one list of a transaction, unless `--max-txn-ops` says otherwise."""
+"""The default limit on each list in a transaction (`--max-txn-ops`)."""
 
 
 def check(
     request: RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest,
     most_operations: int = MOST_OPERATIONS,
 ) -> None:
-    """Raise `Refused` if the request makes no sense."""
+    """Raise `Refused` if the request is invalid."""
     if isinstance(request, TxnRequest):
         check_operations(request, most_operations)
         for branch in (request.success, request.failure):
@@ -64,7 +64,7 @@ def check(
         return
     refuse_if(not request.key, KEY_NOT_PROVIDED)
     if isinstance(request, RangeRequest):
-        # A number that an enum doesn't know stays a number.
+        # An unknown enum value is decoded as a plain integer.
         known = isinstance(request.sort_target, SortTarget)
         refuse_if(not (known and isinstance(request.sort_order, SortOrder)), INVALID_SORT)
     elif isinstance(request, PutRequest):
@@ -73,13 +73,13 @@ def check(
 
 
 def refuse_if(wrong: bool, status: Status) -> None:
-    """Raise an error if something is wrong."""
+    """Raise `Refused` with this status if `wrong` is true."""
     if wrong:
         raise Refused(status)
 
 
 def check_operations(request: TxnRequest, most_operations: int) -> None:
-    """Check each operation by itself, and how many there are."""
+    """Validate each operation and the number of operations."""
     longest = max(map(len, (request.compare, request.success, request.failure)))
     refuse_if(longest > most_operations, TOO_MANY_OPERATIONS)
     refuse_if(not all(compare.key for compare in request.compare), KEY_NOT_PROVIDED)
@@ -89,12 +89,12 @@ def check_operations(request: TxnRequest, most_operations: int) -> None:
             continue
         one = operation.request_range or operation.request_put or operation.request_delete_range
         if one is None:
-            raise Refused(KEY_NOT_FOUND)  # etcd's word for an operation without content
+            raise Refused(KEY_NOT_FOUND)  # etcd's error for an empty operation
         check(one)
 
 
 def check_account(request: Message) -> None:
-    """Raise `Refused` if the request is about users or roles, and would end members of etcd 3.4."""
+    """Raise `Refused` for a user or role request that would crash etcd 3.4 members."""
     match request:
         case AuthRoleGrantPermissionRequest(perm=None):
             raise Refused(PERMISSION_NOT_GIVEN)
@@ -103,7 +103,7 @@ def check_account(request: Message) -> None:
 
 
 def check_alarm(request: AlarmRequest) -> None:
-    """Raise `Refused` if the request raises an alarm that says nothing."""
+    """Raise `Refused` for a request to activate an alarm with no member and no type."""
     is_empty = not (request.memberID or request.alarm)
     refuse_if(request.action == AlarmAction.ACTIVATE and is_empty, EMPTY_ALARM)
 
@@ -112,12 +112,12 @@ def check_alarm(request: AlarmRequest) -> None:
 
 
 def check_intervals(operations: tuple[RequestOp, ...]) -> tuple[set[bytes], list[KeyRange]]:
-    """Refuse a branch that may write a key twice; the keys that it puts, and what it deletes."""
+    """Reject a branch that could write a key twice. Return its puts and deleted ranges."""
     deleted = [
         key_range(one.request_delete_range.key, one.request_delete_range.range_end)
         for one in operations
-        # etcd 3.4 overlooks a delete without an end. So such a transaction may delete a key and put
-        # it again; watchers then get both events with one revision.
+        # etcd 3.4 overlooks open-ended deletes. Such a transaction can delete a key and put it
+        # again, and watchers then get both events at the same revision.
         if one.request_delete_range is not None and one.request_delete_range.range_end != TO_THE_END
     ]
     put: set[bytes] = set()
@@ -127,7 +127,7 @@ def check_intervals(operations: tuple[RequestOp, ...]) -> tuple[set[bytes], list
         success, deleted_by_success = check_intervals(one.request_txn.success)
         failure, deleted_by_failure = check_intervals(one.request_txn.failure)
         add(put, success | failure, deleted)
-        # What a later nested transaction deletes, an earlier one may have put: etcd allows it.
+        # etcd allows a nested transaction to delete a key that an earlier one put.
         deleted += deleted_by_success + deleted_by_failure
     for one in operations:
         if one.request_put is not None:
@@ -136,7 +136,7 @@ def check_intervals(operations: tuple[RequestOp, ...]) -> tuple[set[bytes], list
 
 
 def add(put: set[bytes], keys: set[bytes], deleted: list[KeyRange]) -> None:
-    """Add keys to those that are put; refuse one that is put already, or deleted."""
+    """Add keys to `put`, rejecting any that are already put or deleted."""
     refuse_if(not put.isdisjoint(keys), DUPLICATE_KEY)
     in_order = sorted(keys)
     for low, high in deleted:

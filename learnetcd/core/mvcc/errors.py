@@ -1,13 +1,13 @@
-"""Errors: why the key space refuses a request.
+"""Errors: why the key space rejects a request.
 
     etcdserver: requested lease not found          what the client reads
     there is no lease 9                            why: `because`
 
-The codes and texts of all errors of the v3 interface stand in `learnetcd.core.wire.rpcpb.errors`.
-What is refused by a rule also keeps the verdict of that rule, with the facts that it looked at.
+The codes and messages of all v3 errors are defined in `learnetcd.core.wire.rpcpb.errors`. An error
+raised by a rule also carries the rule's verdict, including the facts that it examined.
 
-These errors depend on the content of the store alone. So all members that apply the same request
-get the same error.
+These errors depend only on the contents of the store, so every member that applies the same request
+gets the same error.
 """
 
 from __future__ import annotations
@@ -19,16 +19,16 @@ from learnetcd.core.tracing import Rule, Verdict
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 
 INVALID_SORT = Status(Code.INVALID_ARGUMENT, "etcdserver: invalid sort option")
-"""Differs: an unknown sort_target is refused, in etcd 3.5's words. It ends the process of 3.4."""
+"""Differs: an unknown sort_target is rejected with etcd 3.5's error. It crashes etcd 3.4."""
 
 LONG_NAME = Status(Code.INVALID_ARGUMENT, "etcdserver: name is too long")
-"""Differs: a name that etcd's database can't hold ends all members of etcd 3.4."""
+"""Differs: a name too long for the database is rejected. It crashes all etcd 3.4 members."""
 
 EMPTY_ALARM = Status(Code.INVALID_ARGUMENT, "etcdserver: an alarm needs a member or a type")
-"""Differs: an alarm without a member and a type is refused. etcd's database has no key for it."""
+"""Differs: an alarm with no member and no type is rejected. etcd's database cannot store it."""
 
 EMPTY_WATCH = Status(Code.INVALID_ARGUMENT, "mvcc: watcher range is empty")
-"""No error of a call: the reason for which a watcher is canceled."""
+"""Not an RPC error, but the reason given when a watcher is canceled."""
 
 
 class RefusedByRule(Refused):
@@ -39,10 +39,10 @@ class RefusedByRule(Refused):
         self.verdict = verdict
 
     def because(self) -> str:
-        """The reason in words, with the revisions and names in question."""
+        """Explain the rejection, naming the revisions and names involved."""
         return self.verdict.because()
 
-    # Two errors that say the same are the same, as with every other part of an answer.
+    # Compare by value, like every other part of a response.
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, RefusedByRule) and self.status == other.status
@@ -52,7 +52,7 @@ class RefusedByRule(Refused):
 
 
 def require_by(errors: Mapping[str, Status], rule: Rule[Any], facts: object) -> None:
-    """Raise the error of the first clause that does not hold; `errors` has one for each name."""
+    """Raise the error for the first failing clause. `errors` maps clause names to errors."""
     if not rule.allows(facts):
         verdict = rule.verdict(facts)
         raise RefusedByRule(errors[verdict.unmet[0].name], verdict)

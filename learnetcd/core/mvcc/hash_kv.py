@@ -1,13 +1,13 @@
-r"""HashKV: one number for all keys up to a revision, by which members find that they differ.
+r"""HashKV: a checksum of all keys up to a revision, used to detect diverging members.
 
-It is the CRC-32C of the stored records, byte for byte as etcd's file has them:
+It is the CRC-32C of the records, exactly as they are stored in etcd's database:
 
     key                                            the name of the bucket
     00..02 _ 00..00    0a 01 61  10 02  18 02 ...     revision, KeyValue
     00..04 _ 00..00 t  0a 01 61                       a tombstone: only its key
 
-Members forget the past in the background, each at its own pace. So records up to the last
-compaction count only if a compaction at the revision in question would leave them.
+Members compact in the background, each at its own pace. A record at or before the compact revision
+is therefore included only if it would survive a compaction at the requested revision.
 
 Source: etcd 3.4 mvcc/kvstore.go, HashByRev.
 """
@@ -42,11 +42,11 @@ def hash_kv(keys: KeySpace, revision: int = 0) -> HashKVResponse:
 
 
 def stored(record: Record) -> tuple[bytes, bytes]:
-    """A record as etcd's file has it, in the bucket `key`."""
+    """Encode a record as a key and value for the `key` bucket."""
     kv = KeyValue(record.kv.key) if record.is_tombstone else record.kv
     return stored_key(record), kv.encode()
 
 
 def stored_key(record: Record) -> bytes:
-    """The key of a record in that bucket."""
+    """Encode a record's key for the `key` bucket."""
     return record.revision.stored() + (TOMBSTONE if record.is_tombstone else b"")

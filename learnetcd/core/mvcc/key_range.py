@@ -1,6 +1,6 @@
-r"""Key ranges: which keys a request is about.
+r"""Key ranges: the set of keys that a request refers to.
 
-A request gives a key and a range end. Together they say which keys it means:
+A request specifies a key and a range end, which together define a half-open interval:
 
     key    range_end           keys
     a      (empty)             just a
@@ -8,8 +8,8 @@ A request gives a key and a range end. Together they say which keys it means:
     a      one zero byte       a and all after it
     /a/    /a0                 all keys that begin with /a/: see `end_of_prefix`
 
-Keys are bytes, and are compared byte by byte. An end that is not above the key makes an empty
-range; that is no error.
+Keys are byte strings and are compared lexicographically. If the end is not greater than the key,
+the range is empty; this is not an error.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto (RangeRequest), etcdserver/apply.go
 (mkGteRange).
@@ -20,15 +20,15 @@ from __future__ import annotations
 from typing import NamedTuple
 
 TO_THE_END = b"\0"
-"""The range end that stands for no end."""
+"""The range end that means "no upper bound"."""
 
 
 class KeyRange(NamedTuple):
-    """All keys from `low` on and below `high`."""
+    """The keys from `low` (inclusive) to `high` (exclusive)."""
 
     low: bytes
     high: bytes | None
-    """None for no end."""
+    """None if there is no upper bound."""
 
     def __contains__(self, key: object) -> bool:
         assert isinstance(key, bytes)
@@ -36,14 +36,14 @@ class KeyRange(NamedTuple):
 
 
 def key_range(key: bytes, range_end: bytes) -> KeyRange:
-    """Which keys a request means."""
+    """Convert a request's key and range end to a `KeyRange`."""
     if not range_end:
         return KeyRange(key, key + b"\0")  # there is no key between the two
     return KeyRange(key, None if range_end == TO_THE_END else range_end)
 
 
 def end_of_prefix(prefix: bytes) -> bytes:
-    r"""The range end with which a request reads all keys that begin with `prefix`.
+    r"""Return the range end that selects all keys starting with `prefix`.
 
     >>> end_of_prefix(b"/jobs/")
     b'/jobs0'

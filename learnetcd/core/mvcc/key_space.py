@@ -1,7 +1,8 @@
-"""The key space: every key as it was at every revision that is kept.
+"""The key space: the state of every key at every retained revision.
 
-A write changes nothing that is there. It adds a *record*: the key with its value, and the revision
-at which it was written. So a client can read the past, and a watcher can start there:
+A write never modifies existing data. Instead it appends a *record* containing the key, its value
+and the revision of the write. This lets a client read at a past revision, and a watcher start from
+one:
 
     revision                      record
     (2, 0)  put a=1               a=1   created 2, modified 2, version 1
@@ -12,19 +13,19 @@ at which it was written. So a client can read the past, and a watcher can start 
     read a at    2    3    4    5    6    7
                  1    2    -    -    3    3
 
-From a put that creates a key to its tombstone is a *generation* of the key: [2 3 4+] [6]. The
-version counts the puts of one generation.
+A *generation* of a key runs from the put that creates it to its tombstone: [2 3 4+] [6]. The
+version counts the puts within a generation.
 
-The records lie sorted by revision, as in etcd's file. The index says for each key which record is
-its newest, and each record says which one was there before it. So a read walks back from the newest
-record to the first that is old enough; to read a key as it is now takes no step.
+Records are sorted by revision, as in etcd's database. An index maps each key to its newest record,
+and each record links to its predecessor. A historical read follows these links back to the first
+record that is old enough, while a read of the current value needs no traversal.
 
-*Compaction* at revision C forgets the past before C: what a read at C or later can't see goes away.
-Of each key it leaves the newest record up to C, unless that is a tombstone. It has two phases:
-`begin_compaction` makes the older revisions unreadable at once, and `sweep` removes their records,
+*Compaction* at revision C discards everything that a read at C or later cannot see. For each key it
+keeps the newest record at or before C, unless that is a tombstone. It has two phases:
+`begin_compaction` immediately makes older revisions unreadable, and `sweep` removes their records,
 in batches if there are many.
 
-Memory grows with the records that are kept: some 250 bytes for each, besides its key and value.
+Each retained record uses about 250 bytes of memory in addition to its key and value.
 
 Source: etcd 3.4 mvcc/index.go, mvcc/key_index.go, mvcc/kvstore.go, mvcc/kvstore_txn.go.
 """
@@ -42,20 +43,20 @@ from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.fast_dataclass import fast_dataclass
 
 FIRST_REVISION = 1
-"""That of an empty key space."""
+"""The revision of an empty key space."""
 NEVER_COMPACTED = -1
-"""etcd's number for it. So a new key space can be compacted at 0, once."""
+"""etcd's initial compact revision, which allows one compaction at revision 0."""
 
 
 @fast_dataclass(frozen=True, slots=True, eq=False)
 class Record:
-    """One change of one key."""
+    """One change to one key."""
 
     revision: Revision
     kv: KeyValue
-    """The key from then on. Of a tombstone only `key` and `mod_revision`."""
+    """The key's new state. A tombstone has only `key` and `mod_revision`."""
     previous: Revision | None
-    """The change of this key before it, which compaction may have removed."""
+    """The revision of this key's previous change, which may have been compacted."""
 
     @property
     def is_tombstone(self) -> bool:
@@ -64,11 +65,11 @@ class Record:
 
 
 class KeySpace:
-    """All records that are kept, and the revision.
+    """All retained records, and the current revision.
 
-    Invariants: the newest record of the index has no successor; a record's `previous` is older than
-    itself; no revision is above `revision`, except in an open transaction; what compaction at
-    `compact_revision` removes is not there, unless `is_compacting`.
+    Invariants: a record in the index has no successor; a record's `previous` is older than the
+    record; no revision exceeds `revision`, except in an open transaction; records made obsolete by
+    the compaction at `compact_revision` are gone, unless `is_compacting`.
     """
 
     __slots__ = (
@@ -84,9 +85,9 @@ class KeySpace:
     )
 
     def __init__(self) -> None:
-        """Begin empty."""
+        """Create an empty key space."""
         self.revision = FIRST_REVISION
-        """That of the last transaction that changed something."""
+        """The revision of the last transaction that changed something."""
         self.compact_revision = NEVER_COMPACTED
         """The oldest revision that can be read."""
         self.unswept: Revision | None = None
@@ -99,14 +100,14 @@ class KeySpace:
         self._changes = 0
         """How many changes the open transaction has made."""
         self._checksum = 0
-        """Of all records up to the revision `_summed`."""
+        """The running checksum of all records up to revision `_summed`."""
         self._summed = 0
 
     # -- reading ------------------------------------------------------------------------------
 
     @property
     def current_revision(self) -> int:
-        """The newest revision that can be read: within a transaction, what it has done so far."""
+        """The newest readable revision, including the open transaction's changes."""
         # etcd 3.4 mvcc/kvstore_txn.go, storeTxnWrite.Range
         return self.revision + 1 if self._changes else self.revision
 
@@ -118,7 +119,7 @@ class KeySpace:
         return None if record is None or record.is_tombstone else record.kv
 
     def in_range(self, keys: KeyRange, revision: int | None = None) -> list[KeyValue]:
-        """All keys of a range as they were at a revision, or as they are now, in their order."""
+        """Return the keys in a range, in key order, as of `revision` or the present."""
         newest = self.newest.values(keys.low, keys.high)
         if revision is None or revision == self.current_revision:
             return [record.kv for record in newest if record.kv.version]
@@ -126,25 +127,25 @@ class KeySpace:
         return [record.kv for record in then if record is not None and record.kv.version]
 
     def back_to(self, revision: int, record: Record | None) -> Record | None:
-        """Walk back from a key's record to the one that was its newest at a revision."""
+        """Follow a key's history back to the record that was current at `revision`."""
         while record is not None and record.revision.main > revision:
             record = None if record.previous is None else self.records.get(record.previous)
         return record
 
     def changes(self, first: int, last: int | None = None) -> Iterator[Record]:
-        """What was done from revision `first` to `last`, in that order."""
+        """Yield the records from revision `first` through `last`, in order."""
         end = None if last is None else Revision(last + 1)
         return (record for _, record in self.records.items(Revision(first), end))
 
     def past(self, key: bytes) -> Iterator[Record]:
-        """The records of a key that are kept, the newest first."""
+        """Yield a key's retained records, newest first."""
         record = self.newest.get(key)
         while record is not None:
             yield record
             record = None if record.previous is None else self.records.get(record.previous)
 
     def generations(self, key: bytes) -> list[list[Revision]]:
-        """The revisions of a key that are kept, in a list for each of its generations."""
+        """Return a key's retained revisions, grouped by generation."""
         revisions: list[list[Revision]] = []
         for record in self.past(key):
             if record.is_tombstone or not revisions:
@@ -155,7 +156,7 @@ class KeySpace:
     # -- writing ------------------------------------------------------------------------------
 
     def put(self, key: bytes, value: bytes, lease: int = 0) -> KeyValue | None:
-        """Write a key; the pair that was there before, or None."""
+        """Write a key and return its previous key-value pair, if any."""
         record = self.newest.get(key)
         main = self.revision + 1
         if record is None or record.is_tombstone:
@@ -167,7 +168,7 @@ class KeySpace:
         return old
 
     def delete(self, key: bytes) -> KeyValue:
-        """Delete a key, which must be there; the pair that it was."""
+        """Delete an existing key and return its last key-value pair."""
         record = self.newest.get(key)
         assert record is not None, f"{key!r} was never there"
         assert not record.is_tombstone, f"{key!r} is deleted"
@@ -189,7 +190,7 @@ class KeySpace:
             self.key_count += 1
 
     def finish(self) -> bool:
-        """End the transaction: say whether it changed something. If so, it has its revision."""
+        """End the transaction. If it changed anything, advance the revision and return True."""
         changed = self._changes > 0
         if changed:
             self.revision += 1
@@ -197,21 +198,22 @@ class KeySpace:
         return changed
 
     def restore(self, revision: Revision, kv: KeyValue) -> None:
-        """Take back a record that was saved. They must come in the order of their revisions."""
+        """Load a saved record. Records must be restored in revision order."""
         self._keep(revision, kv, self.newest.get(kv.key))
         self.revision = revision.main
 
     # -- compaction ---------------------------------------------------------------------------
 
     def compact(self, revision: int) -> None:
-        """Forget what only a read before `revision` can see."""
+        """Discard the records that are visible only to reads before `revision`."""
         self.begin_compaction(revision)
         self.sweep()
 
     def begin_compaction(self, revision: int) -> None:
         """Make the revisions before `revision` unreadable. Their records stay until `sweep`."""
         if self.unswept is None:
-            # The last compaction left one record of each key. Only newer ones can replace some.
+            # The last compaction left at most one record per key, which only a newer record can
+            # supersede.
             self.unswept = Revision(self.compact_revision + 1)
         self.compact_revision = revision
 
@@ -223,7 +225,7 @@ class KeySpace:
     def sweep(self, limit: int | None = None, keep: int | None = None) -> tuple[int, list[bytes]]:
         """Continue a compaction with up to `limit` records, all older than revision `keep`.
 
-        Return how many records were removed, and the keys of which nothing is left.
+        Return the number of records removed, and the keys that have no records left.
         """
         if self.unswept is None:
             return 0, []
@@ -246,7 +248,7 @@ class KeySpace:
         return count - len(self.records), gone
 
     def has_changes_from(self, revision: int) -> bool:
-        """Whether compaction has not yet removed any record of this revision or a later one."""
+        """Whether all records from this revision onward are still present."""
         is_unswept = self.unswept is not None and self.unswept <= Revision(revision)
         return is_unswept or revision > self.compact_revision
 
@@ -272,10 +274,10 @@ class KeySpace:
         return len(self.records)
 
     def digest(self) -> str:
-        """Name this content: equal for equal content, on every machine.
+        """Hash the contents. Equal contents produce the same digest on every machine.
 
-        It is made of the sum of all records, each as a number of 128 bits. So it only has to add
-        what came since it was last asked for.
+        The digest is based on the sum of a 128-bit hash of each record, so each call only needs to
+        add the records written since the previous call.
         """
         if self.is_compacting:
             return self.swept().digest()  # members sweep at different times
@@ -285,7 +287,7 @@ class KeySpace:
         return blake2b(content.encode(), digest_size=16).hexdigest()
 
     def fork(self) -> KeySpace:
-        """Copy it. Both share all records."""
+        """Return a copy that shares all records."""
         assert not self._changes, "a transaction is open"
         copy = KeySpace.__new__(KeySpace)
         copy.revision = self.revision
@@ -301,7 +303,7 @@ class KeySpace:
 
 
 def checksum_of(record: Record) -> int:
-    """Sum up one record in 128 bits."""
+    """Hash one record to 128 bits."""
     kv = record.kv
     numbers = b"%d %d %d %d %d " % (*record.revision, kv.create_revision, kv.version, kv.lease)
     content = b"%b%d %b%b" % (numbers, len(kv.key), kv.key, kv.value)

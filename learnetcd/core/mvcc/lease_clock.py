@@ -1,24 +1,25 @@
-"""The lease clock: when each lease ends, by the clock of the leader.
+"""The lease clock: when each lease expires, according to the leader.
 
-Clocks differ from member to member, so only the leader's counts. The log holds no deadline: the
-leader keeps them in its memory, and proposes the end of a lease when its time is over:
+Because members' clocks differ, only the leader's is used. Deadlines are not in the log. The leader
+keeps them in memory and proposes revoking a lease when it expires:
 
     10:00:00   lease 7 is granted, 30 s             ends at 10:00:30
     10:00:10   a client renews it                   ends at 10:00:40     nothing goes into the log
     10:00:40   the leader proposes: revoke 7        all members delete its keys
 
-A new leader does not know how often clients renewed. It gives each lease its whole time again, and
-an election timeout more. So a lease may live too long, and never too short: a client that renews in
-time keeps its keys, and a lock has never two owners.
+A new leader does not know when each lease was last renewed, so it gives every lease its full TTL
+plus one election timeout. A lease may therefore expire late, but never early: a client that renews
+in time keeps its keys, and a lock never has two owners.
 
-A *checkpoint* shortens that: the leader may tell the others through the log how long a lease has
-still to live, and the next leader starts from there.
+A *checkpoint* limits this extension. The leader can record a lease's remaining TTL in the log, and
+the next leader then starts from that value.
 
-All times are nanoseconds of one clock that the caller reads.
+All times are in nanoseconds, on a single clock that the caller reads.
 
 Source: etcd 3.4 lease/lessor.go (Promote, Renew, Demote, Checkpoint).
 
-Left out: after an election, etcd spreads the ends of a thousand leases and more over some seconds.
+Left out: after an election, etcd spreads the expiry of a thousand or more leases over several
+seconds.
 """
 
 from __future__ import annotations
@@ -31,13 +32,13 @@ from learnetcd.core.wire.rpcpb.lease import Lease, LeaseCheckpoint
 
 SECOND_NS = 1_000_000_000
 MOST_AT_ONCE = 500
-"""How many leases a leader lets end at a time."""
+"""The maximum number of leases that a leader revokes in one batch."""
 CHECKPOINT_S = 300
-"""How often a leader may make checkpoints. Leases that end sooner need none."""
+"""The checkpoint interval. Leases that expire sooner need no checkpoint."""
 
 
 class LeaseClock:
-    """When the leases end. Only a leader has one.
+    """The deadlines of all leases. Only the leader has a lease clock.
 
     Invariant: both maps hold the same leases.
     """
@@ -45,9 +46,9 @@ class LeaseClock:
     __slots__ = ("_by_deadline", "_deadlines")
 
     def __init__(self, leases: Iterable[Lease] = (), now_ns: int = 0, extra_ns: int = 0) -> None:
-        """Begin to measure, as a new leader that has applied the first entry of its term.
+        """Start timing leases, as a new leader that has applied the first entry of its term.
 
-        `extra_ns` is the election timeout: for so long clients may have found no leader.
+        `extra_ns` is the election timeout, during which clients may have been unable to renew.
         """
         self._deadlines: SortedMap[int, int] = SortedMap()
         self._by_deadline: SortedMap[tuple[int, int], Lease] = SortedMap()
@@ -64,16 +65,16 @@ class LeaseClock:
         self._by_deadline[deadline_ns, lease.ID] = lease
 
     def forget(self, lease_id: int) -> None:
-        """Stop measuring: the lease has ended."""
+        """Stop timing a revoked lease."""
         deadline = self._deadlines.get(lease_id)
         if deadline is not None:
             del self._deadlines[lease_id]
             del self._by_deadline[deadline, lease_id]
 
     def renew(self, lease: Lease, now_ns: int) -> int:
-        """Give a lease its whole time, because it is new or a client asks; the seconds it has.
+        """Give a new or renewed lease its full TTL, and return that TTL in seconds.
 
-        0 if its time was over: then its end is on the way, and can't be stopped.
+        Return 0 if the lease has already expired, since its revocation can no longer be stopped.
         """
         deadline = self._deadlines.get(lease.ID)
         if deadline is not None and deadline <= now_ns:
@@ -87,19 +88,19 @@ class LeaseClock:
         return -1 if deadline is None else max(0, deadline - now_ns) // SECOND_NS
 
     def expired(self, now_ns: int, most: int = MOST_AT_ONCE) -> list[int]:
-        """The leases whose time is over, the oldest first. The leader proposes their end."""
+        """Return the expired leases, oldest first, for the leader to revoke."""
         due = self._by_deadline.items((0, 0), (now_ns + 1, -(1 << 63)))
         return [lease_id for (_, lease_id), _ in islice(due, most)]
 
     def by_time_left(self) -> list[int]:
-        """All leases, the next to end first."""
+        """Return all lease IDs, soonest to expire first."""
         return [lease_id for (_, lease_id), _ in self._by_deadline.items((0, 0))]
 
     def checkpoints(self, now_ns: int) -> tuple[LeaseCheckpoint, ...]:
-        """What the leader may tell the others every five minutes: leases that go on for longer."""
+        """Build checkpoints for the leases that will outlast the five-minute interval."""
         soon = now_ns + CHECKPOINT_S * SECOND_NS
         return tuple(
-            # A second that has begun counts as a whole one.
+            # Round up to whole seconds.
             LeaseCheckpoint(lease_id, -((now_ns - deadline) // SECOND_NS))
             for (deadline, lease_id), _ in self._by_deadline.items((soon + 1, 0))
         )

@@ -1,22 +1,22 @@
-"""The v3 store: keys, leases, users and alarms, as the log has made them.
+"""The v3 store: the keys, leases, users and alarms produced by applying the log.
 
-A member applies the entries of the log to it, one after the other. Because it looks at nothing but
-the requests, all members get the same store and the same answers:
+A member applies log entries to the store one at a time. Because the outcome depends only on the
+requests, every member ends up with the same store and the same responses:
 
     store = Mvcc()
     store.apply(InternalRaftRequest(put=PutRequest(b"a", b"1")), index=5).answer     PutResponse
     store.range(RangeRequest(b"a")).kvs[0].value                                     b"1"
     store.apply(InternalRaftRequest(put=PutRequest(b"a", lease=9)), index=6).answer  RefusedByRule
 
-This is multi-version concurrency control: a write leaves the old versions where they are, so reads
-and watchers of the past need no locks (see `key_space`).
+This is multi-version concurrency control (MVCC): a write leaves old versions in place, so
+historical reads and watches need no locks (see `key_space`).
 
-The *consistent index* is that of the last entry in the store. It is saved together with what the
-entry did. So a member that starts again knows which entries are in its database, and does none
-twice: a put that is done twice raises the version of its key once too often.
+The *consistent index* is the index of the last entry applied to the store, and is saved atomically
+with that entry's effects. A restarting member uses it to skip the entries that are already in its
+database. Otherwise a put could be applied twice, incrementing its key's version twice.
 
-Users and roles are part of the store, too. A request from the log names the client that asked, and
-is refused if that client may not do it (`access`).
+Users and roles are also part of the store. A logged request names its caller, and is rejected if
+the caller lacks permission (`access`).
 
 Source: etcd 3.4 etcdserver/apply.go, mvcc/kvstore_txn.go.
 """
@@ -69,41 +69,41 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class Applied:
-    """What became of a request."""
+    """The result of applying a request."""
 
     answer: Message | RefusedByRule | None
-    """None if no client waits for one: for a lease's checkpoint."""
+    """None for a lease checkpoint, which no client waits for."""
     branch: Branch | None = None
-    """Of a transaction: the branch that it took, and which comparisons held."""
+    """For a transaction: the branch that it took, and which comparisons held."""
 
 
 class Mvcc:
     """The store of one member.
 
-    Invariants: no transaction is open between two requests; no entry is applied twice; the keys of
-    each lease are there.
+    Invariants: no transaction stays open between requests; no entry is applied twice; every key
+    attached to a lease exists.
     """
 
     __slots__ = ("accounts", "alarms", "consistent_index", "keys", "leases")
 
     def __init__(self, shortest_ttl: int = SHORTEST_TTL) -> None:
-        """Begin empty. All members need the same `shortest_ttl`."""
+        """Create an empty store. All members must use the same `shortest_ttl`."""
         self.keys = KeySpace()
         self.leases = Leases(shortest_ttl)
         self.accounts = Accounts()
         self.alarms: tuple[AlarmMember, ...] = ()
-        """Those that stand, by member."""
+        """The active alarms, sorted by member."""
         self.consistent_index = 0
-        """The Raft index of the last entry that is in the store."""
+        """The Raft index of the last entry applied to the store."""
 
     @property
     def revision(self) -> int:
-        """That of the last change."""
+        """The revision of the latest change."""
         return self.keys.revision
 
     @property
     def is_new(self) -> bool:
-        """Whether nothing was ever written here, as in a cluster that uses only the v2 store."""
+        """Whether the store has never been written to, as in a cluster that uses only v2."""
         keys = self.keys
         touched = keys.revision > FIRST_REVISION or keys.compact_revision != NEVER_COMPACTED
         return not (touched or self.alarms or len(self.leases.by_id)) and self.accounts.are_new
@@ -111,9 +111,9 @@ class Mvcc:
     # -- from the log -------------------------------------------------------------------------
 
     def apply(self, request: InternalRaftRequest, index: int, *, sweep: bool = True) -> Applied:
-        """Carry out the request of the log entry with this index.
+        """Apply the request in the log entry at `index`.
 
-        With `sweep=False` a compaction only begins, and the caller continues it by `keys.sweep`.
+        With `sweep=False`, a compaction is only started; the caller finishes it with `keys.sweep`.
         """
         self.pass_by(index)
         try:
@@ -127,16 +127,16 @@ class Mvcc:
                 return Applied(self.compact(request.compaction, sweep=sweep))
             return Applied(self._answer(request, index))
         except RefusedByRule as error:
-            # An answer is kept for long, and a traceback would keep the whole member with it.
+            # Results are long-lived, and a traceback would keep the whole member alive.
             return Applied(error.with_traceback(None))
 
     def pass_by(self, index: int) -> None:
-        """Note that the log is applied up to this index, also where an entry is not for us."""
+        """Advance the consistent index, even if the entry is not for this store."""
         assert index > self.consistent_index, f"entry {index} is in the store already"
         self.consistent_index = index
 
     def _answer(self, request: InternalRaftRequest, index: int) -> Message | None:
-        """Carry out any request but a transaction or a compaction."""
+        """Execute any request other than a transaction or a compaction."""
         if request.put is not None:
             return self.put(request.put)
         if request.delete_range is not None:
@@ -159,11 +159,11 @@ class Mvcc:
     # -- keys ---------------------------------------------------------------------------------
 
     def range(self, request: RangeRequest) -> RangeResponse:
-        """Read keys; `RefusedByRule` if the revision can't be read."""
+        """Read keys, raising `RefusedByRule` if the revision is unavailable."""
         return read_range(self.keys, request)
 
     def put(self, request: PutRequest) -> PutResponse:
-        """Write a key; `RefusedByRule` if its lease is not there, or nothing that it could keep."""
+        """Write a key. Raise `RefusedByRule` if its lease, or a key that it needs, is missing."""
         check_lease(self.leases, request)
         check_key(self.keys, request)
         response = put(self.keys, self.leases, request)
@@ -171,13 +171,13 @@ class Mvcc:
         return response
 
     def delete_range(self, request: DeleteRangeRequest) -> DeleteRangeResponse:
-        """Delete keys. If there are none, that is no error, and makes no revision."""
+        """Delete a range of keys. An empty range is not an error and creates no revision."""
         response = delete_range(self.keys, self.leases, request)
         self.keys.finish()
         return response
 
     def txn(self, request: TxnRequest) -> Applied:
-        """Carry out a transaction, from the log or one that only reads."""
+        """Execute a transaction, either from the log or read-only."""
         branch = choose(self.keys, request)
         writes = not only_reads(request)
         try:
@@ -186,13 +186,13 @@ class Mvcc:
             return Applied(error.with_traceback(None), branch)
 
     def check_txn(self, request: TxnRequest) -> None:
-        """Refuse a transaction before it is proposed if it would be refused now."""
+        """Check, before proposing it, that a transaction would be accepted in this state."""
         branch = choose(self.keys, request)
         check_puts(self.keys, self.leases, branch)
         check_reads(self.keys, branch)
 
     def compact(self, request: CompactionRequest, *, sweep: bool = True) -> CompactionResponse:
-        """Forget the past before a revision, which must be there and not forgotten yet."""
+        """Discard history before a revision, which must be neither future nor compacted."""
         facts = RevisionFacts(request.revision, self.revision, self.keys.compact_revision)
         require(COMPACT, facts)
         self.keys.begin_compaction(request.revision)
@@ -203,12 +203,12 @@ class Mvcc:
     # -- leases -------------------------------------------------------------------------------
 
     def grant(self, request: LeaseGrantRequest) -> LeaseGrantResponse:
-        """Make a lease. The member that proposed it has chosen the id."""
+        """Create a lease with the ID chosen by the proposing member."""
         lease = self.leases.grant(request.ID, request.TTL)
         return LeaseGrantResponse(self._header(), lease.ID, lease.TTL)
 
     def revoke(self, request: LeaseRevokeRequest) -> LeaseRevokeResponse:
-        """End a lease: delete its keys as one revision, and forget it."""
+        """Revoke a lease, deleting all its keys in one revision."""
         self.leases.find(request.ID)
         for key in self.leases.keys_of(request.ID):
             kv = self.keys.get(key)
@@ -219,7 +219,7 @@ class Mvcc:
         return LeaseRevokeResponse(self._header())
 
     def checkpoint(self, request: LeaseCheckpointRequest) -> None:
-        """Remember how long some leases have still to live."""
+        """Record the remaining TTL of some leases."""
         for one in request.checkpoints:
             self.leases.checkpoint(one.ID, one.remaining_TTL)
 
@@ -233,20 +233,20 @@ class Mvcc:
     # -- what may not be done -----------------------------------------------------------------
 
     def _check_access(self, request: InternalRaftRequest) -> None:
-        """Refuse what the client may not do."""
+        """Reject a request that its caller lacks permission for."""
         header, asked = request.header or RequestHeader(), content(request)
         assert asked is not None, f"an entry without a request: {request}"
         caller = Caller(header.username, header.auth_revision)
         access.check(self.accounts, self.leases, caller, asked)
 
     def _check_alarms(self, request: InternalRaftRequest) -> None:
-        """Refuse what may not happen while an alarm stands."""
+        """Reject a request that an active alarm blocks."""
         if alarms.concern(request):
             kinds = frozenset(one.alarm for one in self.alarms)
             require(WRITE, AlarmFacts(kinds, alarms.cost(request)))
 
     def _header(self) -> ResponseHeader:
-        """The store knows the revision; the member adds its ids and its term."""
+        """Build a header with the revision. The member adds its IDs and term."""
         return ResponseHeader(revision=self.revision)
 
     # -- what watches over it -----------------------------------------------------------------
@@ -255,13 +255,13 @@ class Mvcc:
         return f"Mvcc({len(self.keys)} records, revision={self.revision})"
 
     def digest(self) -> str:
-        """Name this content: equal for equal content, on every machine."""
+        """Hash the contents. Equal contents produce the same digest on every machine."""
         leases = [(one.ID, one.TTL) for one in self.leases.all()]
         told = f"{self.keys.digest()} {leases} {self.alarms} {self.accounts.content()}"
         return blake2b(told.encode(), digest_size=16).hexdigest()
 
     def fork(self) -> Mvcc:
-        """Copy it, at a small price for any number of keys: both share what does not change."""
+        """Return a copy-on-write fork, which is cheap even with many keys."""
         copy = Mvcc.__new__(Mvcc)
         copy.keys = self.keys.fork()
         copy.leases = self.leases.fork()

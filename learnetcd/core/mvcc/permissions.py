@@ -1,4 +1,4 @@
-"""Permissions: which keys the roles of a user open.
+"""Permissions: which keys a user's roles grant access to.
 
     role clerk     read   /jobs/ to /jobs0        role porter    write  /jobs/7
                    write  /jobs/a to /jobs/c
@@ -7,8 +7,8 @@
     write /jobs/a to /jobs/b      allowed: all of it lies in a range that clerk may write
     write /jobs/7 to /jobs/b      denied: /jobs/8 is in no such range
 
-A request about a range needs a permission for each key that could be in it, whether there is one or
-not. Several permissions may share the work: ranges that overlap or touch count as one.
+A range request needs permission for every possible key in the range, whether or not that key
+exists. Permissions can be combined: overlapping or adjacent ranges are merged.
 
 Source: etcd 3.4 auth/range_perm_cache.go.
 """
@@ -24,27 +24,27 @@ KINDS = {
     PermissionType.READ: (PermissionType.READ, PermissionType.READWRITE),
     PermissionType.WRITE: (PermissionType.WRITE, PermissionType.READWRITE),
 }
-"""The permissions that open a key for reading, and for writing."""
+"""The permission types that grant read access, and those that grant write access."""
 
 
 def allow(roles: Iterable[Role], kind: PermissionType, wanted: KeyRange) -> bool:
-    """Whether roles together let a user read, or write, all keys of a range."""
+    """Whether these roles together grant read or write access to an entire range."""
     opened = (
         key_range(one.key, one.range_end)
         for role in roles
         for one in role.keyPermission
-        # To etcd the empty key comes after all others, so its range has no keys.
+        # etcd sorts the empty key after all others, so a range starting there is empty.
         if one.permType in KINDS[kind] and one.key
     )
     return cover(opened, wanted)
 
 
 def cover(ranges: Iterable[KeyRange], wanted: KeyRange) -> bool:
-    """Whether ranges together hold all keys of another one."""
+    """Whether the union of `ranges` covers `wanted`."""
     low, high = wanted
     for one in sorted(ranges, key=lambda one: one.low):
         if one.low > low:
-            return False  # nothing that follows holds `low`
+            return False  # no later range can contain `low`
         if low in one:
             if one.high is None:
                 return True
@@ -55,7 +55,7 @@ def cover(ranges: Iterable[KeyRange], wanted: KeyRange) -> bool:
 
 
 def granted(permissions: tuple[Permission, ...], new: Permission) -> tuple[Permission, ...]:
-    """The permissions of a role with a new one among them, by their keys."""
+    """Add or replace a permission, keeping the permissions sorted by key."""
     # etcd 3.4 auth/store.go, RoleGrantPermission: it only looks at the first one with this key.
     at = next((at for at, one in enumerate(permissions) if one.key >= new.key), None)
     if at is not None:

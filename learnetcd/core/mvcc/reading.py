@@ -1,15 +1,14 @@
-"""Reading: the answer to a range request.
+"""Reading: serving a range request.
 
-The request names keys, and may ask for an older revision, for an order, for a filter and for a
-limit. They work in this order:
+Besides a key range, a request may specify a past revision, filters, a sort order and a limit. They
+are applied in this order:
 
     all keys of the range, as they were at the revision       `count`
     those whose create and mod revision lie within bounds
     sorted
     the first `limit` of them                                 `more`: there were others
 
-Differs: where keys are equal by what they are sorted by, they stay in the order of their names. In
-etcd their order is random.
+Differs: keys that tie on the sort target stay in key order. In etcd their order is arbitrary.
 
 Source: etcd 3.4 etcdserver/apply.go, Range.
 """
@@ -34,7 +33,7 @@ SORTED_BY = {
 
 
 def read_range(key_space: KeySpace, request: RangeRequest) -> RangeResponse:
-    """Answer a request; `RefusedByRule` if its revision can't be read."""
+    """Serve a range request, raising `RefusedByRule` if its revision is unavailable."""
     revision = request.revision if request.revision > 0 else None
     if revision is not None:
         check_revision(key_space, revision)
@@ -54,13 +53,13 @@ def read_range(key_space: KeySpace, request: RangeRequest) -> RangeResponse:
 
 
 def check_revision(key_space: KeySpace, revision: int) -> None:
-    """Refuse a revision that is not there yet, or not any more."""
+    """Reject a revision that is in the future or has been compacted."""
     facts = RevisionFacts(revision, key_space.current_revision, key_space.compact_revision)
     require(READ_AT, facts)
 
 
 def passes(request: RangeRequest, kv: KeyValue) -> bool:
-    """Whether a key lies within the bounds of the request. 0 is no bound."""
+    """Whether a key passes the request's revision filters. 0 means no bound."""
     return (
         (not request.min_mod_revision or kv.mod_revision >= request.min_mod_revision)
         and (not request.max_mod_revision or kv.mod_revision <= request.max_mod_revision)
@@ -70,13 +69,13 @@ def passes(request: RangeRequest, kv: KeyValue) -> bool:
 
 
 def in_order(kvs: list[KeyValue], request: RangeRequest) -> list[KeyValue]:
-    """Sort keys, which come in the order of their names, as the request wants them."""
+    """Sort keys as requested. They arrive in key order."""
     if request.sort_order == SortOrder.NONE:
         if request.sort_target == SortTarget.KEY:
             return kvs
         if request.limit > 0 and not has_bounds(request):
-            # etcd 3.4 looks only one key further than the limit before it sorts. It means to fetch
-            # all, but forgets this case. So the answer is not the lowest of all.
+            # In this case etcd 3.4 fetches only limit + 1 keys before sorting, although it should
+            # fetch them all. The result may therefore miss the lowest values in the range.
             kvs = kvs[: request.limit + 1]
     descending = request.sort_order == SortOrder.DESCEND
     by = SORTED_BY.get(request.sort_target, SORTED_BY[SortTarget.KEY])  # `checks` refuses others

@@ -1,14 +1,14 @@
-"""Revisions: the numbers of all changes, and with that their order.
+"""Revisions: the logical clock that orders all changes.
 
-The key space counts its transactions. All changes of one share its *main* revision; the *sub*
-revision counts them from 0:
+The key space numbers its transactions. All changes in a transaction share its *main* revision, and
+are distinguished by a *sub* revision that starts at 0:
 
     put a                       (2, 0)      an empty key space has revision 1
     put b                       (3, 0)
     txn: put a, delete b        (4, 0)  (4, 1)
 
-In etcd's file `db`, the revision is the key under which a change is stored, so that the file is
-sorted by time:
+etcd's `db` file stores each change with its revision as the key, so the changes are sorted
+chronologically:
 
     00 00 00 00 00 00 00 04  5f  00 00 00 00 00 00 00 01  74
     main, 8 bytes            _   sub, 8 bytes             t: a tombstone, the key was deleted
@@ -26,19 +26,19 @@ TOMBSTONE = b"t"
 
 
 class Revision(NamedTuple):
-    """When a key was changed. Revisions compare as time does."""
+    """When a key was changed. Revisions sort chronologically."""
 
     main: int
-    """Which transaction it was."""
+    """The transaction's number."""
     sub: int = 0
-    """Which change of the transaction."""
+    """The change's position within the transaction."""
 
     def stored(self) -> bytes:
-        """The 17 bytes that stand for it in the file."""
+        """Encode the revision as a 17-byte database key."""
         return STORED.pack(self.main, b"_", self.sub)
 
 
 def read_revision(data: bytes) -> tuple[Revision, bool]:
-    """Read a key of the file: the revision, and whether the change is a tombstone."""
+    """Decode a database key into a revision and a tombstone flag."""
     main, _, sub = STORED.unpack_from(data)
     return Revision(main, sub), data[STORED.size :] == TOMBSTONE

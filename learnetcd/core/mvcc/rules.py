@@ -1,21 +1,21 @@
-"""The rules of the key space, each a tuple of named clauses, each clause with its error.
+"""Rules for the key space. Each rule is a tuple of named clauses, each with an error.
 
-    rule              asked when
-    READ_AT           a request names the revision at which it reads
-    COMPACT           the past is to be forgotten
-    HASH              a checksum of the keys at a revision is wanted
+    rule              checked when
+    READ_AT           a request reads at a specific revision
+    COMPACT           history is compacted
+    HASH              the keys are hashed at a revision
     ATTACH            a put names a lease
-    KEEP              a put keeps the value or the lease that the key has
-    GRANT             a lease is to be made
-    FIND_LEASE        a lease is to end, or to have another remaining time
-    WRITE             an alarm stands
-    COMPARE           a transaction compares a key, or a range of keys
+    KEEP              a put keeps the key's current value or lease
+    GRANT             a lease is granted
+    FIND_LEASE        a lease is revoked or checkpointed
+    WRITE             an alarm is active
+    COMPARE           a transaction compares a key or a key range
 
-All but the last refuse a request: the error is that of the first clause that does not hold, and
-keeps the facts. A comparison that does not hold is no error, so COMPARE has none.
+Every rule except COMPARE can reject a request, with the error of its first failing clause and the
+facts behind it. A failed comparison is not an error, so COMPARE has none.
 
-Every member must come to the same verdict. So the rules look at nothing but the request and what
-the log has made of the key space.
+Every member must reach the same verdict, so the rules depend only on the request and the replicated
+state.
 
 Source: etcd 3.4 etcdserver/apply.go, mvcc/kvstore.go, lease/lessor.go.
 """
@@ -37,15 +37,15 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.text import id_text, printable
 
 LONGEST_TTL = 9_000_000_000
-"""Seconds: some 285 years (etcd 3.4 lease/lessor.go, MaxLeaseTTL)."""
+"""In seconds, about 285 years (etcd 3.4 lease/lessor.go, MaxLeaseTTL)."""
 
 
 LONGEST_SHOWN = 60
-"""Of a key or a value, in bytes."""
+"""The maximum number of bytes shown of a key or value."""
 
 
 def shown(text: bytes) -> str:
-    """A key or a value as a sentence can hold it."""
+    """Format a key or value for use in a sentence."""
     words = printable(text[:LONGEST_SHOWN].decode("utf-8", "backslashreplace")) or '""'
     return f"{words}..." if len(text) > LONGEST_SHOWN else words
 
@@ -55,7 +55,7 @@ def shown(text: bytes) -> str:
 
 @fast_dataclass(frozen=True, slots=True)
 class RevisionFacts:
-    """What a request that names a revision is compared with."""
+    """A requested revision, and the range of available revisions."""
 
     revision: int
     current: int
@@ -108,7 +108,7 @@ HASH: Rule[RevisionFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class LeaseFacts:
-    """The lease that a request names, and whether it is there."""
+    """The lease that a request names, and whether it exists."""
 
     lease: int
     exists: bool
@@ -136,7 +136,7 @@ FIND_LEASE: Rule[LeaseFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class KeyFacts:
-    """The key of a put with `ignore_value` or `ignore_lease`, and whether it is there."""
+    """The key of a put with `ignore_value` or `ignore_lease`, and whether it exists."""
 
     key: bytes
     exists: bool
@@ -161,7 +161,7 @@ KEEP: Rule[KeyFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class GrantFacts:
-    """The lease that a request wants, and whether its id is taken."""
+    """A requested lease, and whether its ID is already in use."""
 
     lease: int
     ttl: int
@@ -199,11 +199,11 @@ GRANT: Rule[GrantFacts] = Rule(
 
 @fast_dataclass(frozen=True, slots=True)
 class AlarmFacts:
-    """The alarms that stand, and the space that a request would take."""
+    """The active alarms, and the space that a request would use."""
 
     alarms: frozenset[AlarmType | int]
     cost: int
-    """In bytes. Deletes, compactions and the end of a lease cost nothing."""
+    """In bytes. Deletes, compactions and lease revocations cost nothing."""
 
 
 WRITE: Rule[AlarmFacts] = Rule(
@@ -241,40 +241,40 @@ TARGETS = {
     CompareTarget.VALUE: ("value", "value"),
     CompareTarget.LEASE: ("lease", "lease"),
 }
-"""What of a key is compared: in words, and as the field of `KeyValue` and of `Compare`."""
+"""For each comparison target: its description, and its field in `KeyValue` and `Compare`."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class CompareFacts:
-    """A condition of a transaction, and the keys that it is about."""
+    """A transaction's comparison, and the keys that it applies to."""
 
     compare: Compare
     kvs: tuple[KeyValue, ...]
-    """As they were before the transaction. Empty if there was none."""
+    """The matching keys as they were before the transaction; empty if there were none."""
 
 
 def _comparison_holds(facts: CompareFacts) -> bool:
     compare = facts.compare
     if not facts.kvs:
-        # A missing key counts as 0. But there is no value that could stand for a missing one, since
-        # the empty value is a value: so its comparison never holds, not even NOT_EQUAL.
+        # A missing key's numeric fields count as 0. Its value has no such default, since the empty
+        # string is a valid value, so a value comparison always fails, even with NOT_EQUAL.
         return compare.target != CompareTarget.VALUE and _holds_for(compare, KeyValue())
     return all(_holds_for(compare, kv) for kv in facts.kvs)
 
 
 def _holds_for(compare: Compare, kv: KeyValue) -> bool:
     found, wanted = _compared(compare, kv)
-    # etcd 3.4: a relation that it doesn't know holds.
+    # etcd 3.4 treats an unknown operator as true.
     return compare.result not in RELATIONS or RELATIONS[compare.result][1](found, wanted)
 
 
 def _compared(compare: Compare, kv: KeyValue) -> tuple[Any, Any]:
-    """What the key has, and what the request says: two numbers, or two values."""
+    """Return the key's actual value for the target, and the value in the request."""
     if compare.target not in TARGETS:
-        return 0, 0  # etcd 3.4: what it doesn't know counts as equal
+        return 0, 0  # etcd 3.4 treats an unknown target as equal
     name = TARGETS[compare.target][1]
     found = getattr(kv, name)
-    # What isn't given, or stands in the field of another target, counts as 0 or as empty.
+    # An operand that is missing, or set in another target's field, counts as 0 or empty.
     return found, getattr(compare, name) or type(found)()
 
 
@@ -318,7 +318,7 @@ ERRORS: dict[str, errors.Status] = {
     "members agree": errors.CORRUPT,
     "there is space": errors.NO_SPACE,
 }
-"""What a client reads when a clause does not hold."""
+"""The error returned to the client when each clause fails."""
 
 require = partial(require_by, ERRORS)
 """`require(rule, facts)` raises the error of the first clause that does not hold."""

@@ -1,22 +1,23 @@
-"""A sorted map: a dictionary in the order of its keys, which can be forked at almost no cost.
+"""A sorted map: a dictionary ordered by key that can be forked very cheaply.
 
-Time travel keeps the key space as it was at many moments, and a snapshot keeps it while writes go
-on. So the map lies in *rows* of at most 256 keys, and a fork shares them all:
+Time travel keeps many past versions of the key space, and a snapshot must stay fixed while writes
+continue. The map is therefore divided into *rows* of at most 256 keys, which forks share:
 
     map     [a ... f]  [g ... m]  [n ... z]
     fork       |          |          |          the same three rows
     map["h"] = 1       [g ... m]'               one of the two copies this row, and writes there
 
-A row belongs to the map that made it. A map writes into its own rows, and copies a row of another
-map first. A fork takes from both all that they owned: neither may write into what the other sees.
+Rows are copied on write. Each row is owned by the map that created it, and a map must copy any row
+that it does not own before modifying it. After a fork, neither map owns the existing rows, so
+neither can change what the other sees.
 
-A key is found by two bisections: of the first keys of the rows, and within the row. Because a row
-that nobody wrote to is the same object, two forks can also say quickly in what they differ: that is
-how the changes since the last write to a file are found.
+A lookup takes two binary searches: one over the rows' first keys and one within the row. Because
+unmodified rows are the same objects, two forks can also be compared quickly, which is how the
+changes since the last database write are found.
 
-Source: the list of lists is the idea of Grant Jenks' `sortedcontainers`, which can't be forked.
+Source: the list-of-lists design comes from Grant Jenks' `sortedcontainers`, which cannot be forked.
 
-Left out: joining short rows. A row goes away when it is empty.
+Left out: merging short rows. A row is removed only when it is empty.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from typing import Any, Generic, Protocol, TypeVar
 
 
 class Sortable(Protocol):
-    """What can be a key: bytes, numbers, tuples of them."""
+    """A valid key type: bytes, numbers, or tuples of them."""
 
     def __lt__(self, other: Any, /) -> bool: ...  # noqa: ANN401 (each only with its own kind)
 
@@ -39,19 +40,19 @@ LONGEST_ROW = 256
 
 
 class Row(Generic[Key, Value]):
-    """Some keys in a row, and their values."""
+    """A run of consecutive keys and their values."""
 
     __slots__ = ("keys", "owner", "values")
 
     def __init__(self, keys: list[Key], values: list[Value], owner: object) -> None:
-        """`owner` is the token of the one map that may write here."""
+        """`owner` is the token of the only map that may modify this row."""
         self.keys = keys
         self.values = values
         self.owner = owner
 
 
 class SortedMap(Generic[Key, Value]):
-    """A dictionary in the order of its keys.
+    """A dictionary ordered by key.
 
     Invariants: the keys ascend within a row and from row to row; no row is empty, unless the map
     is; `_starts` holds the first key of each row but the first, or a smaller one after deletions.
@@ -60,7 +61,7 @@ class SortedMap(Generic[Key, Value]):
     __slots__ = ("_count", "_owner", "_rows", "_starts")
 
     def __init__(self) -> None:
-        """Begin empty."""
+        """Create an empty map."""
         self._owner = object()
         self._rows: list[Row[Key, Value]] = [Row([], [], self._owner)]
         self._starts: list[Key] = []
@@ -84,7 +85,7 @@ class SortedMap(Generic[Key, Value]):
         return row.values[at] if at < len(keys) and keys[at] == key else None
 
     def items(self, low: Key, high: Key | None = None) -> Iterator[tuple[Key, Value]]:
-        """All keys from `low` on and below `high`, with their values; None for no end."""
+        """Yield the items with `low` <= key < `high`. None means no upper bound."""
         place = bisect_right(self._starts, low)
         at = bisect_left(self._rows[place].keys, low)
         for number in range(place, len(self._rows)):
@@ -106,7 +107,7 @@ class SortedMap(Generic[Key, Value]):
         return found
 
     def count(self, low: Key, high: Key | None = None) -> int:
-        """How many keys `items(low, high)` gives, found without visiting them."""
+        """Count the items that `items(low, high)` would yield, without visiting them."""
         first = bisect_right(self._starts, low)
         last = len(self._rows) - 1 if high is None else bisect_right(self._starts, high)
         if last < first:
@@ -130,7 +131,7 @@ class SortedMap(Generic[Key, Value]):
         row.values.insert(at, value)
         self._count += 1
         if len(keys) > LONGEST_ROW:
-            # A key at the end begins the next row: so keys that only grow fill their rows.
+            # An appended key starts a new row, so that ascending keys fill rows completely.
             self._split(place, at if at == LONGEST_ROW else LONGEST_ROW // 2)
 
     def __delitem__(self, key: Key) -> None:
@@ -144,7 +145,7 @@ class SortedMap(Generic[Key, Value]):
             del self._rows[place], self._starts[max(0, place - 1)]
 
     def _own_row(self, place: int) -> Row[Key, Value]:
-        """A row that this map may write to."""
+        """Return a row for writing, copying it first if this map does not own it."""
         row = self._rows[place]
         if row.owner is not self._owner:
             row = self._rows[place] = Row(row.keys.copy(), row.values.copy(), self._owner)
@@ -159,7 +160,7 @@ class SortedMap(Generic[Key, Value]):
     # -- forks --------------------------------------------------------------------------------
 
     def fork(self) -> SortedMap[Key, Value]:
-        """Copy it, sharing all rows."""
+        """Return a copy that shares all rows."""
         copy: SortedMap[Key, Value] = SortedMap.__new__(SortedMap)
         copy._rows = self._rows.copy()
         copy._starts = self._starts.copy()
@@ -169,9 +170,9 @@ class SortedMap(Generic[Key, Value]):
         return copy
 
     def changes_since(self, fork: SortedMap[Key, Value]) -> Iterator[tuple[Key, Value | None]]:
-        """What must be written to the fork to make it equal: a value, or None for a key to delete.
+        """Yield the changes since `fork`: a key with its new value, or with None if deleted.
 
-        It looks only into rows that differ. `fork` must have been left as it was made.
+        Only rows that differ are examined. `fork` must not have been modified since it was made.
         """
         then, now = ({id(row) for row in one._rows} for one in (fork, self))
         before: dict[Key, Value] = {}

@@ -1,23 +1,23 @@
-"""Transactions: which branch is taken, and whether it can be carried out.
+"""Transactions: choosing a branch, validating it and executing it.
 
     if    version of lock = 0                 compare
     then  put lock=me, lease 7                success
     else  get lock                            failure
 
-All comparisons are made first, those of nested transactions too, and against the key space as it
-was. So no comparison sees what the transaction itself writes. Its operations then run in order, and
-do see what those before them wrote.
+All comparisons, including those of nested transactions, are evaluated first, so none of them sees
+the transaction's own writes. The operations then run in order, and each does see the writes of
+those before it.
 
-What could fail is checked before anything is written, because a transaction happens as a whole or
-not at all. There is one trap. On members where no client waits for the answer, etcd takes the reads
-out of a transaction that writes, and with them their errors:
+A transaction is atomic, so anything that could fail is checked before the first write. There is one
+pitfall. On members where no client is waiting for the response, etcd removes the reads from a
+transaction that writes, and with them any errors they would cause:
 
     txn: put x, read y at revision 1,000,000     fails at the member that a client asked
                                                  and writes x at all the others
 
-Differs: here a read with a bad revision never stops the writes, as at the majority of members. Its
-error is only the answer. So that this happens rarely, a member checks the reads before it proposes
-the transaction (`Mvcc.check_txn`).
+Differs: here a read at an unavailable revision never prevents the writes, which matches the
+majority of etcd members. The error affects only the response. To make this rare, a member checks
+the reads before it proposes the transaction (`Mvcc.check_txn`).
 
 Source: etcd 3.4 etcdserver/apply.go, Txn, compareToPath, checkRequests, removeNeedlessRangeReqs.
 """
@@ -50,7 +50,7 @@ class Branch:
     """The branch that a transaction takes, and why."""
 
     comparisons: tuple[Verdict[CompareFacts], ...]
-    """What became of each comparison, in their order."""
+    """The verdict of each comparison, in order."""
     succeeded: bool
     """Whether all of them hold."""
     operations: tuple[RequestOp, ...]
@@ -65,7 +65,7 @@ class Branch:
 
 
 def choose(keys: KeySpace, request: TxnRequest) -> Branch:
-    """Compare, and choose a branch; also for each nested transaction in it."""
+    """Evaluate the comparisons and choose a branch, recursing into nested transactions."""
     comparisons = tuple(COMPARE.verdict(facts(keys, one)) for one in request.compare)
     succeeded = all(one.allowed for one in comparisons)
     operations = request.success if succeeded else request.failure
@@ -75,13 +75,13 @@ def choose(keys: KeySpace, request: TxnRequest) -> Branch:
 
 
 def facts(keys: KeySpace, compare: Compare) -> CompareFacts:
-    """The keys that a comparison is about, as they are now."""
+    """Collect the current state of the keys that a comparison applies to."""
     kvs = keys.in_range(key_range(compare.key, compare.range_end))
     return CompareFacts(compare, tuple(kvs))
 
 
 def only_reads(request: TxnRequest) -> bool:
-    """Whether a transaction needs no log entry: both its branches hold nothing but reads."""
+    """Whether both branches contain only reads, so that no log entry is needed."""
     # etcd 3.4 etcdserver/v3_server.go, isTxnReadonly: a nested transaction counts as a write.
     return all(one.request_range is not None for one in (*request.success, *request.failure))
 
@@ -90,7 +90,7 @@ def only_reads(request: TxnRequest) -> bool:
 
 
 def check_puts(keys: KeySpace, leases: Leases, branch: Branch) -> None:
-    """Refuse a transaction one of whose puts can't be done."""
+    """Reject a transaction if any of its puts is invalid."""
     for operation, inner in branch.steps():
         if operation.request_put is not None:
             check_key(keys, operation.request_put)
@@ -100,10 +100,10 @@ def check_puts(keys: KeySpace, leases: Leases, branch: Branch) -> None:
 
 
 def check_reads(keys: KeySpace, branch: Branch) -> None:
-    """Refuse a transaction one of whose reads can't be done, nested ones included."""
+    """Reject a transaction if any read, even a nested one, needs an unavailable revision."""
     for operation, inner in branch.steps():
         if operation.request_range is not None and operation.request_range.revision:
-            # Not even the revision that the transaction is about to make: it is not there yet.
+            # Even the revision that this transaction will create counts as a future one.
             check_revision(keys, operation.request_range.revision)
         elif inner is not None:
             check_reads(keys, inner)
@@ -113,7 +113,7 @@ def check_reads(keys: KeySpace, branch: Branch) -> None:
 
 
 def carry_out(keys: KeySpace, leases: Leases, branch: Branch, *, writes: bool) -> TxnResponse:
-    """Do what the branch says, as one revision; `RefusedByRule` if it is refused."""
+    """Execute a branch as one revision, raising `RefusedByRule` if it is rejected."""
     check_puts(keys, leases, branch)
     for inner in branch.nested:
         check_reads(keys, inner)
@@ -123,7 +123,7 @@ def carry_out(keys: KeySpace, leases: Leases, branch: Branch, *, writes: bool) -
     except RefusedByRule as error:
         if not writes:
             raise
-        refused = error  # only the answer: the writes are done, as on all other members
+        refused = error  # the writes still happen, as on all other members
     responses = run(keys, leases, branch, reads=refused is None)
     keys.finish()
     if refused is not None:
@@ -134,7 +134,7 @@ def carry_out(keys: KeySpace, leases: Leases, branch: Branch, *, writes: bool) -
 def run(
     keys: KeySpace, leases: Leases, branch: Branch, *, reads: bool = True
 ) -> tuple[ResponseOp, ...]:
-    """Do the operations of a branch in order, with or without its reads."""
+    """Execute a branch's operations in order, optionally skipping its reads."""
     responses = []
     for operation, inner in branch.steps():
         if operation.request_put is not None:
@@ -146,7 +146,7 @@ def run(
             found = read_range(keys, operation.request_range) if reads else None
             response = ResponseOp(response_range=found)
         elif inner is not None:
-            # The header of a nested answer is empty, and there.
+            # A nested response has a header, but it is empty.
             answer = TxnResponse(ResponseHeader(), inner.succeeded, run(keys, leases, inner))
             response = ResponseOp(response_txn=answer)
         else:

@@ -1,27 +1,28 @@
-"""The watch hub: the watchers of one member, and what they are told.
+"""The watch hub: one member's watchers, and the events that they receive.
 
-A watcher names a range of keys, and the revision from which on it wants their events. It gets each
-event once, in order, and all events of one revision together.
+A watcher specifies a key range and a start revision. It receives each event exactly once and in
+order, and all events of a revision arrive together.
 
     hub.watch(7, WatchCreateRequest(b"a", start_revision=3), store.keys)
     hub.catch_up(store.keys)        [Notice(7, events of revisions 3 ... 9)]
     store.apply(...)                put a: revision 10
     hub.notify(store.keys)          [Notice(7, the event of revision 10)]
 
-So a watcher is either *behind* the store, and reads the past, or it is up to date and hears of each
-change as it happens. If the past that it wants is forgotten, it is told so and is gone.
+A watcher is either *behind* the store and replaying history, or up to date and notified of each
+change as it happens. If the history it needs has been compacted, it is notified and canceled.
 
 **Bounded work.** A hub has a budget, in the units of `work`, that its member refills for each step.
 When the budget is spent, reading stops, even in the middle of a revision, and `catch_up` continues
 in a later step. The events of such a revision are held back until it is complete.
 
-The store is the same on every member, but each member has its own watchers. So the hub is no part
-of the store.
+The store is the same on every member, but each member has its own watchers, so the hub is separate
+from the store.
 
 Source: etcd 3.4 mvcc/watchable_store.go, mvcc/watcher.go.
 
-Left out: the ids within a stream, answers that are cut because they are large, and slow clients.
-These are the server's: it sends the notices. A watcher whose client can't follow may `fall_behind`.
+Left out: per-stream watch IDs, fragmenting large responses, and slow clients. The server handles
+these when it sends the notices, and may call `fall_behind` for a watcher whose client cannot keep
+up.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ from learnetcd.core.wire.rpcpb.watch import FilterType, WatchCreateRequest
 from learnetcd.fast_dataclass import fast_dataclass
 
 MOST_REVISIONS = 1000
-"""How far a watcher gets at a time when it catches up."""
+"""The maximum number of revisions read in one catch-up batch."""
 NO_LIMIT = 1 << 62
 
 __all__ = ["MOST_REVISIONS", "Notice", "Watcher", "WatcherHub", "before", "event_of"]
@@ -49,20 +50,20 @@ __all__ = ["MOST_REVISIONS", "Notice", "Watcher", "WatcherHub", "before", "event
 
 @fast_dataclass(frozen=True, slots=True)
 class Notice:
-    """What a watcher is to be told."""
+    """A notification for one watcher."""
 
     watcher_id: int
     events: tuple[Event, ...]
-    """Without any, it only says how far the store is."""
+    """Empty for a progress or cancellation notice."""
     revision: int
-    """That of the store, for the header. A client that resumes goes on after its last event."""
+    """The store's revision, for the header. A client should resume after its last event."""
     compact_revision: int = 0
-    """Above 0: what the watcher wants is forgotten up to here, and the watcher is gone."""
+    """If positive, history is compacted up to here and the watcher has been canceled."""
 
 
 @fast_dataclass(slots=True)
 class Cursor:
-    """How far a watcher that is behind has read."""
+    """The read position of a watcher that is behind."""
 
     position: Revision
     """The next record to read."""
@@ -90,7 +91,7 @@ class WatcherHub:
     NOT_STATE = ("budget",)
 
     def __init__(self, revision: int = 0) -> None:
-        """Begin without watchers, for a store with this revision."""
+        """Create an empty hub for a store at this revision."""
         self.budget = NO_LIMIT
         """The units of work that are left in this step."""
         self._watchers: dict[int, Watcher] = {}
@@ -98,7 +99,7 @@ class WatcherHub:
         self._next: dict[int, int] = {}
         """The first revision whose events a watcher still wants."""
         self._behind: dict[int, Cursor] = {}
-        """The watchers that read the past, each from its own position."""
+        """The watchers that are replaying history, each from its own position."""
         self._position = Revision(revision + 1)
         """The next record to read for all other watchers."""
         self._is_lagging = False
@@ -119,7 +120,7 @@ class WatcherHub:
 
     @property
     def unsynced_count(self) -> int:
-        """How many watchers read the past."""
+        """The number of watchers that are replaying history."""
         return len(self._behind)
 
     def is_behind(self, watcher_id: int) -> bool:
@@ -127,14 +128,14 @@ class WatcherHub:
         return self._is_lagging or watcher_id in self._behind
 
     def oldest_wanted(self) -> int | None:
-        """The oldest revision that a watcher is reading; None if no watcher reads the past."""
+        """The oldest revision still being read, or None if no watcher is reading history."""
         begun = [one.position.main for one in self._behind.values() if one.has_begun]
         if self._is_lagging:
             begun.append(self._position.main)
         return min(begun, default=None)
 
     def progress_of_all(self) -> Iterator[tuple[Watcher, int]]:
-        """Each watcher, and up to which revision it has had all events."""
+        """Yield each watcher with the revision up to which it has received all events."""
         for watcher_id, watcher in self._watchers.items():
             yield watcher, max(self._next[watcher_id], self._position_of(watcher_id).main) - 1
 
@@ -145,7 +146,7 @@ class WatcherHub:
     # -- coming and going ---------------------------------------------------------------------
 
     def watch(self, watcher_id: int, request: WatchCreateRequest, keys: KeySpace) -> None:
-        """Add a watcher; `Refused` if there can't be a key in its range."""
+        """Add a watcher, raising `Refused` if its key range is empty."""
         assert watcher_id not in self._watchers, f"watcher {watcher_id} waits already"
         watched = key_range(request.key or b"\0", request.range_end)
         if watched.high is not None and watched.high <= watched.low:
@@ -160,7 +161,7 @@ class WatcherHub:
             self.fall_behind(watcher_id, self._next[watcher_id])
 
     def cancel(self, watcher_id: int) -> None:
-        """Forget a watcher, if it is there."""
+        """Remove a watcher, if it exists."""
         watcher = self._watchers.pop(watcher_id, None)
         if watcher is None:
             return
@@ -170,7 +171,7 @@ class WatcherHub:
         self._group.remove(watcher)
 
     def fall_behind(self, watcher_id: int, next_revision: int) -> None:
-        """Let a watcher read the past from a revision on, because its client missed the events."""
+        """Make a watcher replay history from a revision, because its client missed events."""
         self._next[watcher_id] = next_revision
         self._behind[watcher_id] = Cursor(Revision(next_revision))
         self._held.pop(watcher_id, None)
@@ -178,13 +179,13 @@ class WatcherHub:
     # -- telling ------------------------------------------------------------------------------
 
     def notify(self, keys: KeySpace) -> list[Notice]:
-        """Tell what has just happened. Call it after each entry that was applied."""
+        """Return notices for the latest changes. Call this after applying each entry."""
         first = self._position.main
         if first > keys.revision:
             return []
         has_gap = not keys.has_changes_from(first) if self._is_lagging else first < keys.revision
         if has_gap:
-            # A snapshot took the place of the store: the watchers go on from where they were.
+            # A snapshot replaced the store, so the watchers must catch up from where they were.
             for watcher_id in self._watchers.keys() - self._behind.keys():
                 self.fall_behind(watcher_id, max(first, self._next[watcher_id]))
         if len(self._watchers) == len(self._behind):
@@ -195,7 +196,7 @@ class WatcherHub:
         return self._deliver(keys)
 
     def catch_up(self, keys: KeySpace) -> list[Notice]:
-        """Tell those behind what they missed, a part at a time; also that it is forgotten."""
+        """Return the next batch of missed events, canceling watchers that need compacted ones."""
         if self._is_lagging:
             return self.notify(keys)
         notices = self._cancel_compacted(keys)
@@ -212,7 +213,7 @@ class WatcherHub:
         return notices + self._deliver(keys)
 
     def _cancel_compacted(self, keys: KeySpace) -> list[Notice]:
-        """End the watchers whose events are compacted."""
+        """Cancel the watchers whose next events have been compacted."""
         notices = []
         for watcher_id, cursor in sorted(self._behind.items()):
             # A watcher that has begun may finish, as long as the sweep waits for it.
@@ -225,7 +226,7 @@ class WatcherHub:
         return notices
 
     def progress(self, watcher_id: int, keys: KeySpace) -> Notice | None:
-        """How far the store is, for a watcher that has had all events up to there."""
+        """Return a progress notice, unless the watcher may be missing events."""
         return None if self.is_behind(watcher_id) else Notice(watcher_id, (), keys.revision)
 
     def _read(self, keys: KeySpace, start: Revision, last: int, *, behind: bool) -> Revision:
@@ -252,7 +253,7 @@ class WatcherHub:
         return end
 
     def _deliver(self, keys: KeySpace) -> list[Notice]:
-        """Make notices of the collected events, as far as their revisions are complete."""
+        """Build notices from the collected events, holding back incomplete revisions."""
         notices = []
         for watcher_id, events in list(self._held.items()):
             end = bisect_left(events, self._position_of(watcher_id).main, key=revision_of)
@@ -290,7 +291,7 @@ class WatcherHub:
 
 
 def event_of(record: Record, keys: KeySpace | None = None) -> Event:
-    """What a watcher is told of a change; with `keys`, also what was there before."""
+    """Build the event for a record. If `keys` is given, include the previous value."""
     return Event(type_of(record), record.kv, None if keys is None else before(record, keys))
 
 
@@ -306,7 +307,7 @@ def revision_of(event: Event) -> int:
 
 
 def before(record: Record, keys: KeySpace) -> KeyValue | None:
-    """The pair before a change; None if the key was created by it, or if that is forgotten."""
+    """Return the key-value pair before a change; None if it did not exist or is compacted."""
     # etcd 3.4 etcdserver/api/v3rpc/watch.go: as it was at the revision before.
     revision = record.revision.main - 1
     if record.kv.create_revision > revision or revision < keys.compact_revision:

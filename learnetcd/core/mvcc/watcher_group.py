@@ -4,8 +4,8 @@
     group.watching(b"/jobs/1")      [watcher 7]
     group.watching(b"/users/1")     []
 
-A watcher of a single key is found in a dictionary, and a watcher of a range in an interval tree. So
-a write never looks at the watchers of other keys.
+Single-key watchers are kept in a dictionary and range watchers in an interval tree, so a write
+never has to examine the watchers of other keys.
 
 Source: etcd 3.4 mvcc/watcher_group.go.
 """
@@ -28,7 +28,7 @@ class Watcher:
     keys: KeyRange
     unwanted: frozenset[EventType]
     prev_kv: bool
-    """Whether each event is to say what was there before."""
+    """Whether events should include the previous key-value pair."""
 
 
 class WatcherGroup:
@@ -37,7 +37,7 @@ class WatcherGroup:
     __slots__ = ("_added", "_by_key", "_by_number", "_intervals", "_tree")
 
     def __init__(self) -> None:
-        """Begin without watchers."""
+        """Create an empty group."""
         self._by_key: dict[bytes, dict[int, Watcher]] = {}
         self._tree: Tree | None = None
         self._added = 0
@@ -69,7 +69,7 @@ class WatcherGroup:
             del self._by_key[watcher.keys.low]
 
     def watching(self, key: bytes) -> list[Watcher]:
-        """The watchers of exactly this key, then those of ranges; in each part the oldest first."""
+        """Return this key's single-key watchers, then its range watchers, each oldest first."""
         numbers = sorted(interval_tree.containing(self._tree, key))
         return [*self._by_key.get(key, {}).values(), *[self._by_number[one] for one in numbers]]
 

@@ -1,11 +1,11 @@
-"""Writing: what one put, or one delete, does to keys and leases.
+"""Writing: the effect of a single put or delete on keys and leases.
 
     put a lease=7        a is attached to lease 7, and to no other
     put a                a is attached to none: the last put decides
     delete a             a is gone, and from its lease as well
 
-A request that can't be carried out is refused before it writes anything. These functions only make
-changes; `KeySpace.finish` ends the transaction and gives all of them their revision.
+An invalid request is rejected before it writes anything. These functions only record changes;
+`KeySpace.finish` ends the transaction and advances the revision.
 
 Source: etcd 3.4 etcdserver/apply.go (Put, DeleteRange), mvcc/kvstore_txn.go (put, delete).
 """
@@ -26,13 +26,13 @@ from learnetcd.core.wire.rpcpb.values import KeyValue, ResponseHeader
 
 
 def check_lease(leases: Leases, request: PutRequest) -> None:
-    """Refuse a put with a lease that is not there."""
+    """Reject a put whose lease does not exist."""
     if request.lease:
         require(ATTACH, LeaseFacts(request.lease, request.lease in leases))
 
 
 def check_key(keys: KeySpace, request: PutRequest) -> None:
-    """Refuse a put that keeps something of a key that is not there."""
+    """Reject a put with `ignore_value` or `ignore_lease` if the key does not exist."""
     if request.ignore_value or request.ignore_lease:
         require(KEEP, KeyFacts(request.key, keys.get(request.key) is not None))
 
@@ -41,8 +41,9 @@ def put(keys: KeySpace, leases: Leases, request: PutRequest) -> PutResponse:
     """Write a key. Both checks must have passed."""
     value, lease = request.value, request.lease
     if request.ignore_value or request.ignore_lease:
-        # Differs: a transaction may delete all keys from `a` on and then keep the value of `b`: no
-        # check notices that, here or in etcd. Here the value is empty; etcd ends all its members.
+        # Differs: a transaction can delete all keys from `a` onward and then put `b` with
+        # `ignore_value`, which neither our checks nor etcd's detect. We write an empty value; in
+        # etcd, all members crash.
         there = keys.get(request.key) or KeyValue()
         value = there.value if request.ignore_value else value
         lease = there.lease if request.ignore_lease else lease
@@ -58,7 +59,7 @@ def put(keys: KeySpace, leases: Leases, request: PutRequest) -> PutResponse:
 def delete_range(
     keys: KeySpace, leases: Leases, request: DeleteRangeRequest
 ) -> DeleteRangeResponse:
-    """Delete all keys of a range, in the order of their names."""
+    """Delete all keys in a range, in key order."""
     there = keys.in_range(key_range(request.key, request.range_end))
     for kv in there:
         delete(keys, leases, kv)
@@ -67,7 +68,7 @@ def delete_range(
 
 
 def delete(keys: KeySpace, leases: Leases, kv: KeyValue) -> None:
-    """Delete one key, which is there."""
+    """Delete one existing key."""
     keys.delete(kv.key)
     if kv.lease:
         leases.detach(kv.lease, kv.key)
