@@ -1,4 +1,4 @@
-"""etcd's v3 interface for clients, as values: gRPC and its gateway in JSON, without a socket.
+"""etcd's v3 client API as values: gRPC and its JSON gateway, without sockets.
 
     POST /etcdserverpb.Cluster/MemberList       over HTTP/2: gRPC
     00 00 00 00 00                              a message of no bytes: MemberListRequest()
@@ -6,12 +6,11 @@
     POST /v3/cluster/member/list                over HTTP/1.1: the gateway
     {}                                          the same message
 
-The messages themselves are in `learnetcd/core/wire/rpcpb/`, and so are the errors.
+The messages and errors are defined in `learnetcd/core/wire/rpcpb/`.
 
-Pages, in reading order: `services` (the table of all calls), `frames`, `headers` (a call of gRPC);
-`message_json`, `gateway` (the same in JSON), `pieces` (of a large response, in both encodings),
-`refusals` (its errors, as a client reads them);
-`state` (what a member says of itself and of its cluster); `membership` (changes of that);
-`fragments` (of a large response to a watcher); `request_lines` (a request for curl and etcdctl);
-`lock_queue` (the keys of locks and elections).
+Modules, in reading order: `services` (the table of RPCs), `frames`, `headers` (gRPC's wire format);
+`message_json`, `gateway` (the JSON equivalent), `pieces` (encoding a large response incrementally),
+`refusals` (parsing gateway errors); `state` (member status and the member list); `membership`
+(membership changes); `fragments` (splitting a large watch response); `request_lines` (formatting a
+request for curl and etcdctl); `lock_queue` (the keys behind locks and elections).
 """

@@ -1,9 +1,10 @@
-"""Fragments: a large response to a watcher, cut between its events.
+"""Fragments: splitting a large watch response at event boundaries.
 
     {events: a, b, c}       {fragment, events: a, b}, {events: c}
 
-All events of a revision come in one response, and clients of gRPC may refuse a large one. A client
-that asks for fragments joins them again: the last one does not say `fragment`.
+All events of a revision are sent in one response, which may exceed a gRPC client's size limit. A
+client can request fragments instead and reassemble them. Every fragment except the last has
+`fragment` set.
 
 Source: etcd 3.4 etcdserver/api/v3rpc/watch.go, sendFragments.
 """
@@ -18,7 +19,7 @@ from learnetcd.etcd.v3.frames import LARGEST_MESSAGE
 
 
 def fragments(response: WatchResponse, largest: int = LARGEST_MESSAGE) -> Iterator[WatchResponse]:
-    """Cut a response. An event that is too large alone is sent alone."""
+    """Split a response. An event that exceeds the limit by itself gets its own fragment."""
     events, size = response.events, len(replace(response, events=()).encode())
     begin, filled = 0, size
     for at, event in enumerate(events):

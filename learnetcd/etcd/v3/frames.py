@@ -1,13 +1,13 @@
-"""Frames: how a message lies in the body of a call.
+"""Frames: how gRPC delimits messages in the body of a call.
 
     00  00 00 00 03  0a 01 61
     |   |            the message
     |   its length
     whether it is compressed
 
-A message may come in many pieces, and a piece may hold many messages.
+A message may span several chunks of data, and one chunk may contain several messages.
 
-Source: gRPC over HTTP2, "Length-Prefixed-Message"; grpc-go rpc_util.go for the texts.
+Source: gRPC over HTTP2, "Length-Prefixed-Message"; grpc-go rpc_util.go for the error messages.
 """
 
 from __future__ import annotations
@@ -18,9 +18,9 @@ from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 
 HEAD = Struct(">BI")
 AROUND_REQUEST = 512 * 1024
-"""What etcd allows for that is around a request, on top of `--max-request-bytes`."""
+"""The overhead that etcd allows on top of `--max-request-bytes`."""
 LARGEST_MESSAGE = 1536 * 1024 + AROUND_REQUEST
-"""What etcd takes, unless `--max-request-bytes` says otherwise."""
+"""The largest message that etcd accepts with the default `--max-request-bytes`."""
 
 
 def framed(message: bytes) -> bytes:
@@ -29,29 +29,29 @@ def framed(message: bytes) -> bytes:
 
 
 def too_large(length: int, largest: int = LARGEST_MESSAGE) -> Status:
-    """Why a message is not taken."""
+    """Build the error for an oversized message."""
     told = f"grpc: received message larger than max ({length} vs. {largest})"
     return Status(Code.RESOURCE_EXHAUSTED, told)
 
 
 class FrameReader:
-    """Takes messages out of the body of a call."""
+    """Extracts messages from the body of a call."""
 
     __slots__ = ("_buffer", "_encoding", "_largest")
 
     def __init__(self, encoding: str = "identity", largest: int = LARGEST_MESSAGE) -> None:
-        """`encoding` is the header `grpc-encoding`."""
+        """`encoding` is the value of the `grpc-encoding` header."""
         self._buffer = bytearray()
         self._encoding = encoding
         self._largest = largest
 
     def feed(self, data: bytes) -> None:
-        """Take more bytes."""
+        """Append received bytes to the buffer."""
         self._buffer += data
 
     @property
     def is_empty(self) -> bool:
-        """Whether no byte of a next message is there."""
+        """Whether the buffer is empty."""
         return not self._buffer
 
     @property
@@ -63,7 +63,7 @@ class FrameReader:
         return max(HEAD.size + length - len(self._buffer), 0)
 
     def next(self) -> bytes | None:
-        """Take the next message, if all of it is there; `Refused` if it can't be taken."""
+        """Return the next message, or None if it is incomplete. Raise `Refused` if invalid."""
         if len(self._buffer) < HEAD.size:
             return None
         is_compressed, length = HEAD.unpack_from(self._buffer)

@@ -1,9 +1,9 @@
-"""The gateway: calls of gRPC as HTTP requests with JSON in them.
+"""The gateway: gRPC calls as HTTP requests with JSON bodies.
 
     POST /v3/kv/range  {"key":"Zm9v"}      200  {"header":{...},"kvs":[...],"count":"1"}
     POST /v3/kv/range  {}                  400  {"error":"etcdserver: key is not provided", ...}
 
-Here are its paths and its errors; `message_json` has the messages.
+This module handles paths and errors; `message_json` handles the messages.
 
 Source: grpc-gateway runtime/errors.go; etcd 3.4 embed/serve.go for `/v3beta`.
 """
@@ -33,11 +33,11 @@ HTTP_STATUS = {
     Code.UNAVAILABLE: 503,
     Code.UNAUTHENTICATED: 401,
 }
-"""The others are 500."""
+"""All other codes map to 500."""
 
 
 def method_at(path: str) -> Method | None:
-    """The call that a path stands for."""
+    """Return the RPC for a gateway path, if there is one."""
     for prefix in PREFIXES:
         if path.startswith(prefix):
             return GATEWAY.get(path.removeprefix(prefix))
@@ -45,18 +45,18 @@ def method_at(path: str) -> Method | None:
 
 
 def http_status(status: Status) -> int:
-    """How HTTP says it."""
+    """Map a gRPC status to an HTTP status code."""
     return HTTP_STATUS.get(status.code, 500)
 
 
 def error(status: Status) -> str:
-    """The body for a call that can't be done."""
+    """Build the response body for a failed call."""
     text = string(status.message)
     return fields([("error", text), ("message", text), ("code", str(int(status.code)))])
 
 
 def error_in_stream(status: Status) -> str:
-    """The same for a call with many answers, once it has begun."""
+    """Build the error for a streaming response that has already started."""
     number = http_status(status)
     told = [
         ("grpc_code", str(int(status.code))),

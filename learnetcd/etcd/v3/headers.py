@@ -4,7 +4,7 @@
     < grpc-status: 3                          after the last message, or instead of the first
     < grpc-message: etcdserver: key is not provided
 
-The status of HTTP is always 200: it only says that gRPC answers.
+The HTTP status is always 200; the result of the call is in `grpc-status`.
 
 Left out: binary metadata, with names that end in `-bin`. etcd has none.
 
@@ -22,27 +22,27 @@ Headers = tuple[tuple[str, str], ...]
 
 CONTENT_TYPE = "application/grpc"
 BEGIN: Headers = ((":status", "200"), ("content-type", CONTENT_TYPE))
-"""The headers of each answer."""
+"""The headers of every response."""
 
 UNITS_S = {"H": 3600.0, "M": 60.0, "S": 1.0, "m": 1e-3, "u": 1e-6, "n": 1e-9}
 TIMEOUT = re.compile("([0-9]{1,8}|[+-][0-9]{1,7})[HMSmun]")
 NOT_PLAIN = re.compile(r"[^ -$&-~]")
-"""What a message may not hold as it is: all but printable ASCII, and the percent sign."""
+"""The characters to percent-encode: the percent sign, and all but printable ASCII."""
 
 
 def as_text(headers: Iterable[tuple[bytes, bytes]]) -> dict[str, str]:
-    """The headers of a request by their names; any byte is a character."""
+    """Decode request headers into a dictionary, with one character per byte."""
     return {name.decode("latin-1"): value.decode("latin-1") for name, value in headers}
 
 
 def is_grpc(headers: Mapping[str, str]) -> bool:
-    """Whether a request is a call: `application/grpc`, `application/grpc+proto` ..."""
+    """Whether the content type is gRPC: `application/grpc`, `application/grpc+proto`, etc."""
     kind = headers.get("content-type", "")
     return kind == CONTENT_TYPE or kind.startswith((f"{CONTENT_TYPE}+", f"{CONTENT_TYPE};"))
 
 
 def timeout_s(headers: Mapping[str, str]) -> float | None:
-    """How long the client waits; None if that can't be read."""
+    """Return the client's timeout: infinite if it is absent, None if it is malformed."""
     written = headers.get("grpc-timeout")
     if written is None:
         return float("inf")
@@ -52,11 +52,11 @@ def timeout_s(headers: Mapping[str, str]) -> float | None:
 
 
 def trailers(status: Status) -> Headers:
-    """The end of a call."""
+    """Build the trailers that end a call."""
     return (("grpc-status", str(int(status.code))), ("grpc-message", encoded(status.message)))
 
 
 def encoded(message: str) -> str:
-    """Write a message so that it fits into a header."""
+    """Percent-encode a status message for use in a header."""
     data = message.encode("utf-8", "replace").decode("latin-1")  # each byte is a character
     return NOT_PLAIN.sub(lambda found: f"%{ord(found[0]):02X}", data)

@@ -1,14 +1,14 @@
-"""Changes of members by the v3 API: from a request to an entry of the log, and to the answer.
+"""The v3 membership API: converting a request to a change, and building the response.
 
-    MemberAdd       peerURLs, isLearner      a new member, with an id of its own
-    MemberRemove    ID                       for good
-    MemberUpdate    ID, peerURLs             it has another address
-    MemberPromote   ID                       a learner may vote
+    MemberAdd       peerURLs, isLearner      add a member with a new ID
+    MemberRemove    ID                       remove it permanently
+    MemberUpdate    ID, peerURLs             change its peer URLs
+    MemberPromote   ID                       make a learner a voter
 
 Source: etcd 3.4 etcdserver/api/v3rpc/member.go, util.go.
 
-Differs: a wrong URL is refused in an update, too. And a learner that gets another address is still
-listed as a learner; etcd lists it as a voter then.
+Differs: an invalid URL is also rejected in an update. A learner whose URLs are updated is still
+listed as a learner, whereas etcd then lists it as a voter.
 """
 
 from __future__ import annotations
@@ -45,11 +45,11 @@ REFUSALS = {
     member_changes.NO_LEARNER: errors.MEMBER_NOT_LEARNER,
     member_changes.TOO_MANY_LEARNERS: errors.TOO_MANY_LEARNERS,
 }
-"""What a client is told when the members refuse a change."""
+"""The error returned to the client for each reason that a change can be rejected."""
 
 
 def wanted(member: Member, facts: Facts, request: Message) -> tuple[ChangeKind, ClusterMember]:
-    """The change that a client asks for; `Refused` if it is not safe now."""
+    """Return the requested change, raising `Refused` if it is currently unsafe."""
     unsafe: Status | None = None
     match request:
         case MemberAddRequest():
@@ -69,7 +69,7 @@ def wanted(member: Member, facts: Facts, request: Message) -> tuple[ChangeKind, 
 
 
 def urls_of(request: MemberAddRequest | MemberUpdateRequest) -> tuple[str, ...]:
-    """The addresses in a request; `Refused` if no member can have them."""
+    """Return a request's peer URLs, raising `Refused` if they are missing or invalid."""
     try:
         urls = tuple(sorted(map(checked, request.peerURLs)))
     except NotUnderstood:
@@ -80,13 +80,13 @@ def urls_of(request: MemberAddRequest | MemberUpdateRequest) -> tuple[str, ...]:
 
 
 def refusal(answer: Answer) -> Status:
-    """Why the cluster has not made a change."""
+    """Return the error status for a change that failed."""
     why = "" if answer.error is None else answer.error.cause
     return REFUSALS.get(why) or Status(Code.UNAVAILABLE, why)
 
 
 def response(member: Member, request: Message, about: ClusterMember) -> Message:
-    """The answer to a change that was made."""
+    """Build the response to a successful change."""
     head, members = header(member, 0), state.members(member)
     match request:
         case MemberAddRequest():

@@ -2,13 +2,13 @@
 
     KeyValue(key=b"foo", mod_revision=7, lease=0)      {"key":"Zm9v","mod_revision":"7"}
 
-JSON has no bytes, so they are written in base64; its numbers have 53 bits in many languages, so
-numbers of 64 bits are written as text. What is zero is left out.
+JSON has no byte strings, so bytes are encoded in base64. Many languages parse JSON numbers with
+only 53 bits of precision, so 64-bit integers are encoded as strings. Zero values are omitted.
 
-Requests are read generously: numbers with quotes or without, enums by name or number, `range_end`
-or `rangeEnd`, and unknown names are ignored.
+Parsing is lenient: numbers may be quoted or not, enums may be given by name or number, both
+`range_end` and `rangeEnd` are accepted, and unknown fields are ignored.
 
-Differs: mistakes are told in our own words; etcd's name the types of its Go source.
+Differs: errors in a JSON request have our own messages, because etcd's refer to its Go types.
 
 Source: the JSON mapping of Protocol Buffers; grpc-gateway runtime/marshal_jsonpb.go.
 """
@@ -43,10 +43,10 @@ Some = TypeVar("Some", bound=Message)
 
 
 def to_json(message: Message) -> str:
-    """Write a message.
+    """Serialize a message as JSON.
 
-    Messages may lie 300 deep in one another, and Python allows 1,000 calls. So each level
-    takes only one call here.
+    Messages can be nested 300 deep and Python's recursion limit is 1,000, so this uses only one
+    call per level.
     """
     named = []
     for row in CODECS[type(message)].rows:
@@ -62,7 +62,7 @@ def to_json(message: Message) -> str:
 
 
 def scalar_to_json(row: Row, value: Any) -> str:  # noqa: ANN401  # as many types as the rows have
-    """Write a value that is no message."""
+    """Serialize a scalar value."""
     if row.type is BYTES:
         return f'"{b64encode(value).decode()}"'
     if row.type is STRING:
@@ -71,7 +71,7 @@ def scalar_to_json(row: Row, value: Any) -> str:  # noqa: ANN401  # as many type
         return "true" if value else "false"
     if isinstance(value, IntEnum):
         return f'"{value.name}"'
-    # A number: of 64 bits, of 32 bits, or one that an enum has no name for.
+    # A 64-bit integer, a 32-bit integer, or an unknown enum value.
     return f'"{value}"' if row.type is not UINT32 and not isinstance(row.type, type) else str(value)
 
 
@@ -79,21 +79,21 @@ def scalar_to_json(row: Row, value: Any) -> str:  # noqa: ANN401  # as many type
 
 
 class BadJson(ValueError):
-    """The text is not such a message; one sentence says why."""
+    """The JSON is not a valid message of the expected type."""
 
 
 TOO_DEEP = "the JSON lies too deep in itself"
 LONGEST_SHOWN = 60
-"""How much of a wrong value an error quotes."""
+"""The maximum length of an invalid value quoted in an error."""
 
 
 def no_constant(name: str) -> NoReturn:
-    """Python reads more than JSON has."""
+    """Reject NaN and Infinity, which Python accepts but JSON does not."""
     raise ValueError(f"{name} is not JSON")
 
 
 def integer(digits: str) -> int:
-    """Read a number. Python would refuse a very long one with advice for programmers."""
+    """Parse an integer, replacing Python's programmer-oriented error for very long ones."""
     if len(digits) > LONGEST_SHOWN:
         raise BadJson(f"a number should have at most 20 digits, and one has {len(digits)}")
     return int(digits)
@@ -104,12 +104,12 @@ DECODER = json.JSONDecoder(parse_int=integer, parse_constant=no_constant)
 
 
 def from_json(message: type[Some], body: bytes) -> Some:
-    """Read the first message of a body. An empty body is one without fields."""
+    """Parse the first message in a body. An empty body is an empty message."""
     return next(all_from_json(message, body), message())
 
 
 def all_from_json(message: type[Some], body: bytes) -> Iterator[Some]:
-    """Read one message after the other: a stream may have many in one body."""
+    """Parse each message in a body. A streaming request may contain several."""
     text, at = body.decode("utf-8", "replace"), 0
     while found := NOT_SPACE.search(text, at):
         at = found.start()
@@ -125,13 +125,13 @@ def all_from_json(message: type[Some], body: bytes) -> Iterator[Some]:
 
 
 def read_message(message: type[Some], given: object, where: str, depth: int = 0) -> Some:
-    """Read an object, which lies in so many others."""
+    """Convert a JSON object at the given nesting depth to a message."""
     if depth > MOST_NESTED:
         raise BadJson(TOO_DEEP)
     if not isinstance(given, dict):
         raise expected("an object", given, where)
     values: dict[str, Any] = {}
-    member = ""  # of the union
+    member = ""  # the union field that is set
     for row in CODECS[message].rows:
         value = given.get(camel_case(row.name), given.get(row.name))
         if value is None:
@@ -173,12 +173,12 @@ def read_one(row: Row, value: object, where: str, depth: int) -> Any:  # noqa: A
 
 
 def whole(text: str) -> str:
-    """Replace halves of characters, which JSON can write and UTF-8 can't."""
+    """Replace lone surrogates, which JSON can express but UTF-8 cannot encode."""
     return text.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
 
 
 def read_name(names: type[IntEnum], value: object, where: str) -> int:
-    """Read a name of an enum, or any number."""
+    """Parse an enum value, given by name or as any integer."""
     if isinstance(value, int) and not isinstance(value, bool):
         return names(value) if value in set(names) else value
     if isinstance(value, str) and value in names.__members__:
@@ -187,7 +187,7 @@ def read_name(names: type[IntEnum], value: object, where: str) -> int:
 
 
 def read_bytes(text: str, where: str) -> bytes:
-    """Read base64, with its padding; it may be broken into lines."""
+    """Decode padded base64, ignoring line breaks."""
     try:
         return b64decode(re.sub(r"[\r\n]", "", text), validate=True)
     except (binascii.Error, ValueError):
@@ -202,7 +202,7 @@ RANGES = {
 
 
 def read_number(kind: str, value: object, where: str) -> int:
-    """Read a whole number, with quotes or without."""
+    """Parse an integer, which may be quoted."""
     if isinstance(value, str) and re.fullmatch(r"\s*-?(0|[1-9][0-9]{0,19})\s*", value, re.ASCII):
         value = int(value)
     least, most = RANGES[kind]
@@ -212,7 +212,7 @@ def read_number(kind: str, value: object, where: str) -> int:
 
 
 def expected(what: str, found: object, where: str) -> BadJson:
-    """Say what was found, and what there should be."""
+    """Build an error that states what was expected and what was found."""
     shown = json.dumps(found)
     return BadJson(
         f"{where} should be {what}, and is {shown[:60]}{'...' if len(shown) > 60 else ''}"

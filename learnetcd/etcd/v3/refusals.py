@@ -1,4 +1,4 @@
-"""Refusals: the error in the JSON of a gateway, as a client reads it.
+"""Parsing the JSON errors that a gateway returns to its clients.
 
     {"error":"etcdserver: user name is empty","message":"etcdserver: ...","code":3}     etcd 3.4
     {"error":{"grpc_code":14,"http_code":503,"message":"etcdserver: no leader"}}        in a stream
@@ -17,11 +17,11 @@ OF_THE_CERTIFICATE = (
     "(with --client-cert-auth, etcd's gateway works only if the server's certificate is valid for "
     "clients, too)"
 )
-"""Why a gateway can't reach its own member: it shows the member the certificate of the server."""
+"""Why a gateway may fail to reach its own member: it presents the server's certificate."""
 
 
 def status_in(body: bytes) -> Status | None:
-    """Read an error; None if no gateway has written this."""
+    """Parse an error body, returning None if it is not a gateway error."""
     try:
         told = json.loads(body)
         if isinstance(told.get("error"), dict):

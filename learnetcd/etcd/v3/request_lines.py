@@ -1,4 +1,4 @@
-"""Request lines: a request of the v3 API as a call of gRPC, a curl line and an etcdctl line.
+"""Formatting a v3 request as a gRPC call, a curl command or an etcdctl command.
 
     PutRequest(b"msg", b"hello")
 
@@ -10,8 +10,8 @@ The gateway takes keys and values in base64. `etcdctl txn` reads its transaction
 
 Source: etcd 3.4 etcdctl/ctlv3/command.
 
-Left out: what etcdctl has no words for, such as a lease with an id that the client chooses,
-and arguments that are not text. A transaction can spell out any bytes.
+Left out: requests that etcdctl cannot express, such as a lease with a client-chosen ID or arguments
+that are not text. A transaction, however, can contain arbitrary bytes.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ from learnetcd.text import text_to_bytes
 
 
 def call_of(message: Message) -> tuple[Method, Message] | None:
-    """The call that carries a request, and what travels in it; None if there is none."""
+    """Return the RPC for a request and the message to send, or None if there is no such RPC."""
     if isinstance(message, WatchCreateRequest):
         message = WatchRequest(create_request=message)
     elif isinstance(message, WatchProgressRequest):
@@ -63,16 +63,16 @@ def call_of(message: Message) -> tuple[Method, Message] | None:
 
 
 def curl_of(method: Method, sent: Message, url: str) -> str:
-    """The curl line for the gateway; empty if that has no page for it."""
+    """Build the curl command for the gateway, or return "" if it has no such endpoint."""
     if not method.gateway:
         return ""
-    # Without -N, curl keeps the events of a watch until there are many.
+    # Without -N, curl buffers watch events instead of printing them immediately.
     options = " -N" if method.many else ""
     return curl.line("POST", f"{url}/v3/{method.gateway[0]}", to_json(sent), options=options)
 
 
 def etcdctl_of(message: Message, url: str, *flags: str) -> str:
-    """The line of etcdctl; empty if it has no command for this."""
+    """Build the etcdctl command for a request, or return "" if there is none."""
     words = [in_text(word) for word in words_of(message)]
     if not all(map(curl.is_argument, words)):
         return ""
@@ -84,12 +84,12 @@ def etcdctl_of(message: Message, url: str, *flags: str) -> str:
 
 
 def in_text(word: str | bytes) -> str:
-    """A key or a value as it is typed."""
+    """Convert a key or value to a command-line argument."""
     return word.decode("utf-8", "surrogateescape") if isinstance(word, bytes) else word
 
 
 def words_of(message: Message) -> list[str | bytes]:
-    """The command and its words."""
+    """Return the etcdctl subcommand and its arguments."""
     match message:
         case PutRequest():
             lease = [f"--lease={message.lease:x}"] if message.lease else []
@@ -122,7 +122,7 @@ def words_of(message: Message) -> list[str | bytes]:
 
 
 def keys_of(key: bytes, range_end: bytes) -> list[str | bytes]:
-    """One key, all that begin with it, or all up to another one."""
+    """Return the arguments that select a single key, a prefix or a range."""
     if range_end == TO_THE_END:
         return ["--from-key", *operands(key)]
     if range_end and range_end == end_of_prefix(key):
@@ -139,7 +139,7 @@ def operands(*words: bytes) -> list[str | bytes]:
 
 
 def is_typable(request: TxnRequest) -> bool:
-    """Whether etcdctl has words for it: it compares single keys, and nests no transactions."""
+    """Whether etcdctl can express it: only single-key comparisons, and no nesting."""
     operations = (*request.success, *request.failure)
     return all(one.request_txn is None for one in operations) and all(
         one.target in TARGETS and one.result in SIGNS and not one.range_end
@@ -178,18 +178,18 @@ def typed_operation(operation: RequestOp) -> str:
 
 
 def quoted(word: str | bytes) -> str:
-    """A word as `etcdctl txn` reads it: it knows double quotes only."""
+    """Quote an argument for `etcdctl txn`, which understands only double quotes."""
     text = in_text(word)
     return text if re.fullmatch(r"[\w./:@%+=-]+", text) else go_string(text)
 
 
 def go_string(text: str) -> str:
-    r"""A string literal of Go that has the same bytes: `"a\x00\xba"`."""
+    r"""Build a Go string literal with the same bytes: `"a\x00\xba"`."""
     return f'"{"".join(map(escaped, text))}"'
 
 
 def escaped(character: str) -> str:
-    """One character in such a literal."""
+    """Escape one character for a Go string literal."""
     if character in '"\\':
         return f"\\{character}"
     if character.isprintable():

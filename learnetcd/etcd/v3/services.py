@@ -1,10 +1,10 @@
-"""The services of gRPC: which path is which call, and what travels in it.
+"""The gRPC services: the path, request type and response type of each RPC.
 
     METHODS["/etcdserverpb.KV/Range"]      RangeRequest -> RangeResponse
     GATEWAY["kv/range"]                    the same, in JSON
 
-A call has one request and one answer, unless its row says `Many`: then messages come until the
-side that sends them has finished.
+An RPC has one request and one response, unless its row specifies `Many`. In that case it is a
+stream, which continues until the sender closes it.
 
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto and rpc.pb.gw.go; gRPC's health.proto.
 """
@@ -32,7 +32,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class Many(Flag):
-    """What there may be many of in a call."""
+    """Which directions of an RPC are streams."""
 
     NOTHING = 0
     REQUESTS = 1
@@ -42,18 +42,18 @@ class Many(Flag):
 
 @fast_dataclass(frozen=True, slots=True)
 class Method:
-    """One kind of call."""
+    """One RPC method."""
 
     path: str
     request: type[Message]
     response: type[Message]
     gateway: tuple[str, ...] = ()
-    """Its paths in the gateway, below `/v3/`."""
+    """Its gateway paths, relative to `/v3/`."""
     many: Many = Many.NOTHING
 
 
 def call(name: str, request: type[Message], *gateway: str, many: Many = Many.NOTHING) -> Method:
-    """A row of the table. The answer has the name of the request, and stands on the same page."""
+    """Build a table row, finding the response type by name in the request's module."""
     page = sys.modules[request.__module__]
     response: type[Message] = getattr(page, request.__name__.replace("Request", "Response"))
     return Method(path_of(name), request, response, gateway, many)
@@ -151,7 +151,7 @@ SERVICES = {path.split("/")[1] for path in METHODS}
 
 
 def unknown(path: str) -> Status:
-    """How gRPC answers a call that the server doesn't have."""
+    """Build gRPC's error for a method that the server does not implement."""
     service, slash, name = path.removeprefix("/").rpartition("/")
     if not slash:
         return Status(Code.RESOURCE_EXHAUSTED, f"malformed method name: {quoted(path)}")

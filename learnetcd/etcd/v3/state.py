@@ -1,9 +1,9 @@
-"""What a member says of itself and of its cluster.
+"""A member's status, and its view of the cluster membership.
 
     Maintenance/Status      version 3.4.23, leader 8e9e05c52164694d, raftTerm 2, ...
     Cluster/MemberList      ID 8e9e05c52164694d, name default, peerURLs ...
 
-Both come from this member's own state, however old that is.
+Both are served from this member's local state, so they may be stale.
 
 Source: etcd 3.4 etcdserver/api/v3rpc/maintenance.go, member.go, header.go.
 """
@@ -26,12 +26,12 @@ from learnetcd.core.wire.rpcpb.maintenance import StatusResponse, alarm_in_words
 
 
 def is_learner(member: Member) -> bool:
-    """Whether it has no vote, and so serves hardly anything."""
+    """Whether this member is a non-voter, which serves very few kinds of request."""
     return not member.raft.configuration.is_voter(member.id)
 
 
 def status(member: Member) -> StatusResponse:
-    """Say how this member is."""
+    """Build this member's status response."""
     leader, v3 = member.raft.leader, member.v3
     without_leader = (errors.NO_LEADER.message,) if leader == NO_MEMBER else ()
     return StatusResponse(
@@ -49,7 +49,7 @@ def status(member: Member) -> StatusResponse:
 
 
 def checksum(store: Mvcc) -> int:
-    """One number for all that the database would hold, but for how far the log is applied."""
+    """Compute a checksum of the database contents, excluding the consistent index."""
     crc, bucket = 0, b""
     for write in sorted(changes(store), key=lambda one: (one.bucket, one.key)):
         if write.bucket != bucket:
@@ -69,10 +69,10 @@ def member_list(member: Member) -> MemberListResponse:
 
 
 def members(member: Member) -> tuple[ListedMember, ...]:
-    """All members, as this one knows them."""
+    """Return all members known to this one."""
     return tuple(map(listed, cluster.members(member.store)))
 
 
 def listed(one: ClusterMember) -> ListedMember:
-    """A member, as an answer has it."""
+    """Convert a member to its representation in a response."""
     return ListedMember(one.id, one.name, one.peer_urls, one.client_urls, one.is_learner)
