@@ -1,8 +1,8 @@
 """A real member on this machine: the sockets, files and clocks around the pure `Member`.
 
-The core never reads a clock, a socket or a file. This package does it for the core. It is the
-second driver beside the simulator: it puts the same inputs into the same `Member`, but here a timer
-is a timer, a message comes from a socket, and a write ends in a file that must be synced.
+The core never touches a clock, a socket or a file; this package does that on its behalf. Like the
+simulator, it is a driver that feeds inputs to a `Member`. Here, however, the timers are real,
+messages arrive over sockets, and writes go to files that must be synced.
 
 | package | contents |
 |---|---|

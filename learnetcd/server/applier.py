@@ -1,4 +1,4 @@
-"""The applier: lets committed entries through to the store, without blocking the event loop.
+"""The applier: applies committed entries to the store without blocking the event loop.
 
     committed   5 put    6 put    7 delete 100,000 keys          8 put
     applied     ApplyDue(6)       in a thread, on a fork ...     ApplyDue(8)
@@ -33,19 +33,19 @@ if TYPE_CHECKING:
 SLOW_S = 0.1
 """A longer apply counts as slow in `/metrics`, as in etcd."""
 LARGE_PAYLOAD = 1 << 16
-"""From this many bytes on, even decoding an entry may take long."""
+"""The payload size in bytes at which even decoding an entry may be slow."""
 
 
 class Applier:
     """Applies the committed entries of one member."""
 
     def __init__(self, driver: MemberDriver) -> None:
-        """It belongs to the member of this driver."""
+        """Create the applier for this driver's member."""
         self._driver = driver
         self._through = 0
         """The last entry that may be applied."""
         self._has_more = trio.Event()
-        """Set while the task `keep_applying` is in charge."""
+        """Set while the `keep_applying` task has work to do."""
         self.is_paced = False
         """False during startup: the member has no duties until it has replayed its log."""
 
@@ -61,7 +61,7 @@ class Applier:
             self._feed(last)
 
     async def keep_applying(self) -> None:
-        """Apply what `apply` has left, until cancelled."""
+        """Apply the entries that `apply` deferred, until cancelled."""
         driver = self._driver
         while True:
             await self._has_more.wait()
@@ -107,7 +107,7 @@ class Applier:
 
 
 def work_of(store: Mvcc, entry: Entry, limit: int) -> int:
-    """The units of work for an entry; any number above `limit` if it needs more."""
+    """Estimate an entry's work units. Any result above `limit` means "too many"."""
     payload = entry.payload
     if not isinstance(payload, bytes) or not payload:
         return work.OPERATION

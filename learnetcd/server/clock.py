@@ -1,12 +1,12 @@
-"""The clock of a member: how long it has been running, and the time of day.
+"""A member's clock: monotonic time since startup, and the time of day.
 
     clock.now_ms           1240            since the member was started; never goes back
     clock.wall_ms          1784793600000   since 1970; an administrator may set it
     await clock.sleep(60)                  wait for 60 ms
 
-A member and its driver read the time here and nowhere else: for timers, for the timeouts of
-requests, for keys that expire. A held cluster (`held_cluster`) replaces this clock, and so can stop
-the member's time. Connections use the machine's own time, for example to close a silent one.
+This is the only source of time for a member and its driver, used for timers, request timeouts and
+key expiry. A held cluster (`held_cluster`) replaces it in order to pause the member's time.
+Connections use the system clock instead, for example for idle timeouts.
 """
 
 from __future__ import annotations
@@ -34,5 +34,5 @@ class Clock:
         return time.time_ns() // 1_000_000
 
     async def sleep(self, ms: int) -> None:
-        """Wait for so many milliseconds."""
+        """Sleep for `ms` milliseconds."""
         await trio.sleep(ms / 1000)

@@ -1,11 +1,11 @@
-"""The data of a server: created at its first start, opened at each later one.
+"""A server's data directory: created on the first start, and reopened on later ones.
 
     first start     settings --ids--> metadata, first entries --> data directory
     any later one   data directory --> the member's id, and all that it must not forget
 
-At the first start the settings name the members. Later starts ignore them: the member's id and its
-cluster are in its log, and a changed name or address in the settings must not turn it into another
-member.
+On the first start, the settings determine the cluster's members. Later starts ignore those settings
+and read the member ID and cluster from the log, so that changing a name or address cannot turn the
+server into a different member.
 
 Source: etcd 3.4 etcdserver/server.go, NewServer.
 """
@@ -39,7 +39,7 @@ class Data:
     storage: Storage
     stored: Stored
     members: tuple[ClusterMember, ...] = ()
-    """The members, for as long as the store does not name them."""
+    """The initial members, used until the store records them."""
     is_new: bool = False
     """Whether this is its first start."""
 
@@ -55,7 +55,7 @@ class Data:
 
 
 def is_proxy_wanted(settings: Settings) -> bool:
-    """Whether to start a proxy, not a member; existing data count more than the flag."""
+    """Whether to start as a proxy. Existing data takes precedence over the flag."""
     is_member = (Path(settings.data_dir) / "member").exists()
     is_proxy = proxy_folder(settings).exists()
     if is_member and is_proxy:
@@ -81,7 +81,7 @@ def is_first_start(files: Files, settings: Settings) -> bool:
 
 
 def open_data(files: Files, settings: Settings) -> Data:
-    """Open the data of a member that was started before."""
+    """Open the data directory of an existing member."""
     storage, stored = open_storage(files, settings.data_dir, wal_dir=settings.wal_dir)
     for repair in storage.repairs:
         journal.warn(repair)
@@ -98,10 +98,10 @@ def open_data(files: Files, settings: Settings) -> Data:
 
 
 def with_all_v3(stored: Stored) -> Stored:
-    """Count as committed what the v3 store has, and let the log go on behind it.
+    """Mark everything in the v3 store as committed, and extend the log to cover it.
 
-    The commit index on the disk may be a little behind the database. New entries in the place of
-    those that the database has would be taken for done, and never be applied.
+    The commit index on disk may lag behind the database. New entries at indexes that the database
+    already covers would be treated as applied, and skipped.
     """
     v3, state = stored.snapshot.v3, stored.hard_state
     if not isinstance(v3, Mvcc) or v3.consistent_index <= state.commit_index:
@@ -113,7 +113,7 @@ def with_all_v3(stored: Stored) -> Stored:
 
 
 def go_on_alone(storage: Storage, stored: Stored, settings: Settings) -> Stored:
-    """Write into the log that all other members were removed."""
+    """Append log entries that remove all other members."""
     member_id = storage.metadata.node_id
     urls = settings.initial_advertise_peer_urls
     stored = standalone.with_own_commits(stored, member_id)
@@ -136,7 +136,7 @@ def is_backup(stored: Stored) -> bool:
 
 
 def make_data(files: Files, settings: Settings, cluster: Cluster) -> Data:
-    """Make the data directory of a member that starts for the first time."""
+    """Create the data directory for a member's first start."""
     joins = settings.initial_cluster_state == "existing"
     # A joining member starts empty: the leader sends it even the first entries.
     stored = Stored(bootstrap.NOTHING) if joins else bootstrap.first_stored(cluster.members)

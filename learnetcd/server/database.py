@@ -3,11 +3,11 @@
     log          5 put a=1    6 put a=2    7 put b=1    8 put b=2
     database     .......... 5 | ....................... 7 |          a tenth of a second apart
 
-No client waits for that: after a crash, the log has what the database lacks. Before a client reads
-the file, as `etcdctl snapshot save` does, the file is brought up to date.
+Clients do not wait for these commits, because after a crash the log contains whatever the database
+lacks. The file is brought up to date before a client reads it, as `etcdctl snapshot save` does.
 
-Threads write the file, one at a time, and snapshots are among them: each is saved with the v3 store
-of its moment. A failed write ends the member.
+Writes run in a worker thread, one at a time. This includes snapshots, each of which is saved
+together with the matching v3 store. A failed write stops the member.
 
 Source: etcd 3.4 mvcc/backend/backend.go.
 """
@@ -40,7 +40,7 @@ class V3Database:
     """The database of one member."""
 
     def __init__(self, driver: MemberDriver) -> None:
-        """It belongs to the member of this driver."""
+        """Create the database for this driver's member."""
         self._driver = driver
         self._storage = driver.storage
         self._lock = trio.Lock()
@@ -58,20 +58,20 @@ class V3Database:
 
     @property
     def is_behind(self) -> bool:
-        """Whether the v3 store has changes that only the log has on disk."""
+        """Whether the v3 store has changes that are not yet in the database."""
         store = self._driver.member.v3.store
         # A sweep alone is committed only at its end: each commit would rewrite the same pages.
         has_swept = self._has_unswept and not store.keys.is_compacting
         return has_swept or store.consistent_index > self._storage.v3_index
 
     def picture(self) -> Snapshot:
-        """Both stores as they are now."""
+        """Take a snapshot of both stores."""
         member = self._driver.member
         term = member.raft.log.term_at(member.applied_index)
         return snapshots.picture(member, member.applied_index, term or 0)
 
     async def save(self) -> None:
-        """Bring the database up to what is applied now, and wait for a compaction in progress."""
+        """Wait for any compaction to finish, then commit everything applied so far."""
         await self._driver.until(lambda member: not member.v3.store.keys.is_compacting)
         await self._commit()
 
@@ -88,18 +88,18 @@ class V3Database:
             await self._write(save, self._driver.meters.snapshot_save)
 
     async def defragment(self) -> None:
-        """Write the database anew, without what deleted keys have left."""
+        """Rewrite the database file to reclaim the space freed by deletions."""
         await self.save()  # or the copy would keep the records of a compaction that just ended
         async with self._lock:
             await self._write(self._storage.defragment, self._driver.meters.defragmentation)
 
     async def read(self) -> Reading:
-        """The whole database, with all that is applied now. Close it in the end."""
+        """Commit, then open the whole database for reading. The caller must close it."""
         await self._commit()
         return self._storage.read_database()
 
     async def _write(self, work: Callable[[], None], meter: Histogram | None = None) -> None:
-        """Write to the disk, in a thread; its duration counts as a commit's, or goes to `meter`."""
+        """Run a disk write in a thread, recording its duration in `meter` or as a commit."""
         began = time.perf_counter()
         try:
             await trio.to_thread.run_sync(work)

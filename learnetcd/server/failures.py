@@ -4,8 +4,8 @@
     in Raft, apply or storage       the member stops (`MemberDriver.fail`)
 
 A handler only reads the member's state and submits requests, so a bug in one cannot corrupt that
-state. An exception in the middle of `member.step` or of a disk write leaves the state unknown, and
-a member that went on could acknowledge writes that it does not have.
+state. An exception in the middle of `member.step` or a disk write leaves the state unknown, and a
+member that kept running could acknowledge writes that it does not have.
 """
 
 from __future__ import annotations

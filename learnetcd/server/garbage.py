@@ -1,12 +1,12 @@
 """Garbage collection: keeps Python's search for reference cycles short.
 
-A full collection visits every object, and nothing else runs meanwhile. With 100,000 keys that takes
-several heartbeat intervals, and finds nothing: the log and the store have no cycles. So when many
-objects survive a full collection they are *frozen*, and later collections skip them. Reference
-counting still frees them.
+A full collection visits every object and blocks everything else. With 100,000 keys it takes several
+heartbeat intervals and finds nothing, since the log and the store contain no cycles. When many
+objects survive a full collection, we therefore *freeze* them so that later collections skip them.
+Reference counting still frees them.
 
-A cycle that becomes garbage after it was frozen, such as a closed connection, would stay forever.
-So once in many times everything is unfrozen, and one collection visits all objects.
+A cycle that becomes garbage after being frozen, such as a closed connection, would leak. To prevent
+this, everything is occasionally unfrozen so that one collection visits all objects.
 
 Source: Python's documentation of `gc.freeze`.
 """

@@ -1,28 +1,28 @@
-"""Gates: the points at which a running member can be stopped and looked at.
+"""Gates: the points at which a running member can be paused and inspected.
 
-    due        a timer has run out                      | the member is not told yet
-    received   a request has arrived                    | the member is not told yet
-    proposed   its entry is in the log, in memory       | it is not written yet
-    written    the entry was handed to the disk         | no sync is requested yet
-    synced     the disk has it                          | the member is not told yet
-    sent       a message has left                       | the next effect waits
-    delivered  another member's message has arrived     | the member is not told yet
-    committed  a quorum has the entry                   | the member does not apply it yet
-    applied    the store has its effect                 | no client is answered yet
-    answered   a client was answered                    | the next effect waits
+    due        a timer has expired                       | the member does not know yet
+    received   a request has arrived                     | the member does not know yet
+    proposed   its entry is in the in-memory log         | it is not written yet
+    written    the entry was written to the file         | no sync has been requested yet
+    synced     the entry is durable                      | the member does not know yet
+    sent       a message was sent                        | the next effect is waiting
+    delivered  a peer's message has arrived              | the member does not know yet
+    committed  a quorum has the entry                    | it is not applied yet
+    applied    the store has been updated                | no response has been sent yet
+    answered   a response was sent                       | the next effect is waiting
 
-Each name but the first is a moment in the life of a write, and its gate stands right after that
-moment. The moments differ: a crash between two of them has another result for each pair. Five gates
-hold back the inputs of a member (due, received, synced, delivered, committed). While these are
-held, nothing happens to it.
+Every gate except the first comes immediately after one stage of the write path. The stages are
+worth distinguishing because a crash has a different outcome after each one. Five gates hold back a
+member's inputs (due, received, synced, delivered, committed); while they are all held, the member
+is frozen.
 
-    gates.synced.hold()               a client writes: its entry is on the disk, and it waits
-    gates.synced.let_one_through()    one step further
-    gates.synced.release()            everything that waits goes on, in order of arrival
+    gates.synced.hold()               a client writes: its entry is on disk, and it waits
+    gates.synced.let_one_through()    advance by one step
+    gates.synced.release()            run all waiting actions, in order of arrival
 
-An open gate costs one look at `held`. At a held gate the next action waits as a function, not as a
-task, so the order of actions is the same whether a gate is held or not. The holder sees what each
-waiting action is about, and may let a certain one through.
+An open gate costs only a check of `held`. A held gate queues the next action as a function rather
+than a task, so actions run in the same order whether or not it is held. The holder can inspect each
+waiting action's subject and release a specific one.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ Action = Callable[[], None]
 
 @fast_dataclass(frozen=True, slots=True, eq=False)
 class Waiting:
-    """An action that waits at a gate. Two equal ones are still two."""
+    """An action waiting at a gate. Instances are compared by identity."""
 
     action: Action
     """Called when the gate lets it through."""
@@ -56,29 +56,29 @@ class Gate:
     """In order of arrival."""
 
     def hold(self) -> None:
-        """Let nothing through from now on."""
+        """Close the gate."""
         self.held = True
 
     def release(self) -> None:
-        """Open the gate, and let everything through that waits."""
+        """Open the gate and run all waiting actions."""
         self.held = False
         while self.waiting and not self.held:
             self.waiting.popleft().action()
 
     def let_one_through(self) -> bool:
-        """Let only the first waiting action through; False if none waits."""
+        """Run only the first waiting action. Return False if there is none."""
         if not self.waiting:
             return False
         self.let_through(self.waiting[0])
         return True
 
     def let_through(self, waiting: Waiting) -> None:
-        """Let this action through, even if others wait before it."""
+        """Run this action, even if others are ahead of it."""
         self.waiting.remove(waiting)
         waiting.action()
 
     def then(self, action: Action, about: object = None) -> None:
-        """Do this behind the gate: now if it is open, else when it opens."""
+        """Run an action now if the gate is open, or queue it until the gate opens."""
         if self.held:
             self.waiting.append(Waiting(action, about))
         else:
@@ -102,7 +102,7 @@ class Gates:
     )
 
     def __init__(self) -> None:
-        """All gates are open."""
+        """Start with all gates open."""
         self.due = Gate("due")
         self.received = Gate("received")
         self.proposed = Gate("proposed")

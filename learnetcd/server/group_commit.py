@@ -1,14 +1,14 @@
-"""Group commit: all that is written while a sync is under way shares the next one.
+"""Group commit: all writes made during one fsync share the next one.
 
     write 5    write 6   write 7   write 8
     sync(5) ....................  | sync(6, 7, 8) ....
                         WalSynced(5)          WalSynced(8)
 
-So with more clients at a time, more writes share one fsync. No client gets its answer before the
-end of a sync that began after its write: that is the promise of a database.
+The more concurrent clients there are, the more writes share each fsync. To guarantee durability, a
+write is acknowledged only after a sync that started after the write has completed.
 
-Syncs run in a thread, one after the other. A failed one ends the member: the next sync may succeed
-although the bytes are lost. So it is never tried again.
+Syncs run in a worker thread, one at a time. A failed sync stops the member and is never retried,
+because a retry could report success even though the data has been lost.
 
 Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
 """
@@ -31,10 +31,10 @@ REST_S = 0.1
 
 
 class GroupCommit:
-    """The syncs of one member's log."""
+    """Schedules the fsyncs of one member's WAL."""
 
     def __init__(self, driver: MemberDriver, meters: Meters) -> None:
-        """It syncs the log of this driver's member."""
+        """Create the scheduler for this driver's member."""
         self._driver = driver
         self._meters = meters
         self._is_wanted = trio.Event()
@@ -42,20 +42,20 @@ class GroupCommit:
         """The last batch that needs a sync."""
         self._synced_batch = 0
         self._snapshots: list[int] = []
-        """Own snapshots whose files are written; they count after the next sync."""
+        """Local snapshots whose files are written. They are reported saved after the next sync."""
 
     def ask(self, batch: int) -> None:
-        """Have everything synced that is written up to this batch."""
+        """Request a sync of everything written up to this batch."""
         self._batch = batch
         self._is_wanted.set()
 
     def ask_for_snapshot(self, index: int) -> None:
-        """Have the marker of an own snapshot synced."""
+        """Request a sync of a local snapshot's WAL marker."""
         self._snapshots.append(index)
         self._is_wanted.set()
 
     async def keep_syncing(self) -> None:
-        """Sync written entries, one sync after the other, while there are any."""
+        """Run syncs one at a time, whenever one has been requested."""
         driver = self._driver
         while True:
             await self._is_wanted.wait()
@@ -74,7 +74,7 @@ class GroupCommit:
                 driver.gates.synced.then(synced, WalSynced(driver.at, batch))
 
     def _synced(self, batch: int, snapshots: list[int]) -> None:
-        """Tell the member which writes are safe now."""
+        """Tell the member which writes are now durable."""
         driver = self._driver
         if batch > self._synced_batch:
             self._synced_batch = batch
@@ -85,11 +85,11 @@ class GroupCommit:
             driver.feed(SnapshotSaved(driver.at, index))
 
     async def keep_commit_index_synced(self) -> None:
-        """Sync the commit index, too, although no client waits for it.
+        """Periodically sync the commit index, even though no client waits for it.
 
-        It is written after the sync of the entries, and the next sync takes it along. But a copy of
-        a member at rest (`etcdctl backup`) reads the log up to the known commit index, and must not
-        miss the last write.
+        The commit index is written after its entries are synced, and normally becomes durable with
+        the next sync. But a backup of an idle member (`etcdctl backup`) reads the log only up to
+        the stored commit index, and must not miss the last write.
         """
         while True:
             await trio.sleep(REST_S)

@@ -1,15 +1,15 @@
-"""The journal: the server's messages to its operator.
+"""The server log: messages for the operator.
 
     2026-11-22 18:52:08.438 I | ready to serve client requests (urls: http://127.0.0.1:2379)
     {"level":"info","ts":"2026-11-22T18:52:08.438Z","msg":"ready to ...","urls":["http://..."]}
 
-The first form is for people. The second, `--logger=zap`, is for programs: it has the variable parts
-in fields of their own, so no program has to parse a sentence. Both go to stderr, or to
+The first format is for people. The second (`--logger=zap`) is for programs, and puts variable data
+in separate fields so that nothing has to parse a sentence. Both are written to stderr or to
 `--log-outputs`.
 
-The journal is not the trace. Trace events tell a learner why a member acts; the journal tells an
-operator how the server is. A line that can't be written is lost, and the server goes on: a closed
-terminal must not stop a database.
+The server log is distinct from the trace: trace events explain to a student why a member acts,
+while the log tells an operator about the server's health. A line that cannot be written is dropped,
+because a closed terminal must not stop a database.
 
 Left out: journald's own protocol. `systemd/journal` means stderr, which systemd collects.
 
@@ -51,7 +51,7 @@ def info(message: str, **facts: object) -> None:
 
 
 def warn(message: str, **facts: object) -> None:
-    """Report a problem that the operator should look at, while the server goes on."""
+    """Report a non-fatal problem that the operator should investigate."""
     LOGGER.warning(message, extra={"facts": facts})
 
 
@@ -63,16 +63,16 @@ def error(message: str, **facts: object) -> None:
 REPEAT_S = 60
 MOST_REMEMBERED = 100
 _last_warnings: dict[str, float] = {}
-"""The time of each warning."""
+"""When each warning was last logged."""
 
 
 def warn_rarely(message: str, **facts: object) -> None:
-    """Warn at most once a minute of the same thing: it may happen ten times a second."""
+    """Log a given warning at most once a minute, since it may occur many times a second."""
     thing, now = f"{message} {facts}", time.monotonic()
     if now - _last_warnings.get(thing, -REPEAT_S) < REPEAT_S:
         return
     if len(_last_warnings) >= MOST_REMEMBERED:
-        _last_warnings.clear()  # clients choose some facts, so they could fill our memory
+        _last_warnings.clear()  # clients control some fields, so they could exhaust our memory
     _last_warnings[thing] = now
     warn(message, **facts)
 
@@ -81,7 +81,7 @@ def warn_rarely(message: str, **facts: object) -> None:
 
 
 def open_journal(settings: Settings) -> None:
-    """Start to write to each output."""
+    """Start logging to each configured output."""
     close_journal()
     set_level(settings.log_level)
     for output in settings.log_outputs:
@@ -106,7 +106,7 @@ class LineWriter(logging.StreamHandler):  # type: ignore[type-arg]  # of text, a
     """Writes lines to one output. Lines that can't be written are lost."""
 
     def handleError(self, record: logging.LogRecord) -> None:
-        """Go on when the terminal is gone or the disk is full."""
+        """Ignore write errors, such as a closed terminal or a full disk."""
 
     def close(self) -> None:
         """Close the file, but not our own standard streams."""
@@ -132,10 +132,10 @@ def writer_for(output: str) -> LineWriter:
 
 
 class AsLine(logging.Formatter):
-    """A line for people: time, level, message, and its facts."""
+    """A human-readable line: time, level, message and fields."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """`2026-11-22 18:52:08.438 I | started (name: infra0)`, local time, as etcd has it."""
+        """`2026-11-22 18:52:08.438 I | started (name: infra0)`, in local time like etcd."""
         when = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(record.created))
         facts = facts_of(record).items()
         words = [f"{name.replace('_', ' ')}: {as_words(fact)}" for name, fact in facts]
@@ -145,12 +145,12 @@ class AsLine(logging.Formatter):
 
 
 def as_words(fact: object) -> str:
-    """A fact as text."""
+    """Format a field's value as text."""
     return ", ".join(map(str, fact)) if isinstance(fact, tuple | list) else str(fact)
 
 
 class AsJson(logging.Formatter):
-    """A JSON object, in the form of etcd's own: level, ts, msg, then the facts."""
+    """A JSON object in etcd's format: level, ts and msg, followed by the fields."""
 
     def format(self, record: logging.LogRecord) -> str:
         """`{"level":"info","ts":"2026-11-22T18:52:08.438Z","msg":"started","name":"infra0"}`."""
@@ -165,6 +165,6 @@ class AsJson(logging.Formatter):
 
 
 def facts_of(record: logging.LogRecord) -> dict[str, object]:
-    """The facts that a message was given with."""
+    """Return the structured fields of a log record."""
     facts: dict[str, object] = getattr(record, "facts", {})
     return facts

@@ -1,21 +1,21 @@
-"""The member driver: carries out the effects of a real member, and feeds it inputs.
+"""The member driver: feeds inputs to a real member and performs its effects.
 
     socket, timer, disk ... --- Input ---> member.step --- effects --> queue --> disk, socket ...
                                                ^                         |
                                                +------ Input <-----------+
 
-This is the loop of the simulator, but with a real disk, clock and network. One thread steps the
-member, so no lock is needed. What waits for the disk runs in other threads, and its end comes back
-as an input: see `group_commit` for the log, and `database` for snapshots and the v3 store.
+This is the same loop as in the simulator, but with a real disk, clock and network. Only one thread
+steps the member, so no locks are needed. Blocking disk operations run in other threads and report
+completion as inputs: see `group_commit` for the log, and `database` for snapshots and the v3 store.
 
-**In order.** Effects stand in one queue and are carried out one after the other. An effect may
-cause the next input at once (`Apply` does); the effects of that input go to the end of the queue.
+**Effects run in order**, from a single queue. An effect may immediately cause another input (as
+`Apply` does), whose effects go to the back of the queue.
 
-**Never for long.** While the member computes, it sends no heartbeats. So large entries go through
-the `applier`, and the timer fires every millisecond while the member has a backlog.
+**Steps are short**, because a member cannot send heartbeats while it is computing. Large entries go
+through the `applier`, and the timer fires every millisecond while there is a backlog.
 
-**A disk error ends the member.** A failed write leaves an unknown state, so the driver never
-retries.
+**A disk error stops the member.** A failed write leaves the disk in an unknown state, so the driver
+never retries.
 
 Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
 """
@@ -84,14 +84,14 @@ def at_once(action: Callable[[], None]) -> None:
 
 
 def drop_message(message: Message) -> None:
-    """The default `send`: a single member has no other to send to."""
+    """The default `send`, for a member that has no peers."""
 
 
 Condition = Callable[[Member], bool]
 
 
 class MemberDriver:
-    """One member, and its connection to disk, clock and sockets."""
+    """Connects one member to the disk, the clock and the network."""
 
     def __init__(
         self,
@@ -113,7 +113,7 @@ class MemberDriver:
         self.send: Callable[[Message], None] = drop_message
         """Sends a message to another member."""
         self.in_batch: Callable[[Callable[[], None]], None] = at_once
-        """Runs an action that may answer many clients, so that their answers leave together."""
+        """Runs an action that may respond to many clients, and sends the responses together."""
         self.failure: BaseException | None = None
         """The error that stopped the member."""
         self.observer = observer
@@ -121,7 +121,7 @@ class MemberDriver:
         self.meters = meters or Meters()
         self.database = V3Database(self)
         self.tokens = tokens or Tokens()
-        """What clients of the v3 API show in place of their passwords."""
+        """The auth tokens that v3 clients present instead of passwords."""
         self._disk_use = disk_use or DiskUse()
         self._group_commit = GroupCommit(self, self.meters)
         self._applier = Applier(self)
@@ -131,9 +131,9 @@ class MemberDriver:
         self._request_ids = request_ids
         self._clients: dict[int, WaitingClient] = {}
         self._held_requests: set[int] = set()
-        """Requests that wait at a gate: the member does not know them yet."""
+        """Requests held at a gate, which the member has not seen yet."""
         self._queue: deque[Effect | Gate] = deque()
-        """The effects to carry out, in order."""
+        """The effects to perform, in order."""
         self._is_carrying_out = False
         self._snapshot_saved = Gate("snapshot saved")
         """Held while a snapshot is being written."""
@@ -150,7 +150,7 @@ class MemberDriver:
         return self._clock.now_ms
 
     def feed(self, input: Input, gate: Gate | None = None) -> None:
-        """Give the member an input; then carry out its effects, behind the gate if one is held."""
+        """Step the member and perform its effects, pausing first at `gate` if it is held."""
         if self.failure is not None:
             return
         try:
@@ -172,7 +172,7 @@ class MemberDriver:
             self._carry_out()
 
     def _carry_out(self) -> None:
-        """Carry out the queued effects, up to a gate that is held."""
+        """Perform the queued effects until the queue is empty or a held gate is reached."""
         self._is_carrying_out = True
         queue = self._queue
         while queue:
@@ -184,7 +184,7 @@ class MemberDriver:
         self._is_carrying_out = False
 
     def _do(self, effect: Effect) -> Gate | None:
-        """Carry out one effect; return the gate behind it."""
+        """Perform one effect, and return the gate that follows it, if any."""
         match effect:
             case Reply():
                 self._reply(effect)
@@ -210,7 +210,8 @@ class MemberDriver:
                 self.send(effect.message)
                 return self.gates.sent
             case SaveSnapshot() if self._snapshot_saved.held:
-                # One at a time: this effect, and all behind it, waits for the other snapshot.
+                # Save one snapshot at a time: this effect and all later ones wait for the current
+                # save.
                 self._queue.appendleft(effect)
                 return self._snapshot_saved
             case SaveSnapshot():
@@ -254,18 +255,18 @@ class MemberDriver:
                 self._fail_request(notice.request_id, client, error)
 
     def _fail_request(self, request_id: int, client: WaitingClient, error: Exception) -> None:
-        """A bug in a client's code ends its request, not the member (see `failures`)."""
+        """Fail only this request, not the member, after a bug in its handler (`failures`)."""
         self.cancel(request_id)
         client.failed(error)
 
     def _client(self, request_id: int, *, is_done: bool) -> WaitingClient | None:
-        """The client of a request, unless it has gone; forgotten if this ends its request."""
+        """Return a request's client if it is still waiting, removing it if `is_done`."""
         return self._clients.pop(request_id, None) if is_done else self._clients.get(request_id)
 
     # -- clients ------------------------------------------------------------------------------
 
     def next_request_id(self) -> int:
-        """A new id: no other request of any member has it."""
+        """Return a new request ID, unique across all members."""
         return next(self._request_ids)
 
     def submit(
@@ -275,7 +276,7 @@ class MemberDriver:
         client: WaitingClient,
         timeout_ms: int | None = None,
     ) -> None:
-        """Send the member a request. `client` gets the answer, now or later, unless it cancels."""
+        """Submit a request. `client` gets the response, now or later, unless it cancels."""
         self._clients[request_id] = client
         if timeout_ms is not None:
             self._nursery.start_soon(self._time_out, request_id, timeout_ms)
@@ -288,21 +289,21 @@ class MemberDriver:
 
     def _let_through(self, request_id: int, request: Request) -> None:
         self._held_requests.discard(request_id)
-        if request_id in self._clients:  # else the client has gone
+        if request_id in self._clients:  # otherwise the client has disconnected
             self._ask_member(request_id, request)
 
     def _ask_member(self, request_id: int, request: Request) -> None:
         self.feed(RequestSubmitted(self.at, request_id, request), self.gates.proposed)
 
     def cancel(self, request_id: int) -> None:
-        """The client has gone."""
+        """Cancel a request whose client has disconnected."""
         client = self._clients.pop(request_id, None)
         if client is not None and request_id not in self._held_requests:
             about = RequestCancelled(self.at, request_id)
             self.gates.received.then(lambda: self.feed(replace(about, at=self.at)), about)
 
     def waits(self, request_id: int) -> bool:
-        """Whether the client of this request is still there."""
+        """Whether this request's client is still waiting."""
         return request_id in self._clients
 
     def is_catching_up(self, request_id: int) -> bool:
@@ -310,7 +311,7 @@ class MemberDriver:
         return self.member.v3.watchers.is_behind(request_id)
 
     async def ask(self, request: Request) -> Answer:
-        """Send the member a request, and wait for the answer."""
+        """Submit a request and wait for the response."""
         question, request_id = Question(), self.next_request_id()
         ON_QUESTION.get()(request_id, request)
         self.submit(request_id, request, question)
@@ -327,13 +328,13 @@ class MemberDriver:
         self.give_up(request_id, TIMED_OUT)
 
     async def sleep(self, ms: int) -> None:
-        """Wait so long on the member's clock."""
+        """Sleep for `ms` milliseconds on the member's clock."""
         until = self.at + ms
         while (left_ms := until - self.at) > 0:
             await self._clock.sleep(left_ms)  # a held clock wakes its sleepers early
 
     def give_up(self, request_id: int, cause: str) -> None:
-        """Answer a waiting client that the outcome is unknown, and why."""
+        """Tell a waiting client that the outcome is unknown, and why."""
         client = self._clients.get(request_id)
         if client is not None:
             self.cancel(request_id)
@@ -345,7 +346,7 @@ class MemberDriver:
     # -- other members ------------------------------------------------------------------------
 
     def receive(self, message: Message) -> None:
-        """A message of another member has arrived."""
+        """Deliver a message from a peer to the member."""
 
         def tell() -> None:
             self.in_batch(lambda: self.feed(MessageReceived(self.at, message)))
@@ -381,7 +382,7 @@ class MemberDriver:
                 await self._clock.sleep(max(wait_ms, 1))
 
     def fire_timer(self) -> None:
-        """A timer of the member has run out."""
+        """Report that one of the member's timers has expired."""
         self.feed(TimerFired(self.at))
 
     def _read_wall_clock(self) -> None:
@@ -414,8 +415,8 @@ class MemberDriver:
         self._queue.extend(self.member.start())
         self._go_on()
         if self.member.raft.configuration.voters == (self.member.id,):
-            # Differs: the only voter of a cluster becomes leader at once. In etcd it waits for its
-            # election timeout, up to a second.
+            # Differs: the only voter of a cluster becomes leader immediately. In etcd it waits for
+            # its election timeout, which can take up to a second.
             self.feed(CampaignAsked(self.at))
 
     async def until(self, condition: Condition) -> None:
@@ -435,7 +436,7 @@ class MemberDriver:
                 became_true.set()
 
     def kill(self) -> None:
-        """End as a killed process does: no client gets another answer."""
+        """Simulate a killed process: no client receives any further response."""
         self.observer = ignore_input
         self._queue.clear()
         self._clients.clear()

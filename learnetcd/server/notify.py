@@ -15,13 +15,13 @@ from contextlib import suppress
 
 
 def tell_systemd_ready() -> None:
-    """Send `READY=1` to systemd, if it has started us."""
+    """Send `READY=1` to systemd, if it started this process."""
     address = os.environ.get("NOTIFY_SOCKET", "")
     if not address:
         return
     if address.startswith("@"):
-        address = "\0" + address[1:]  # an abstract socket of Linux, which is no file
-    # If systemd is gone, the server goes on.
+        address = "\0" + address[1:]  # a Linux abstract socket, which has no file
+    # Keep running even if systemd is unreachable.
     with suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as pen:
         pen.setblocking(False)
         pen.sendto(b"READY=1", address)

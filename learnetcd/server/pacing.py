@@ -31,7 +31,7 @@ SLICE = trio.lowlevel.RunVar[TimeSlice | None]("time slice", default=None)
 
 
 async def pace() -> None:
-    """Return at once while the slice lasts. After it, let the event loop run first."""
+    """Return immediately if time remains in the slice; otherwise yield to the event loop."""
     current = SLICE.get()
     if current is None:
         SLICE.set(current := TimeSlice())

@@ -1,4 +1,4 @@
-"""Purging: old files of the log, and old snapshots, are deleted now and then.
+"""Purging: periodically deleting old WAL files and snapshots.
 
 Source: etcd 3.4 etcdserver/server.go (purgeFile).
 """

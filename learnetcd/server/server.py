@@ -1,13 +1,13 @@
-"""The server: one member with its data and its clients, from start to end.
+"""The server: the lifecycle of one member, from startup to shutdown.
 
-    take the ports  ->  open the data  ->  drive the member  ->  publish  ->  accept clients
-                                                                                  |
-    end by that signal  <-  close the data  <-  sync  <-  last answers, new leader  <-  SIGTERM
+    bind the ports  ->  open the data  ->  drive the member  ->  publish  ->  accept clients
+                                                                                    |
+    re-raise the signal  <-  close the data  <-  sync  <-  drain, hand over   <-  SIGTERM
 
-After a restart a member has everything that it ever acknowledged, because that was on the disk
-before. This holds for every kind of end; a gentle one only spares clients an error.
+After a restart, a member still has every write that it acknowledged, because each was on disk
+first. This is true however it stopped; a graceful shutdown merely spares clients some errors.
 
-Source: etcd 3.4 embed/etcd.go; pkg/osutil/interrupt_unix.go for the end by the signal itself.
+Source: etcd 3.4 embed/etcd.go; pkg/osutil/interrupt_unix.go for re-raising the signal.
 """
 
 from __future__ import annotations
@@ -87,11 +87,11 @@ ReqTimeout)."""
 STEP_WORK = 2000
 """How many records one step of the member may handle: about 10 ms of computing."""
 SWITCH_S = 0.0001
-"""How long a thread waits for the running one. The thread that syncs must report the end of the
-sync. By default Python would let it wait 5 ms when there is much to do, longer than the disk
-takes."""
+"""The interpreter's thread switch interval. The sync thread needs the GIL to report completion, and
+under load Python's default would delay it by 5 ms, which is longer than the sync itself.
+"""
 RESERVED = 150
-"""File descriptors that no client gets: for the log, snapshots, other members and late imports."""
+"""File descriptors reserved for the log, snapshots, peers and late imports."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -105,16 +105,16 @@ class Ports:
 
 @fast_dataclass(frozen=True, slots=True)
 class Birth:
-    """What a member starts with that is random or depends on the time; lessons choose it."""
+    """A member's random and time-dependent startup values, which lessons can fix."""
 
     clock: Clock
     seed: int
-    """The random election timeouts follow from it."""
+    """The seed for the randomized election timeouts."""
     request_ids: Iterator[int]
     started_at: int = 0
     """The time on the clock at the start."""
     first_draw: int = 0
-    """How many random numbers earlier lives have drawn, so that this one gets new ones."""
+    """How many random numbers were drawn before this restart, so that none is reused."""
 
 
 @fast_dataclass(slots=True)
@@ -147,17 +147,17 @@ async def serve(
     words: Words | None = None,
     parts: Overrides = OURS,
 ) -> int:
-    """Serve until a signal comes, and return it; `started` is called when clients are accepted.
+    """Serve until a signal arrives, and return it. Call `started` once ready for clients.
 
-    `words`: the texts of the trace stream; needed if the settings have `trace_stream`.
-    `parts`: a learner's functions in place of the member's own.
+    `words` supplies the text of the trace stream, and is required if `trace_stream` is set. `parts`
+    replaces some of the member's functions with a student's.
     """
     raise_file_limit()
     sys.setswitchinterval(SWITCH_S)
     keep_collections_short()
     files = files or RealFiles()
     settings = secured(settings)
-    # Before our own ports are open: else members that start together would wait for each other.
+    # Do this before opening our ports, or members that start together would wait for each other.
     cluster = await preflight.find_cluster(settings) if is_first_start(files, settings) else None
     with ExitStack() as opened:
         ports = open_ports(settings, opened)
@@ -169,7 +169,7 @@ async def serve(
 
 
 def log_start(settings: Settings, data: Data) -> None:
-    """Log the ids of the member, and where it stands."""
+    """Log the member's IDs and commit index."""
     journal.info(
         "starting a new member" if data.is_new else "starting a member again",
         member_id=f"{data.member_id:x}",
@@ -187,13 +187,13 @@ def serve_until_ended(
     words: Words | None = None,
     parts: Overrides = OURS,
 ) -> int:
-    """The same, for callers without an event loop."""
+    """A synchronous version of `serve`, for callers without an event loop."""
     serving = partial(serve, settings, started=started, record=record, files=files)
     return trio.run(partial(serving, words=words, parts=parts))
 
 
 def open_ports(settings: Settings, opened: ExitStack) -> Ports:
-    """Listen at all ports, for as long as `opened` lasts."""
+    """Listen on all configured ports until `opened` is closed."""
 
     def listening(urls: tuple[str, ...], default_port: int) -> list[socket.socket]:
         return [opened.enter_context(listen_at(url, default_port)) for url in urls]
@@ -206,7 +206,7 @@ def open_ports(settings: Settings, opened: ExitStack) -> Ports:
 
 
 def data_of(files: Files, settings: Settings, cluster: Cluster | None) -> Data:
-    """Open the data of this member, or create them at its first start in a cluster."""
+    """Open the member's data directory, or create it on the first start."""
     if cluster is None:
         return open_data(files, settings)
     return make_data(files, settings, cluster)
@@ -222,7 +222,7 @@ def assemble(
     words: Words | None = None,
     parts: Overrides = OURS,
 ) -> Server:
-    """Make all parts of a server, and connect them."""
+    """Create the server's components and wire them together."""
     now_ns = time.time_ns()
     birth = birth or birth_at(now_ns, data.member_id)
     member = Member(
@@ -285,7 +285,7 @@ def assemble(
     if settings.enable_grpc_gateway:
         gateway = Gateway(v3_service, clients_server, facts.origins, explaining)
         clients_server.largest_body = max(LARGEST_FORM, gateway.largest_body)
-        # The answer may be a stream, a type that the API does not know.
+        # The result may be a stream, a type that the v2 API does not know about.
         api.elsewhere = cast("Elsewhere", gateway.handle)
     peers_server = HttpServer(peers.handle, driver, None, peers_tls)
     peers_server.on_failure = partial(fail_peer_request, driver)
@@ -305,7 +305,7 @@ def assemble(
 
 
 def fail_peer_request(driver: MemberDriver, path: str, error: Exception) -> None:
-    """Stop the member if it could not take in a Raft message or store a snapshot."""
+    """Stop the member if it failed to process a Raft message or store a snapshot."""
     if path in {"/raft", "/raft/snapshot"}:
         driver.fail(error)
     else:
@@ -348,7 +348,7 @@ def quota_of(settings: Settings, profile: Config) -> int:
 
 
 async def run(server: Server, started: Callable[[Server], None]) -> int:
-    """Run all parts, until a signal comes or the member fails."""
+    """Run the server until a signal arrives or the member fails."""
     driver = server.driver
     ended_by = 0
     with trio.open_signal_receiver(*ENDINGS) as signals:
@@ -364,7 +364,7 @@ async def run(server: Server, started: Callable[[Server], None]) -> int:
                 break
             journal.info("stopping", signal=signal.Signals(ended_by).name)
             async with trio.open_nursery() as stopping:
-                # Both at once: slow clients must not delay the next leader.
+                # Run both concurrently, so that slow clients do not delay the leadership transfer.
                 stopping.start_soon(server.clients_server.stop, server.ports.clients)
                 stopping.start_soon(hand_over, driver)
             nursery.cancel_scope.cancel()
@@ -399,7 +399,7 @@ async def run_parts(server: Server, started: Callable[[Server], None], begun: tr
 
 
 async def serve_monitoring(server: Server) -> None:
-    """Serve `--listen-metrics-urls`, also before there is a quorum: probes need an answer then."""
+    """Serve `--listen-metrics-urls` even without a quorum, so that probes get a response."""
     clients = server.clients_server
     monitoring = HttpServer(server.api.handle_monitoring, server.driver, tls=clients.tls)
     monitoring.descriptors = clients.descriptors
@@ -416,7 +416,7 @@ async def serve_clients(server: Server, started: Callable[[Server], None]) -> No
 
 
 async def hand_over(driver: MemberDriver) -> None:
-    """Transfer the leadership before we stop, so that no client waits for an election timeout."""
+    """Transfer leadership before stopping, so that no client waits for an election timeout."""
     raft = driver.member.raft
     successor = successor_of(raft)
     if successor is None:
@@ -431,7 +431,7 @@ async def hand_over(driver: MemberDriver) -> None:
 
 
 def successor_of(raft: Raft) -> int | None:
-    """The next leader: an active voter with the most of our log; None if there is none."""
+    """Choose the active voter with the most up-to-date log, if there is one."""
     if not isinstance(raft.role, Leader):
         return None
     progress = raft.role.progress
@@ -447,7 +447,7 @@ def successor_of(raft: Raft) -> int | None:
 
 
 def raise_file_limit() -> None:
-    """Raise the limit of open files, as Go programs do: each client needs one."""
+    """Raise the open file limit, as Go programs do. Each client needs a descriptor."""
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     with suppress(ValueError):  # macOS has a second, lower limit
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
@@ -462,7 +462,7 @@ def descriptors_for_clients() -> int:
 
 
 def listen_at(url: str, default_port: int) -> socket.socket:
-    """Listen at the port of a URL, or at its path if it is `unix://PATH`."""
+    """Listen on a URL's port, or on its path if it is `unix://PATH`."""
     parts = urlsplit(url)
     host = parts.hostname or ""
     try:
@@ -478,6 +478,6 @@ def listen_at(url: str, default_port: int) -> socket.socket:
 
 
 def end_by(number: int) -> None:
-    """End this process by a signal, so that its parent sees the signal."""
+    """Terminate this process with a signal, so that its parent sees the cause."""
     signal.signal(number, signal.SIG_DFL)
     signal.raise_signal(number)

@@ -1,10 +1,10 @@
-"""Tokens: what clients of the v3 API show in place of their password.
+"""Auth tokens, which v3 clients present instead of a password.
 
     log     41  give alice a token        all members learn it: kQbpYrGwMzHdLsTx.41
     clients     token: kQbpYrGwMzHdLsTx.41         ... and let the client in, as alice
 
-A token is good for five minutes after its last use. Each server measures that for itself, so a
-client may have to log in again when it changes to another member. After a restart it has to, too.
+A token expires five minutes after its last use. Each server tracks this separately, so a client may
+need to authenticate again when it switches to another member, or after a restart.
 
 Source: etcd 3.4 auth/simple_token.go.
 """
@@ -18,7 +18,7 @@ TTL_S = 300
 
 
 class Known(NamedTuple):
-    """What a server knows of a token."""
+    """A token's user and expiration time."""
 
     user: str
     until_ms: int
@@ -29,10 +29,10 @@ class Tokens:
     """The tokens that a server accepts."""
 
     def __init__(self, ttl_s: int = TTL_S) -> None:
-        """Begin without any."""
+        """Start with no tokens."""
         self._ttl_ms = 1000 * ttl_s
         self._known: dict[str, Known] = {}
-        """By token; those that were not used for the longest time come first."""
+        """Keyed by token, least recently used first."""
 
     def learn(self, token: str, user: str, now_ms: int) -> None:
         """Accept a token for a user, from now on."""
@@ -40,13 +40,13 @@ class Tokens:
         self._known[token] = Known(user, now_ms + self._ttl_ms)
 
     def forget(self, user: str | None) -> None:
-        """Accept no token of a user any more; None for all users."""
+        """Invalidate a user's tokens, or all tokens if `user` is None."""
         self._known = {
             token: known for token, known in self._known.items() if user not in (None, known.user)
         }
 
     def use(self, token: str, now_ms: int) -> str | None:
-        """The user of a token, which is good for another while; None if it is not accepted."""
+        """Return a token's user and extend its lifetime, or return None if it is invalid."""
         self._forget_old(now_ms)
         known = self._known.pop(token, None)
         if known is None:

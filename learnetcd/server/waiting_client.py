@@ -1,12 +1,12 @@
-"""Waiting clients: what the member driver asks of a client that waits for answers.
+"""Waiting clients: the callbacks through which the member driver delivers responses.
 
     a request over HTTP or gRPC     replied(answer)      once
     a watch of the v2 store         replied(WAITING), notified(event, done), notified ...
     a watch of the v3 store         replied(WAITING), responded(response), responded ...
     a task of this process          `Question`: sleeps until it is answered
 
-The driver calls these functions between two steps of the member. So they must not wait. If one
-of them raises an exception, the driver cancels that request and calls `failed`; the member goes on.
+The driver calls these methods between steps of the member, so they must not block. If one raises an
+exception, the driver cancels that request and calls `failed`, and the member keeps running.
 """
 
 from __future__ import annotations
@@ -27,10 +27,10 @@ class WaitingClient(Protocol):
     """A client that has sent a request to the member."""
 
     def replied(self, answer: Answer) -> None:
-        """Take the answer."""
+        """Receive the response."""
 
     def notified(self, event: Event | None, done: bool) -> None:
-        """Take an event of a watch; `done` if it is the last one."""
+        """Receive a watch event. `done` is true for the last one."""
 
     def failed(self, error: Exception) -> None:
         """Report a bug in one of the other methods, and fail the request."""
@@ -41,14 +41,14 @@ class V3Watcher(WaitingClient, Protocol):
     """A client that watches keys of the v3 store."""
 
     def responded(self, response: WatchResponse) -> None:
-        """Take events. The response has no `watch_id` yet; one that says `canceled` is the last."""
+        """Receive events. The response has no `watch_id` yet, and is the last if `canceled`."""
 
 
 class Question:
     """A client within this process."""
 
     def __init__(self) -> None:
-        """There is no answer yet."""
+        """Start without a response."""
         self.answered = trio.Event()
         self.answer: Answer | None = None
 
@@ -58,7 +58,7 @@ class Question:
         self.answered.set()
 
     def notified(self, event: Event | None, done: bool) -> None:
-        """Questions never watch."""
+        """Never called, because a `Question` is not a watch."""
         raise AssertionError("a question is no watch")
 
     def failed(self, error: Exception) -> None:
@@ -67,11 +67,12 @@ class Question:
 
 
 def _tell_nobody(request_id: int, request: Request) -> None:
-    """Nobody wants to know of this request."""
+    """The default hook, which ignores the request."""
 
 
 ON_QUESTION: ContextVar[Callable[[int, Request], object]] = ContextVar(
     "ON_QUESTION", default=_tell_nobody
 )
-"""Called with each request that a task is about to ask, and its id: a client may want them
-explained, or a screen may show them."""
+"""Called with the ID and request each time a task is about to submit one, so that it can be
+explained to a client or shown in the TUI.
+"""
