@@ -3,10 +3,10 @@
     /0/members/8e9e05c52164694d/attributes   {"name":"infra0","clientURLs":["http://..."]}
     /0/version                               3.4.0      (by the leader, which has asked all)
 
-Only the member itself knows its client URLs. So it writes them into the store, where all members
-find them. These are ordinary writes: agreed on, and counted in the etcd index. A member serves no
-client before the first of them is done: until then it does not know whether its cluster has a
-quorum.
+Only the member itself knows its client URLs, so it publishes them to the store for the others.
+These are ordinary replicated writes that increment the etcd index. A member does not serve clients
+until the first of them has been applied, because until then it does not know whether its cluster
+has a quorum.
 
 Source: etcd 3.4 etcdserver/server.go, publish, monitorVersions.
 """
@@ -33,7 +33,7 @@ VERSIONS_S = 4
 
 def may_publish(member: Member) -> bool:
     """Whether there is a leader, and the store knows this member."""
-    # Attributes of a member that was never added make all real etcds panic.
+    # Publishing attributes for a member that was never added makes every real etcd member panic.
     is_known = find(member.store.root, cluster.key_of(member.id)) is not None
     return is_known and member.raft.leader != NO_MEMBER
 
@@ -80,7 +80,7 @@ async def keep_version(driver: MemberDriver, peers: Peers) -> None:
 
 
 async def write(driver: MemberDriver, request: ClusterRequest) -> None:
-    """Repeat a write until it is done. Doing it twice does no harm."""
+    """Retry an idempotent write until it succeeds."""
     while True:
         answer = await driver.ask(request)
         if answer.outcome is Outcome.DONE:

@@ -6,18 +6,20 @@
       2d2e457c6a1a76cb infra1=http://10.0.0.2:2380   each member writes its own line ...
                                                      ... and watches until there are three
 
-If machines get their addresses only when they start, the addresses can't be on a command line. So
-each member writes its own into the registry. The first three are the cluster; a fourth member finds
-it full. The etcd index of the registry decides which came first, so all members agree. Each key is
-created only once, so a member that comes back is noticed: if it has lost its data, it must not take
-its old place.
+When machines get their addresses at boot, those addresses cannot be put on a command line in
+advance. Instead, each member writes its own to the registry. The first three form the cluster, and
+a fourth finds it full. The registry's etcd index determines the order, so all members agree on it.
+Each key can be created only once, which detects a returning member: one that has lost its data must
+not rejoin under its old identity.
 
-Ids are hashes of the discovery URL instead of the token, so every URL stands for one cluster.
+The discovery URL replaces the cluster token when IDs are computed, so each URL identifies one
+cluster.
 
 Source: etcd 3.4 etcdserver/api/v2discovery/discovery.go.
 
-A member that finds the cluster full becomes a proxy, or ends, as `--discovery-fallback` says. Where
-the registry can't be reached directly, `--discovery-proxy` names an HTTP proxy.
+A member that finds the cluster full either becomes a proxy or exits, depending on
+`--discovery-fallback`. If the registry is not directly reachable, `--discovery-proxy` specifies an
+HTTP proxy.
 """
 
 from __future__ import annotations
@@ -42,11 +44,11 @@ from learnetcd.server.options.configuration import read_cluster
 from learnetcd.server.options.settings import InitialMember, Settings
 
 TIMEOUT_S = 5
-"""For the first answer. After each failure the client waits longer, for a slow network."""
+"""The initial request timeout. It grows after each failure, in case the network is slow."""
 LONGEST_PAUSE_S = 256
 
 Node = dict[str, Any]
-"""A node of the registry, as JSON has it."""
+"""A registry node, decoded from JSON."""
 
 
 class ClusterIsFull(UserError):
@@ -54,7 +56,7 @@ class ClusterIsFull(UserError):
 
 
 class Registry:
-    """The directory of keys in which the members of one cluster leave their addresses."""
+    """The directory in which a cluster's members register their addresses."""
 
     def __init__(self, url: str, client: HttpClient) -> None:
         """The URL names the directory."""
@@ -64,14 +66,14 @@ class Registry:
         self._path = parts.path.rstrip("/")
         self._client = client
         self._may_have_created = False
-        """Whether a member was registered without an answer."""
+        """Whether a registration attempt got no response, and so may have succeeded."""
 
     def wait_longer(self, seconds: float) -> None:
-        """After a failure: wait so many seconds more for the next answer."""
+        """After a failure, add `seconds` to the initial request timeout."""
         self._client.timeout_s = TIMEOUT_S + seconds
 
     async def size(self) -> int:
-        """How many members the cluster shall have."""
+        """Fetch the expected cluster size."""
         answer, _ = await self._ask("GET", "/_config/size")
         if answer.get("errorCode") == KEY_NOT_FOUND:
             raise UserError(
@@ -100,7 +102,7 @@ class Registry:
         return self._may_have_created or answer.get("errorCode") != KEY_EXISTS
 
     async def wait_for_change(self, index: int) -> None:
-        """Wait for the next member. A proxy on the way may hold back even the head until then."""
+        """Wait for the next member. A proxy may hold back even the headers until then."""
         target = f"{self._path}?wait=true&recursive=true&waitIndex={index + 1}"
         with trio.move_on_after(LONGEST_PAUSE_S):  # the connection may be lost
             watching = self._client.opened(self._server, target, {}, still_s=math.inf)
@@ -115,7 +117,7 @@ class Registry:
 
 
 def read_answer(response: HttpResponse) -> dict[str, Any]:
-    """Read etcd's answer; `NoAnswer` if it reports a failure, or is not from etcd."""
+    """Parse etcd's response, raising `NoAnswer` if it is an error or is not from etcd."""
     try:
         answer = json.loads(response.body)
     except ValueError:
@@ -157,7 +159,7 @@ Found = TypeVar("Found")
 
 
 async def with_retries(registry: Registry, ask: Callable[[], Awaitable[Found]]) -> Found:
-    """Ask until there is an answer, with longer and longer pauses."""
+    """Retry a request with exponential backoff until it gets a response."""
     pause_s = 1
     while True:
         try:
@@ -171,7 +173,7 @@ async def with_retries(registry: Registry, ask: Callable[[], Awaitable[Found]]) 
 
 
 async def wait_for_cluster(settings: Settings) -> tuple[InitialMember, ...]:
-    """Wait until a cluster is complete, and give its members: for a proxy."""
+    """Wait until a cluster is complete and return its members. Used by proxies."""
     async with registry_client(settings) as client:
         registry = Registry(settings.discovery, client)
         size = await with_retries(registry, registry.size)
@@ -193,7 +195,7 @@ async def wait_for_members(
 
 
 def check_that_there_is_room(nodes: list[Node], size: int, own_id: str, url: str) -> None:
-    """Refuse if the cluster is full without this member."""
+    """Raise `ClusterIsFull` if the cluster is complete without this member."""
     first = [name_of(node) for node in nodes[:size]]
     if len(first) == size and own_id not in first:
         raise ClusterIsFull(

@@ -1,18 +1,18 @@
-"""Joining: the questions that a member asks the others before its first start.
+"""Preflight checks: what a member asks its peers before its first start.
 
     --initial-cluster-state existing    Which cluster is this? Which of its members am I?
     --initial-cluster-state new         Does another member know me already?
 
-A member that was added to a running cluster got its id there. So it fetches the list of members,
-and finds itself by its peer URLs. The list on its own command line must be the same; if it differs,
-the operator has made a mistake that is better found now.
+A member added to a running cluster was assigned its ID by that cluster. It fetches the member list
+and finds itself by its peer URLs. The list on its own command line must match; a difference is an
+operator error that is best caught now.
 
-A member of a new cluster computes all ids by itself. But if the others know its id already, it was
-there before and has lost its data. It has forgotten its votes and its acknowledgements. If it
-started again under the same id, a leader might count on entries that it no longer has.
+A member of a new cluster computes all IDs itself. If its peers report that this ID has already
+started, the member has lost its data, including its votes and acknowledgments. If it restarted with
+the same ID, a leader might rely on entries that it no longer has.
 
-Some of the others may have been started with a wrong list, and form a cluster of their own. As long
-as the rest can be a majority, the journal names them and the start goes on.
+Some peers may have been started with the wrong list and formed a separate cluster. As long as the
+rest can form a majority, the server logs a warning and continues.
 
 Source: etcd 3.4 etcdserver/cluster_util.go, GetClusterFromRemotePeers, isMemberBootstrapped;
 etcdserver/api/membership/cluster.go, ValidateClusterAndAssignIDs.
@@ -43,9 +43,9 @@ from learnetcd.server.secure.tls import Tls
 from learnetcd.server.secure.tls_settings import peers_files
 
 TIMEOUT_S = 10
-"""For each member that is asked."""
+"""The timeout for each peer that is contacted."""
 SHORT_TIMEOUT_S = 1
-"""For questions that usually get no answer, because the others start just now."""
+"""The timeout for requests that usually fail because the peers are still starting."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -75,7 +75,7 @@ async def find_cluster(settings: Settings) -> Cluster:
 
 
 async def check_own_urls(settings: Settings) -> None:
-    """Refuse two settings that give this member different peer URLs."""
+    """Reject settings that give this member conflicting peer URLs."""
     advertised = settings.initial_advertise_peer_urls
     for one in settings.initial_cluster:
         if one.name == settings.name and not await lead_to_the_same(one.peer_urls, advertised):
@@ -83,7 +83,7 @@ async def check_own_urls(settings: Settings) -> None:
 
 
 def two_addresses(listed: InitialMember, advertised: Iterable[str]) -> UserError:
-    """The sentence about a member whose settings contradict each other."""
+    """Build the error for conflicting peer URLs."""
     return UserError(
         f"--initial-cluster says that {listed.name!r} is reached at "
         f"{','.join(listed.peer_urls)}, but --initial-advertise-peer-urls says "
@@ -107,7 +107,7 @@ def new_cluster(settings: Settings) -> Cluster:
 
 
 async def check_that_id_is_new(cluster: Cluster, settings: Settings) -> None:
-    """Refuse an id that the others know already, and a minority of a split list."""
+    """Reject an ID that has already started, or a list that too many peers disagree with."""
     tls = Tls(peers_files(settings))
     names = {url: one.name for one in settings.initial_cluster for url in one.peer_urls}
     elsewhere: set[str] = set()
@@ -124,7 +124,7 @@ async def check_that_id_is_new(cluster: Cluster, settings: Settings) -> None:
                 raise UserError(mistake)
             journal.warn(mistake)
             continue
-        # Only a member that has started before has published where its clients find it.
+        # A member has client URLs only if it has started before and published them.
         known = {one.id: one for one in members}.get(cluster.own_id)
         if known is not None and known.client_urls:
             raise UserError(
@@ -136,7 +136,7 @@ async def check_that_id_is_new(cluster: Cluster, settings: Settings) -> None:
 
 
 def difference(ours: Cluster, theirs: tuple[ClusterMember, ...]) -> str:
-    """Why another member of our list has another cluster id."""
+    """Explain why a peer on our list has a different cluster ID."""
     here, there = urls_of(ours.members), urls_of(theirs)
     if here == there:
         return "its members are those of --initial-cluster, so its --initial-cluster-token differs."
@@ -163,7 +163,7 @@ async def existing_cluster(settings: Settings) -> Cluster:
             own_id = await trio.to_thread.run_sync(own_id_in, members, settings, url)
         except NoAnswer as error:
             reasons.append(f"{url}: {error}")
-        except UserError as mistake:  # the mistake may be its own: ask the next one
+        except UserError as mistake:  # this peer may be the misconfigured one: try the next
             mistakes.append(mistake)
         else:
             await check_that_we_speak_its_version(url, settings.peer_routes, tls)

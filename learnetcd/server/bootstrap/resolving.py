@@ -1,14 +1,14 @@
-"""Resolving: whether peer URLs lead to the same place, with a name or with an address.
+"""Resolving: whether two peer URLs, given by name or by IP address, are equivalent.
 
     n1=http://infra0.example.com:2380      on the command line of one member
     n1=http://10.0.0.1:2380                as the others know it
 
-If the Domain Name System gives that name that address, both are right. So peer URLs are compared by
-their addresses. Only ids are hashes of the URLs as they are written: members that start a cluster
-together must all get the same list.
+If that name resolves to that address, both forms are correct, so peer URLs are compared after DNS
+resolution. IDs, however, are hashes of the URLs as written, so members that start a cluster
+together must all use an identical list.
 
-Where machines start together, a name may get its address a little later than its member starts. So
-a member waits for it before it compares.
+When machines boot together, a name may not resolve until shortly after its member starts. A member
+therefore waits for names to resolve before comparing them.
 
 Source: etcd 3.4 pkg/netutil/netutil.go, URLStringsEqual; etcdserver/config.go, for the 30 s.
 """
@@ -29,13 +29,13 @@ PAUSE_S = 1
 
 
 async def lead_to_the_same(ours: Collection[str], theirs: Collection[str]) -> bool:
-    """Whether both lists have the same addresses; names without one get some time."""
+    """Whether both lists resolve to the same addresses, waiting for DNS if necessary."""
     await wait_for_addresses({*ours} ^ {*theirs})
     return set(ours) == set(theirs) or places(ours) == places(theirs)
 
 
 async def wait_for_addresses(urls: Iterable[str]) -> None:
-    """Wait until the hosts of all URLs have an address, but not for ever."""
+    """Wait a limited time for the hosts of all URLs to resolve."""
     hosts = sorted({urlsplit(url).hostname or "" for url in urls})
     with trio.move_on_after(WAIT_S):
         while missing := [host for host in hosts if not await has_address(host)]:
@@ -44,7 +44,7 @@ async def wait_for_addresses(urls: Iterable[str]) -> None:
 
 
 async def has_address(host: str) -> bool:
-    """Whether a name has an address now."""
+    """Whether a host name currently resolves."""
     try:
         await trio.to_thread.run_sync(address_of, host, abandon_on_cancel=True)
     except (OSError, ValueError):
@@ -54,14 +54,14 @@ async def has_address(host: str) -> bool:
 
 @lru_cache  # a name in both lists must mean the same in both; errors are not kept
 def address_of(host: str) -> str:
-    """The address of a host, the first one if there are several; an error if there is none."""
+    """Resolve a host to its first address, raising an error if it has none."""
     found = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
     _, address = min((family, address[0]) for family, *_, address in found)
     return str(address)
 
 
 def places(urls: Iterable[str]) -> frozenset[str]:
-    """The same URLs, with addresses in place of names."""
+    """Replace the host names in URLs with their addresses."""
     return frozenset(map(place, urls))
 
 
@@ -69,7 +69,7 @@ def place(url: str) -> str:
     """A URL with the address of its host; unchanged if there is none."""
     parts = urlsplit(url)
     host = parts.hostname or ""
-    if host == "localhost":  # another place on each machine
+    if host == "localhost":  # refers to a different host on each machine
         return url
     try:
         return f"{parts.scheme}://{address_of(host)}:{parts.port}"

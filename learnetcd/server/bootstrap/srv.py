@@ -7,14 +7,15 @@
     --discovery-srv example.com   is   --initial-cluster infra0=http://infra0.example.com:2380,
                                                          0=http://infra1.example.com:2380, ...
 
-The administrator who names the machines can also list there which of them form the cluster. A
-record has a host and a port, but no name for the member. So each member gives its own name to the
-record of its own address, and numbers to all others. That does no harm: ids are hashes of URLs
-alone, and every member publishes its name when it starts.
+The administrator who assigns host names can also use DNS to list the machines that form the
+cluster. An SRV record has a host and a port, but no member name. Each member therefore assigns its
+own name to the record with its address, and numbers the others. This is harmless, because IDs do
+not depend on names and every member publishes its real name when it starts.
 
-Source: RFC 2782; etcd 3.4 pkg/srv/srv.go, GetCluster. dnspython asks the servers of this machine.
+Source: RFC 2782; etcd 3.4 pkg/srv/srv.go, GetCluster. dnspython queries this machine's name
+servers.
 
-`_etcd-server-ssl` is the same for https; the records of both count.
+`_etcd-server-ssl` is the equivalent for https. Records from both are used.
 """
 
 from __future__ import annotations

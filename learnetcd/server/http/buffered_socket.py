@@ -25,7 +25,7 @@ SEND_BYTES = 1 << 20
 
 
 def _ignore(*arguments: object) -> None:
-    """The callback of a socket that is closed."""
+    """The callback for a closed socket."""
 
 
 class BufferedSocket:
@@ -45,7 +45,7 @@ class BufferedSocket:
         """
         self.raw = connected
         self.unsent_writes = 0
-        """The writes since the socket last accepted bytes; what it left over counts as one."""
+        """Writes since the socket last accepted data. Any remainder counts as one write."""
         self.sent_at = server.now
         """When sending last began or made progress, on the server's clock."""
         self.is_reading = False

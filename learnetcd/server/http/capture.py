@@ -1,4 +1,4 @@
-"""HTTP capture: copies of what clients send and receive, for a session that shows them.
+"""HTTP capture: copies of client traffic, for a session that displays it.
 
     Connection              socket ---> request ---> ... ---> response ---> socket
     CapturingConnection     the same, and keeps the bytes of each request to the member
@@ -7,10 +7,10 @@
 
 Of a gRPC call only the headers are kept (`v3.capture`).
 
-Passwords are left out of the copies: a whole room may see the screen.
+Passwords are redacted, because the screen may be shown to a whole room.
 
-Left out: the borders between pipelined requests; all their bytes go to the first one. And requests
-that are answered without the member, such as the list of members.
+Left out: the boundaries between pipelined requests, whose bytes are all attributed to the first;
+and requests that are served without the member, such as the member list.
 """
 
 from __future__ import annotations
@@ -30,13 +30,13 @@ if TYPE_CHECKING:
     from learnetcd.server.http.server import HttpServer
 
 MOST_BYTES = 1 << 16
-"""Of each direction of one exchange."""
+"""The limit for each direction of one exchange."""
 MOST_EXCHANGES = 200
 
 
 @dataclass(slots=True)
 class Exchange:
-    """The bytes of one request and its answer."""
+    """The bytes of one request and its response."""
 
     request: bytes = b""
     response: bytes = b""
@@ -47,7 +47,7 @@ ACCOUNTS = re.compile(rb"(?s)^([A-Z]+ /v(?:2|3|3beta)/auth/.*?\r?\n\r?\n).+")
 
 
 def without_secrets(request: bytes) -> bytes:
-    """The request without passwords: neither in its header nor in a body about accounts."""
+    """Redact passwords from the Authorization header and from the body of an auth request."""
     request = HEADER.sub(rb"\1 (not shown)", request)
     return ACCOUNTS.sub(rb"\1(not shown)", request)
 
@@ -59,7 +59,7 @@ class Capture:
         """Start empty."""
         self.exchanges: dict[int, Exchange] = {}
         self.calls: dict[int, Mapping[str, str]] = {}
-        """The headers of calls of gRPC."""
+        """The headers of gRPC calls."""
 
     def note(self, request_id: int, exchange: Exchange) -> None:
         """Keep an exchange, and drop the oldest."""
@@ -97,7 +97,7 @@ class CapturingConnection(Connection):
     def _start(self, received: Received) -> None:
         self._exchange, self._request = Exchange(without_secrets(self._request)), b""
         exchange = self._exchange
-        # The gateway asks the member in a task that begins now, with this context.
+        # The gateway submits its request from a task that starts now and inherits this context.
         asking = ON_QUESTION.set(lambda request_id, _: self._capture.note(request_id, exchange))
         super()._start(received)
         ON_QUESTION.reset(asking)

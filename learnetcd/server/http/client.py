@@ -1,16 +1,16 @@
-"""The HTTP client: requests of a member to other members.
+"""The HTTP client that a member uses for requests to its peers.
 
     async with HttpClient(timeout_s=5) as client:
         response = await client.request("http://10.0.0.2:2380", "GET", "/version")
         async with client.opened("http://10.0.0.2:2380", path, headers) as (head, connection):
             piece = await connection.piece()
 
-A request is one round trip, on a connection that is kept for the next one. A stream has a
-connection of its own, which ends with it.
+A request is one round trip on a connection that is then kept for reuse. A stream has a dedicated
+connection, which is closed when the stream ends.
 
-Every wait has a limit, and every failure on the way is one error, `NoAnswer`, with a sentence:
-callers must expect that other machines are down. A large body may take any time, but it must not
-stand still for too long.
+Callers must expect other machines to be down, so every wait has a timeout and every network failure
+raises `NoAnswer` with an explanation. A large body has no overall time limit, but must keep making
+progress.
 
 Source: RFC 9112.
 
@@ -39,10 +39,10 @@ from learnetcd.server.secure.tls_errors import why
 
 READ_BYTES = 1 << 16
 SENT_BYTES = 1 << 16
-"""A body is sent in pieces of this size; each one that is taken shows progress."""
+"""A body is sent in chunks of this size, each of which counts as progress."""
 PORTS = {"http": 80, "https": 443}
 MOST_IDLE = 4
-"""Connections to one server that are kept for the next request."""
+"""The maximum number of idle connections kept per server."""
 CONNECTING = 0.9
 """The share of the timeout that connecting may take."""
 
@@ -53,11 +53,11 @@ Stream = trio.SocketStream | trio.SSLStream[trio.SocketStream]
 
 
 class NoAnswer(Exception):
-    """There was no usable answer; the sentence says why."""
+    """No usable response was received. The message explains why."""
 
 
 class NotAsked(NoAnswer):
-    """No connection came about, so the server has not seen the request."""
+    """No connection was established, so the server cannot have seen the request."""
 
 
 class NotBelieved(NotAsked):
@@ -65,7 +65,7 @@ class NotBelieved(NotAsked):
 
 
 class OutOfFiles(NotAsked):
-    """This process may open no more connections."""
+    """This process has run out of file descriptors."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,12 +81,12 @@ class StreamedBody:
 
 
 class ClientConnection:
-    """One connection to one server, and the answer that is being read."""
+    """A connection to one server, and the response being read from it."""
 
     def __init__(
         self, stream: Stream, host: str, origin: str = "", always: Mapping[str, str] | None = None
     ) -> None:
-        """Use a stream. A proxy needs the `origin` with each path, and the headers of `always`."""
+        """Wrap a stream. For a proxy, `origin` prefixes each path and `always` adds headers."""
         self._stream = stream
         self._socket = (
             stream.socket
@@ -105,9 +105,9 @@ class ClientConnection:
         body: bytes | StreamedBody = b"",
         moved: Callable[[], None] = lambda: None,
     ) -> HttpResponse:
-        """Send a request, and wait for the head of the answer; `piece` gives the rest.
+        """Send a request and wait for the response headers. Read the body with `piece`.
 
-        `moved` is called after each piece of the request that was taken.
+        `moved` is called each time a chunk of the request has been sent.
         """
         self._answer = AnswerReader(method)
         lines = [f"{method} {self._origin}{path} HTTP/1.1"]
@@ -132,7 +132,7 @@ class ClientConnection:
             moved()
 
     async def piece(self) -> bytes:
-        """The next piece of the body, as soon as it is there; b"" after the last one."""
+        """Wait for the next chunk of the body. Return b"" at the end."""
         while not (piece := self._answer.taken()) and not self._answer.is_complete:
             await self._read_more()
         return piece
@@ -154,12 +154,12 @@ class ClientConnection:
 
     @property
     def may_go_on(self) -> bool:
-        """Whether the connection can take another request."""
+        """Whether the connection can be reused."""
         return self._answer.is_complete and self._answer.keeps_alive
 
     @property
     def is_quiet(self) -> bool:
-        """Whether nothing has arrived unasked, such as the end of the connection."""
+        """Whether nothing unexpected, such as end-of-file, has arrived."""
         return not self._socket.is_readable()
 
     def close(self) -> None:
@@ -168,7 +168,7 @@ class ClientConnection:
 
 
 class HttpClient:
-    """Sends requests, and keeps connections for the next ones."""
+    """Sends requests over a pool of reusable connections."""
 
     def __init__(
         self,
@@ -180,8 +180,8 @@ class HttpClient:
     ) -> None:
         """Requests fail after `timeout_s`. `routes` maps a URL to the address to connect to.
 
-        `proxy`: the HTTP proxy for all requests, if there is one. `shown`: our credentials, and the
-        authority that we trust at https; members pass a `tls` instead.
+        `proxy` is an optional HTTP proxy for all requests. `shown` holds our credentials and the CA
+        that we trust for https; members pass `tls` instead.
         """
         self.timeout_s = timeout_s
         self._routes = dict(routes)
@@ -195,11 +195,11 @@ class HttpClient:
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        """Close the kept connections."""
+        """Close the idle connections."""
         self.close()
 
     def close(self) -> None:
-        """Close the kept connections."""
+        """Close the idle connections."""
         for connections in self._idle.values():
             for connection in connections:
                 connection.close()
@@ -213,10 +213,10 @@ class HttpClient:
         body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> HttpResponse:
-        """Send a request, and read the whole answer; `NoAnswer` if there is none.
+        """Send a request and read the whole response, raising `NoAnswer` on failure.
 
-        `still_s`: for a large body, how long the server may take for its next piece, and then for
-        the answer.
+        For a large body, `still_s` is how long the server may take to accept each chunk, and then
+        to respond.
         """
         with within(self.timeout_s) as limit:
             connection = self._kept(url) or await self._connect(url)
@@ -225,10 +225,10 @@ class HttpClient:
             return await self._ask(url, connection, method, path, all_headers, body, moved)
 
     def _kept(self, url: str) -> ClientConnection | None:
-        """A kept connection that the server has not closed.
+        """Return an idle connection that the server has not closed, if there is one.
 
-        If the server closes it just now, there is no answer, and the request may have arrived. We
-        must not send it again: a write that was forwarded to the leader could be done twice.
+        If the server closes it just as we send, we get no response although the request may have
+        arrived. We must not retry, because a write forwarded to the leader could be applied twice.
         """
         idle = self._idle.get(url, [])
         while idle:
@@ -239,7 +239,7 @@ class HttpClient:
         return None
 
     async def _connect(self, url: str) -> ClientConnection:
-        """Connect; `NotAsked` if that takes nearly the whole timeout: no request was sent then."""
+        """Connect, raising `NotAsked` shortly before the request's own timeout would expire."""
         limit_s = self.timeout_s * CONNECTING
         try:
             with trio.fail_after(limit_s):
@@ -267,7 +267,7 @@ class HttpClient:
         return HttpResponse(head.status, head.headers, whole)
 
     def _keep(self, url: str, connection: ClientConnection) -> None:
-        """Keep a connection for the next request, if it can take one."""
+        """Return a connection to the pool, if it can be reused."""
         idle = self._idle.setdefault(url, [])
         if connection.may_go_on and len(idle) < MOST_IDLE:
             idle.append(connection)
@@ -283,10 +283,10 @@ class HttpClient:
         body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> tuple[HttpResponse, ClientConnection]:
-        """Begin a stream: the head of the answer, and the connection from which to read the body.
+        """Start a stream, returning the response headers and the connection to read from.
 
-        The caller closes the connection. `still_s`: how long the head may take, for a server that
-        sends it with the first event.
+        The caller must close the connection. `still_s` is how long to wait for the headers, in case
+        the server sends them only with the first event.
         """
         with within(self.timeout_s) as limit:
             connection = await self._connect(url)
@@ -313,7 +313,7 @@ class HttpClient:
 async def connected(
     url: str, way: str, tls: Tls, proxy: ForwardProxy | None = None
 ) -> ClientConnection:
-    """Connect to the server of `url`, at the address `way`."""
+    """Connect to the server for `url`, using the address `way`."""
     try:
         parts = urlsplit(way)
         there = parts.hostname or "", parts.port or PORTS.get(parts.scheme, 0)
@@ -327,7 +327,7 @@ async def connected(
     try:
         if proxy:
             await proxy.connect_through(plain, *there)
-        # Even on another way, the certificate must be that of the host in `url`.
+        # Even when routed elsewhere, the certificate must match the host in `url`.
         host = urlsplit(url).hostname or ""
         secured = trio.SSLStream(
             plain, client_context(tls.files), server_hostname=host, https_compatible=True
@@ -347,7 +347,7 @@ async def connected(
 
 
 def not_connected(error: OSError | ValueError) -> NotAsked:
-    """The error of a connection that failed; trio keeps the causes in a group."""
+    """Convert a connection failure, whose causes trio wraps in a group, to `NotAsked`."""
     lack = what_ran_out(error) or what_ran_out(error.__cause__ or error)
     return OutOfFiles(lack.rstrip(".")) if lack else NotAsked(str(error))
 
@@ -363,7 +363,7 @@ def within(seconds: float) -> Iterator[trio.CancelScope]:
 
 
 def move(limit: trio.CancelScope, seconds: float) -> None:
-    """After progress: allow at least so many seconds from now on."""
+    """Extend a deadline to at least `seconds` from now, after making progress."""
     limit.deadline = max(limit.deadline, trio.current_time() + seconds)
 
 

@@ -4,13 +4,13 @@
                                          |               ^
                                          +--> PendingRequest, a Stream, or slow work in a thread
 
-A connection reads whenever bytes arrive, even during a request, so it notices at once when the
-client goes away. No task waits for a response. A local read goes from socket to socket in one call,
-and a connection that waits for an event costs no more than an idle one.
+A connection reads whenever data arrives, even during a request, so it notices a disconnect
+immediately. No task waits for a response: a local read is served in a single call, and a connection
+waiting for a watch event costs no more than an idle one.
 
-**One request at a time.** A client may send many requests without waiting (*pipelining*). Each
-starts after the response to the one before it is sent, because it may depend on that one. This also
-keeps a client that does not read from filling our memory.
+**One request at a time.** A client may send several requests without waiting (*pipelining*).
+Because each may depend on the previous one, it starts only after the previous response has been
+sent. This also prevents a client that never reads from exhausting our memory.
 
 **Bugs.** An exception in a handler fails its request with status 500 (see `server.failures`).
 
@@ -39,18 +39,18 @@ if TYPE_CHECKING:
     from learnetcd.server.http.server import HttpServer
 
 READ_AHEAD_BYTES = 1 << 16
-"""How much of a client's next requests is read while it waits for an answer."""
+"""How much pipelined data is read ahead while a client waits for a response."""
 
 HEAD_S = 10
-"""The time for the head of a request, from its first byte on."""
+"""The timeout for a request's headers, counted from its first byte."""
 BODY_S = 300
-"""The time for the whole body; where a body may have any size, for its next piece."""
+"""The timeout for the whole body or, if its size is unlimited, for each chunk."""
 IDLE_S = 300
-"""The time from one request to the next."""
+"""The idle timeout between requests."""
 TAKING_S = 60
-"""The time for the client to take some bytes of an answer."""
+"""How long a client may go without reading any of a pending response."""
 LINGER_S = 1
-"""The time for the client to close, after the last answer."""
+"""How long to wait for the client to close after the last response."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -58,18 +58,20 @@ class Stream:
     """A response that another component writes, piece by piece; it may never end."""
 
     response: HttpResponse | None
-    """The head; None if only that component knows it."""
+    """The status and headers, or None if the component will supply them."""
     begun: Callable[[Connection], None]
-    """Called when the head is sent: from now on, write to this connection. Without a head, the
-    component calls `respond` or `begin` first, at any time."""
+    """Called once the headers are sent and the component may write to this connection. If there are
+    no headers yet, it must first call `respond` or `begin`, at any time.
+    """
     ended: Callable[[Connection], None]
-    """Called when the answer is complete, or the connection is gone."""
+    """Called when the response is complete or the connection is lost."""
     is_endless: bool = False
-    """Whether even the head may never come. Then the request ends as a watch does: when the client
-    closes its side, or the server stops."""
+    """Whether even the headers may never be sent. If so, the request ends like a watch: when the
+    client closes its side, or the server stops.
+    """
 
     def plus(self, headers: Headers) -> Stream:
-        """The same, with more headers; a component that makes the head itself knows them."""
+        """Return a copy with additional headers, unless the component builds its own."""
         return (
             self if self.response is None else replace(self, response=self.response.plus(headers))
         )
@@ -86,7 +88,7 @@ class Connection:
     def __init__(self, server: HttpServer, connected: socket.socket) -> None:
         """Serve the client of a non-blocking socket."""
         self.certificate_name = ""
-        """The common name of the client's certificate, if a valid one was shown."""
+        """The common name of the client's certificate, if it presented a valid one."""
         self.reader = HttpReader(server.largest_body)
         self.ends = False
         """Whether this was the last request: the connection ends when everything is sent."""
@@ -159,11 +161,11 @@ class Connection:
             self._advance()
 
     def _advance(self) -> None:
-        """Start the next request, and the one after it, as long as each completes at once."""
+        """Process buffered requests for as long as each one completes immediately."""
         if self._is_advancing:
             return  # called by the response to one of these
         if self.reader.is_between_requests and self.transport.is_reading:
-            return  # nothing is there, and the poller calls us when bytes arrive
+            return  # no data yet; the poller calls us when some arrives
         self._is_advancing = True
         try:
             while not (self.is_answering or self.ends or self.reader.is_between_requests):
@@ -229,7 +231,7 @@ class Connection:
         return pending.id
 
     async def _work(self, slow: SlowWork) -> None:
-        """Do slow work in a thread, then go on if the client is still there."""
+        """Run slow work in a thread, then continue if the client is still connected."""
         path = self._path
         try:
             then = await trio.to_thread.run_sync(slow.work, limiter=self._server.slow_workers)
@@ -257,7 +259,7 @@ class Connection:
     # -- responding ---------------------------------------------------------------------------
 
     def respond(self, response: HttpResponse) -> None:
-        """Send a whole response, and go on; nothing, if the client has gone."""
+        """Send a complete response and move on. Do nothing if the client has disconnected."""
         if self.is_closed:
             return
         assert self._received is not None, "a response to nothing"
@@ -312,11 +314,11 @@ class Connection:
 
     @property
     def unsent(self) -> int:
-        """How many pieces the client has not taken yet."""
+        """The number of writes that the client has not yet accepted."""
         return self.transport.unsent_writes
 
     async def taken(self) -> None:
-        """Wait until the client has taken everything, or is gone, so that nothing piles up."""
+        """Apply backpressure: wait until all data is sent or the client disconnects."""
         await self.transport.drained()
 
     def _send(self, data: bytes) -> None:
@@ -347,12 +349,12 @@ class Connection:
 
     @property
     def since(self) -> int:
-        """Since when we wait for the client: for a request, for the rest of one, for its end."""
+        """When we started waiting for the client to send, read or close."""
         return max(self._active_at, self.transport.sent_at)
 
     @property
     def timeout_s(self) -> int | None:
-        """How long the client may keep us waiting now; None while it waits for us."""
+        """The current timeout for the client, or None while it is waiting for us."""
         if self.unsent:
             return TAKING_S
         if self.ends:
@@ -380,7 +382,7 @@ class Connection:
             self._end_when_sent()
 
     def give_up(self) -> None:
-        """Fail a request that still waits for the member: the server stops."""
+        """Fail any request that is waiting for the member, because the server is stopping."""
         if self._pending is not None:
             self._pending.give_up()
 

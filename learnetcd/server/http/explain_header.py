@@ -1,23 +1,24 @@
-"""Explaining: the answer to a request also says what the request made this member do.
+"""The explain header: a response that also reports what the request made this member do.
 
     PUT /v2/keys/msg HTTP/1.1              HTTP/1.1 201 Created
     X-Learnetcd-Explain: yes               X-Learnetcd-Trace: [{"kind":"RequestReceived",...}, ...]
     ...                                    X-Etcd-Index: 9 ...
 
-`learnetcd ctl --explain` sends this header. The story comes back in a header of the same answer. So
-the server keeps nothing for later, two clients can't get each other's story, and a client learns
-only about its own request: it needs no flag of the server and no special right, and works from any
-machine. Other servers, such as a real etcd, ignore the header.
+`learnetcd ctl --explain` sends this header, and the request's story is returned in a header of the
+response. The server therefore stores nothing, and a client can see only the story of its own
+request. As a result, the feature needs no server flag or special permission, and works from any
+machine. Other servers, including a real etcd, ignore the header.
 
-A call of the v3 API may ask the member more than one thing, as a lock does. Then its story has all
-of them. Only calls with one answer have a story, because it must be there before the answer's head.
+A v3 call such as a lock may submit several requests to the member, and its story covers all of
+them. Streaming calls have no story, because it must be complete before the response headers are
+sent.
 
-While such a request is under way, the server listens to the member's trace; that costs as much as
-two ordinary requests. At most a few stories are collected at a time: beyond that, the oldest one
-ends early.
+While such a request is in progress, the server subscribes to the member's trace, which costs about
+as much as two ordinary requests. Only a few stories are collected at once; beyond that, the oldest
+is ended early.
 
-Left out: what other members did because of the request, for each member knows its own part only.
-And watches, which may wait for days.
+Left out: what other members did as a result of the request, since each member knows only its own
+part; and watches, which may wait for days.
 """
 
 from __future__ import annotations
@@ -38,25 +39,25 @@ from learnetcd.server.observe.trace_fanout import TraceFanout
 REQUEST_HEADER, ANSWER_HEADER = "x-learnetcd-explain", "X-Learnetcd-Trace"
 
 MOST_STORIES = 16
-"""The number of stories at a time."""
+"""The maximum number of stories collected at once."""
 MOST_CHARACTERS = 32_000
-"""The length of a story: HTTP clients refuse headers of more than twice that."""
+"""The maximum length of a story. HTTP clients reject headers over twice this size."""
 PARTS = ("kind", "sentence", "citation", "source")
 """The fields of an event that are sent."""
 
 
 class Explaining:
-    """The API, with a story for requests that ask for one."""
+    """Wraps the API, adding a story to the response when a request asks for one."""
 
     def __init__(self, handle: Callable[[HttpRequest], Result], listening: TraceFanout) -> None:
-        """Answer by `handle`; listen to the trace while a story is collected."""
+        """Delegate to `handle`, subscribing to the trace while a story is being collected."""
         self._handle = handle
         self._listening = listening
         self._stories: list[Story] = []
         """Unfinished stories, the oldest first."""
 
     def handle(self, request: HttpRequest) -> Result:
-        """Answer a request."""
+        """Handle a request."""
         result = self._handle(request)
         return self._with_story(result) if REQUEST_HEADER in request.headers else result
 
@@ -80,7 +81,7 @@ class Explaining:
         return replace(submission, respond=respond)
 
     def begin(self, request: Request) -> Story:
-        """Collect the story of a request that the member is about to get."""
+        """Start collecting the story of a request that is about to be submitted."""
         while len(self._stories) >= MOST_STORIES:
             self._end(self._stories[0])  # its client may be gone
         story = Story(request)
@@ -89,7 +90,7 @@ class Explaining:
         return story
 
     def header(self, stories: Sequence[Story]) -> Headers:
-        """End these stories, and tell them, in one line of ASCII."""
+        """End these stories and format them as a single ASCII header."""
         for story in stories:
             self._end(story)
         try:
@@ -105,7 +106,7 @@ class Explaining:
 
 
 def events_of(stories: Iterable[Story]) -> Iterator[str]:
-    """The events of stories as JSON, as many as there is room for."""
+    """Yield the stories' events as JSON, up to the size limit."""
     room = MOST_CHARACTERS
     for heard in chain.from_iterable(story.events() for story in stories):
         event = as_json(heard)

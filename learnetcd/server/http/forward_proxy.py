@@ -5,14 +5,14 @@
     for https         CONNECT discovery.etcd.io:443 HTTP/1.1       ... and from then on it forwards
                                                                    bytes that it can't read
 
-In many networks a proxy is the only way out. The members of a cluster are near each other, but the
-discovery registry may be anywhere. So only discovery uses the proxy.
+On many networks, a proxy is the only route to the outside. Cluster members are close to each other,
+but the discovery registry may be anywhere, so only discovery uses the proxy.
 
 Source: RFC 9112 §3.2.2, RFC 9110 §9.3.6; etcd 3.4 etcdserver/api/v2discovery/discovery.go,
 newProxyFunc.
 
-Differs: members connect to each other directly. etcd's members use the HTTP proxy of the variables
-HTTP_PROXY and HTTPS_PROXY. (For discovery, both use only `--discovery-proxy`.)
+Differs: members connect to each other directly, whereas etcd's members honor the HTTP_PROXY and
+HTTPS_PROXY variables. (For discovery, both use only `--discovery-proxy`.)
 
 Left out: a proxy that speaks TLS itself (`https://PROXY`).
 """
@@ -32,7 +32,7 @@ MOST_HEAD_BYTES = 1 << 14
 
 
 class NotPassedOn(Exception):
-    """The proxy refuses to connect us; the message has its answer."""
+    """The proxy rejected the connection. The message contains its response."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ class ForwardProxy:
     """Extra headers for each request to it."""
 
     async def connect_through(self, stream: trio.SocketStream, host: str, port: int) -> None:
-        """Turn the connection to the proxy into one to a server."""
+        """Turn a connection to the proxy into a tunnel to a server."""
         there = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
         lines = [f"CONNECT {there} HTTP/1.1", f"Host: {there}"]
         lines += [f"{name}: {value}" for name, value in self.headers.items()]
@@ -62,13 +62,13 @@ class ForwardProxy:
 
 
 def read_proxy(flag: str, text: str) -> ForwardProxy | None:
-    """The proxy that a flag names; None if it names none."""
+    """Parse a proxy flag, returning None if it is empty."""
     if not text:
         return None
     try:
         parts = urlsplit(text if "://" in text else f"http://{text}")
         host, port = parts.hostname, parts.port or 80
-    except ValueError:  # the port is no number
+    except ValueError:  # the port is not a number
         host = None
     if host is None or parts.scheme != "http":
         raise UserError(f"{flag}: a proxy at http://HOST:PORT is expected, not {text!r}.")
@@ -76,7 +76,7 @@ def read_proxy(flag: str, text: str) -> ForwardProxy | None:
 
 
 def credentials(user: str | None, password: str | None) -> dict[str, str]:
-    """The header with the name and password of the proxy's URL."""
+    """Build the authorization header for the credentials in the proxy's URL."""
     if user is None:
         return {}
     known_as = f"{unquote(user)}:{unquote(password or '')}".encode()

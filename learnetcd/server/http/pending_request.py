@@ -6,7 +6,7 @@
 
 No task waits here: the member driver calls these methods between two steps of the member.
 
-A watcher that lets a hundred events pile up gets no more events, as in etcd.
+As in etcd, a watch is ended if a hundred unsent events pile up.
 
 Source: etcd 3.4 etcdserver/api/v2http/client.go, handleKeyWatch; store/watcher.go.
 """
@@ -34,7 +34,7 @@ class PendingRequest:
     def __init__(
         self, connection: Connection, driver: MemberDriver, submission: Submission
     ) -> None:
-        """Take a request id; `submit` sends the request."""
+        """Allocate a request ID. Call `submit` to send the request."""
         self.id = driver.next_request_id()
         self._connection = connection
         self._driver = driver
@@ -45,7 +45,7 @@ class PendingRequest:
         self._driver.submit(self.id, self._submission.request, self, self._submission.timeout_ms)
 
     def replied(self, answer: Answer) -> None:
-        """Turn the member's answer into a response."""
+        """Convert the member's `Answer` to an HTTP response."""
         result = self._submission.respond(answer)
         if answer.outcome is Outcome.WAITING:
             assert isinstance(result, HttpResponse), "a watch starts with its head"
@@ -74,9 +74,9 @@ class PendingRequest:
         self._connection.fail(error)
 
     def cancel(self) -> None:
-        """Have the member forget the request."""
+        """Cancel the request at the member."""
         self._driver.cancel(self.id)
 
     def give_up(self) -> None:
-        """Respond that the server stops, and that the outcome is unknown."""
+        """Respond that the server is stopping and the outcome is unknown."""
         self._driver.give_up(self.id, STOPPED)

@@ -1,22 +1,22 @@
-"""The poller: one task that calls every connection with something to read.
+"""The poller: a single task that services every readable connection.
 
     epoll      3 clients have sent something: 7, 12, 9
     poller     wakes up once, and calls 7, 12 and 9, one after the other
     each       reads its request, and gets its answer at once
     poller     sends the three answers, one right after the other
 
-In trio each client would usually have a task of its own, which waits for its socket; that is nice
-to read. But to suspend a task and wake it costs more than to answer a simple read: half of all
-computing went there. So trio waits for one thing, that *some* socket is readable, and the list of
-the operating system says which. With a thousand busy clients one wake-up serves many of them, and
-ten thousand idle clients need no ten thousand tasks.
+The usual trio design, one task per client, is easier to read. However, suspending and waking a task
+costs more than serving a simple read, and accounted for half of all CPU time. Instead, one task
+waits until *any* socket is readable and asks the operating system which ones. With a thousand busy
+clients, each wakeup serves many of them, and ten thousand idle clients do not need ten thousand
+tasks.
 
-Clients whose writes have shared a sync get their answers in one round, too (`in_batch`). If each
-answer left as soon as its write was applied, each would wake its client separately.
+Responses to writes that shared an fsync are also sent in one round (`in_batch`). Sending each as
+soon as its write was applied would wake each client separately.
 
-A called function must not wait, and must accept a call when there is nothing to read.
+Callbacks must not block, and must tolerate being called when there is nothing to read.
 
-Source: epoll(7), kqueue(2): their own descriptor becomes readable when something is in their list.
+Source: epoll(7), kqueue(2): their own descriptor becomes readable when an event is pending.
 """
 
 from __future__ import annotations
@@ -49,14 +49,14 @@ class Poller:
             self._selector.unregister(reader)
 
     def at_the_end(self, action: Callable[[], None]) -> None:
-        """Do this at the end of the round; at once, if there is none."""
+        """Run an action at the end of the current round, or immediately if there is none."""
         if self._is_calling:
             self._afterwards.append(action)
         else:
             action()
 
     def in_batch(self, action: Callable[[], None]) -> None:
-        """Run an action as a round of its own, so that its answers leave together."""
+        """Run an action as its own round, so that its responses are sent together."""
         if self._is_calling:
             action()
             return
@@ -81,5 +81,5 @@ class Poller:
             self._end_round()
 
     def close(self) -> None:
-        """Release the list of the operating system."""
+        """Close the operating system's selector."""
         self._selector.close()

@@ -1,4 +1,4 @@
-r"""The HTTP reader: requests out of the bytes that a client sends.
+r"""The HTTP reader: parses requests from the bytes that a client sends.
 
     PUT /v2/keys/x?ttl=5 HTTP/1.1\r\n       the request line: method, target, version
     Host: 127.0.0.1:2379\r\n                the headers, one a line
@@ -6,26 +6,27 @@ r"""The HTTP reader: requests out of the bytes that a client sends.
     \r\n                                    an empty line
     value=1GET /v2/keys/x HTTP/1.1\r\n ...  so many bytes of body; then the next request
 
-Bytes arrive in pieces of any size. The reader keeps them until a whole request is there, and keeps
-what follows for the next one: a client may send several requests at once (*pipelining*).
+Data arrives in chunks of any size. The reader buffers it until a request is complete, and keeps the
+remainder for the next one, since a client may send several requests at once (*pipelining*).
 
-Two servers must never disagree about where a request ends. If a proxy before us goes by the length
-and we go by the chunks, a client can hide a second request in the body of the first (*request
-smuggling*). So a request that gives its length twice, or unclearly, is refused, and the connection
-ends.
+Two servers must never disagree about where a request ends. If a proxy in front of us uses
+Content-Length while we use chunked encoding, a client can hide a second request in the body of the
+first (*request smuggling*). A request with a duplicate or ambiguous length is therefore rejected,
+and the connection is closed.
 
-A header that comes in several lines is one list, with commas. Of a header with a single value the
-first line counts, as in Go.
+A repeated header is joined into one comma-separated list. For a single-valued header, the first
+occurrence is used, as in Go.
 
-Why not a library: those for Python (httptools, h11) refuse requests that etcd takes (lines that end
-without a carriage return, unknown methods, bytes above 127 in a target). They also don't say
-whether the request line was the bad part; in that case etcd hangs up without an answer.
+We do not use a library because those for Python (httptools, h11) reject requests that etcd accepts:
+lines without a carriage return, unknown methods, and bytes above 127 in the target. Nor do they
+report whether the error was in the request line, in which case etcd closes the connection without
+responding.
 
-Differs: requests with folded headers, with both a length and chunks, or with the same length twice
-are refused, as RFC 9112 allows. etcd accepts them. In return, ours accepts an empty line before a
-request and a first line of more than 4096 bytes, which etcd refuses.
+Differs: requests with folded headers, with both a length and chunked encoding, or with the same
+length twice are rejected, as RFC 9112 allows. etcd accepts them. Conversely, we accept an empty
+line before a request and a first line longer than 4096 bytes, which etcd rejects.
 
-Source: RFC 9112; Go's net/http (server.go, transfer.go), for the answer to each mistake.
+Source: RFC 9112; Go's net/http (server.go, transfer.go) for the response to each error.
 """
 
 from __future__ import annotations
@@ -51,7 +52,7 @@ LIKE_REQUEST_LINE = re.compile(r"[^ ]* [^ ]* HTTP/1\.[0-9]")
 HEADER_LINE = re.compile(r"([!#$%&'*+\-.^_`|~0-9A-Za-z]+):[ \t]*([\t -~\x80-\xff]*)")
 HTTP_2 = "PRI * HTTP/2.0"
 METHOD = re.compile(rb"[!#$%&'*+\-.^_`|~0-9A-Za-z]")
-"""The first byte of a request: that of a TLS greeting is another."""
+"""Matches the first byte of a request, but not that of a TLS ClientHello."""
 NAME = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+:")
 END_OF_HEAD = re.compile(rb"\n\r?\n")
 
@@ -60,10 +61,10 @@ NO_LISTS = frozenset({"authorization", "content-type", "expect", "origin", "user
 
 
 class NotHttp(Exception):
-    """The bytes are no valid request: send `response`, if there is one, and hang up."""
+    """The request is invalid: send `response`, if there is one, and close the connection."""
 
     def __init__(self, response: HttpResponse | None) -> None:
-        """None: hang up without an answer."""
+        """Pass None to close the connection without responding."""
         super().__init__(response)
         self.response = response
 
@@ -73,7 +74,7 @@ class SpeaksHttp2(NotHttp):
 
 
 def refusal(status: int, words: str) -> NotHttp:
-    """A refusal in Go's words."""
+    """Build an error with Go's message."""
     return NotHttp(HttpResponse(status, (PLAIN_TEXT,), f"{status} {words}".encode()))
 
 
@@ -82,7 +83,7 @@ class Fields:
     """The headers of a request, and what they say about its body and the connection."""
 
     headers: Mapping[str, str]
-    """By names in lower case."""
+    """Keyed by lowercase name."""
     length: int | None
     """The number of bytes in the body; None if it comes in chunks."""
     keep_alive: bool
@@ -108,13 +109,13 @@ class Received:
 
     request: HttpRequest
     minor_version: int
-    """0 or more, for HTTP/1.0 and HTTP/1.1."""
+    """0 for HTTP/1.0; 1 or more for HTTP/1.1."""
     keep_alive: bool
     """Whether another one may follow on this connection."""
 
     @property
     def may_have_chunks(self) -> bool:
-        """Whether the answer may come in chunks: HTTP/1.0 has none."""
+        """Whether the response may use chunked encoding, which HTTP/1.0 lacks."""
         return self.minor_version > 0
 
 
@@ -131,28 +132,28 @@ class HttpReader:
     def __init__(
         self, largest_body: int | None = LARGEST_FORM, largest_head: int = LARGEST_HEAD
     ) -> None:
-        """Start empty. Of a larger body only one byte more than `largest_body` is kept."""
+        """Create a reader. An oversized body is cut off once it exceeds `largest_body`."""
         self._largest_body = sys.maxsize if largest_body is None else largest_body
         self._largest_head = largest_head
         self._buffer = bytearray()
         self._looked_to = 0
-        """Up to here the buffer has no end of a head."""
+        """The buffer has been searched up to here for the end of the headers."""
         self._checked_to = 0
-        """Up to here the buffer has complete lines, and they are valid."""
+        """The buffer holds complete, valid lines up to here."""
         self._is_first = True
         """Whether no request was read yet."""
         self._head: Head | None = None
         """The head of the request whose body is being read."""
         self._body = BytesIO()
-        """What is there of it. Unlike a bytearray, this gives its bytes away without a copy."""
+        """The body so far. Unlike a bytearray, BytesIO returns its contents without copying."""
 
     def feed(self, data: bytes) -> None:
-        """Take more bytes."""
+        """Append received bytes to the buffer."""
         self._buffer += data
 
     @property
     def is_between_requests(self) -> bool:
-        """Whether no byte of a next request is there."""
+        """Whether no part of the next request has arrived."""
         return self._head is None and not self._buffer
 
     @property
@@ -162,12 +163,12 @@ class HttpReader:
 
     @property
     def size(self) -> int:
-        """How many bytes are kept here."""
+        """The number of buffered bytes."""
         return len(self._buffer) + self._body.tell()
 
     @property
     def unread(self) -> bytes:
-        """The bytes that belong to no request yet."""
+        """The buffered bytes that have not been parsed yet."""
         return bytes(self._buffer)
 
     @property
@@ -176,7 +177,7 @@ class HttpReader:
         return self._head is not None and self._head.fields.expects_continue and not self.size
 
     def next(self) -> Received | None:
-        """Take the next request, if all of it is there; `NotHttp` if it is invalid."""
+        """Return the next request, or None if incomplete. Raise `NotHttp` if it is invalid."""
         head = self._head or self._next_head()
         if head is None:
             return None
@@ -188,7 +189,7 @@ class HttpReader:
                 return None
             body, self._body, self._head = self._body.getvalue(), BytesIO(), None
         request = HttpRequest(head.method, head.path, head.query, fields.headers, body)
-        # The end of a body that is too large is not looked for.
+        # An oversized body is not read to its end, so the connection cannot be reused.
         return Received(request, head.minor_version, fields.keep_alive and is_whole)
 
     def _next_head(self) -> Head | None:
@@ -211,7 +212,7 @@ class HttpReader:
         return head
 
     def _check_new_lines(self) -> None:
-        """Refuse a bad line at once: its client may wait for an answer, and never end the head."""
+        """Reject a bad line right away, since the client may never finish its headers."""
         end = self._buffer.rfind(b"\n", self._looked_to)
         if end >= 0:
             for line in self._buffer[self._checked_to : end].decode("latin-1").split("\n"):
@@ -224,7 +225,7 @@ class HttpReader:
             raise mistake_in_request_line("", self._is_first)
 
     def _read_body(self, length: int | None) -> bool:
-        """Take the body, by length or in chunks; False if some of it is missing."""
+        """Read a fixed-length or chunked body. Return False if it is incomplete."""
         if length is None:
             return self._read_chunks()
         missing = length - self._body.tell()
@@ -233,7 +234,7 @@ class HttpReader:
         return self._body.tell() == length
 
     def _read_chunks(self) -> bool:
-        r"""Take chunks, each with its length before it, up to the one of length 0 (RFC 9112 §7.1).
+        r"""Read length-prefixed chunks up to the final empty one (RFC 9112 §7.1).
 
         5\r\nvalue\r\n 2\r\n=1\r\n 0\r\n\r\n      is      value=1
         """
@@ -269,7 +270,7 @@ class HttpReader:
 
 
 def read_head(text: str, is_first: bool) -> Head:
-    """Read the request line and the headers; `is_first`: of the first request of a connection."""
+    """Parse the request line and headers. `is_first` marks a connection's first request."""
     request_line, _, header_lines = text.partition("\n")
     method, target, minor_version = read_request_line(request_line, is_first)
     path, _, query = target.partition("?")
@@ -288,10 +289,10 @@ def read_request_line(line: str, is_first: bool) -> tuple[str, str, int]:
 
 
 def mistake_in_request_line(line: str, is_first: bool) -> NotHttp:
-    """The answer to an invalid request line: none if the line does not even look like HTTP.
+    """Build the error for a bad request line. Non-HTTP input gets no response.
 
-    etcd serves several protocols at one port, and the first line of a connection chooses the
-    protocol. On later lines it answers in HTTP.
+    etcd serves several protocols on one port, and uses a connection's first line to choose among
+    them. Errors in later requests get an HTTP response.
     """
     if is_first and not LIKE_REQUEST_LINE.fullmatch(line):
         return SpeaksHttp2(None) if line == HTTP_2 else NotHttp(None)
@@ -308,7 +309,7 @@ def read_header(line: str) -> tuple[str, str]:
 
 
 def mistake_in_header(line: str) -> NotHttp:
-    """The answer to an invalid header line."""
+    """Build the error for an invalid header line."""
     if ":" not in line or line.startswith((" ", "\t")):
         return refusal(400, "Bad Request")
     which = "value" if NAME.match(line) else "name"
@@ -346,7 +347,7 @@ def body_length(headers: Mapping[str, str], twice: set[str], minor_version: int)
     """The length of the body: 0 if there is none, None if it comes in chunks (RFC 9112 §6.3)."""
     length, encoding = headers.get("content-length"), headers.get("transfer-encoding")
     if encoding is not None:
-        # With two lengths, we and a proxy before us could see different ends.
+        # With two lengths, we could disagree with a proxy about where the request ends.
         if length is not None or "transfer-encoding" in twice or minor_version == 0:
             raise refusal(400, "Bad Request")
         if encoding.lower() != "chunked":

@@ -7,8 +7,8 @@ r"""The response reader: finds the end of an HTTP response, and reads its head.
     6\r\nfirst\n\r\n                  taken() == b"first\n"
     0\r\n\r\n                         is_complete, and keeps_alive: the connection may go on
 
-It takes bytes in pieces of any size, and never waits. The owner of the socket looks at it after
-each piece. It gives out the body without the lengths of chunks.
+The reader accepts data in chunks of any size and never blocks; the socket's owner checks its state
+after each chunk. The body is returned with any chunked encoding removed.
 
 Source: RFC 9112 §6.3 (where a body ends). httptools (the parser of Node.js) finds the ends.
 """
@@ -53,7 +53,7 @@ class AnswerReader:
         """Whether the connection can take another request after this response."""
 
     def feed(self, data: bytes | bytearray) -> None:
-        """Take more bytes; `httptools.HttpParserError` if they are no response."""
+        """Parse more bytes, raising `httptools.HttpParserError` if they are not valid HTTP."""
         if not self.has_head:
             self._head += data
         self._parser.feed_data(data)

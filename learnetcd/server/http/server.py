@@ -4,12 +4,12 @@
     poller            --->  reads from connections that have sent something
     once a second     --->  closes connections that have kept us waiting for too long
 
-One client that sends a byte a minute costs little, a thousand of them cost much (an attack called
-*slow loris*). So each wait for a client has a limit. One task checks all connections, once a
-second: a timer for each request would cost more than a fast request itself.
+One client that sends a byte per minute is cheap, but a thousand of them are not (the *Slowloris*
+attack). Every wait for a client therefore has a timeout. A single task checks all connections once
+a second, because a timer per request would cost more than a fast request does.
 
-**Stopping** is gentle. The server accepts no new clients, answers the requests that have arrived,
-ends watches, and closes a connection only if its client takes too long.
+**Shutdown** is graceful. The server stops accepting clients, finishes the requests in progress and
+ends watches. It forcibly closes a connection only if the client takes too long.
 """
 
 from __future__ import annotations
@@ -36,23 +36,24 @@ from learnetcd.server.secure.tls_errors import why
 BACKLOG = 4096
 LOOK_AROUND_S = 1
 ANSWERS_S = 1
-"""When the server stops: the time for open requests. The cluster may first need a new leader; and
-an answer may never come, which the client is told then."""
+"""The grace period for open requests at shutdown, during which the cluster may need to elect a new
+leader. Requests that are still pending afterward get an error.
+"""
 STOPPING_S = 5
-"""The time for clients to read their last answers."""
+"""How long clients have to read their final responses."""
 
 SLOW_WORKERS = 2
-"""The number of threads that check passwords and read large requests: others must not wait."""
+"""The number of threads that check passwords and parse large requests off the event loop."""
 
 NO_MORE_FILES = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 
 
 Handle: TypeAlias = "Callable[[HttpRequest], Result | Stream]"
-"""Answers a request."""
+"""Handles a request."""
 
 
 class Http2Connection(Protocol):
-    """What the server needs of a connection that speaks HTTP/2; see `Connection` for each part."""
+    """The interface of an HTTP/2 connection. See `Connection` for details of each method."""
 
     since: int
 
@@ -86,10 +87,10 @@ class HttpServer:
         largest_body: int | None = LARGEST_FORM,
         tls: Tls | None = None,
     ) -> None:
-        """Answer requests by `handle`; the driver's member does the rest, if there is one.
+        """Serve requests with `handle`, passing submissions to the driver's member, if any.
 
-        `largest_body`: None for connections of members, whose snapshots may have any size and take
-        any time. Clients of a `SecuredListener` start with a TLS handshake, by the rules of `tls`.
+        `largest_body` is None for peer connections, whose snapshots have no size or time limit.
+        Clients of a `SecuredListener` start with a TLS handshake, configured by `tls`.
         """
         self.handle = handle
         self.driver = driver
@@ -102,11 +103,11 @@ class HttpServer:
         self.on_failure: Callable[[str, Exception], None] = log_failed_request
         """Called with the path of a request whose handler raised an exception."""
         self.descriptors = sys.maxsize
-        """Clients get the file descriptors below this number; the others are the member's."""
+        """Clients use file descriptors below this number; the rest are reserved."""
         self.connections: dict[Connection | Http2Connection, None] = {}
         """In order of arrival."""
         self.now = 0
-        """Seconds on a clock that moves once a second, when connections are checked."""
+        """A coarse clock in seconds, which advances each time connections are checked."""
         self.is_stopping = False
         self.connect: Callable[[HttpServer, socket.socket], Connection] = Connection
         """Makes the connection object of a client."""
@@ -114,7 +115,7 @@ class HttpServer:
         self.slow_workers = trio.CapacityLimiter(SLOW_WORKERS)
         self.nursery: trio.Nursery
         self.tasks: TaskPool
-        """For the handlers of gRPC."""
+        """Runs the gRPC handlers."""
         self._all_gone = trio.Event()
 
     async def run(self, listeners: Sequence[socket.socket]) -> None:
@@ -159,8 +160,8 @@ class HttpServer:
     async def _outside_reserve(self, connected: socket.socket) -> socket.socket:
         """Let a client wait until one of the clients' file descriptors is free.
 
-        Without a reserve, many clients would end the member: it could not open the next file of
-        its log (etcd 3.4 embed/etcd.go, reservedInternalFDNum).
+        Without a reserve, too many clients would crash the member, which could no longer open its
+        next WAL file (etcd 3.4 embed/etcd.go, reservedInternalFDNum).
         """
         while connected.fileno() >= self.descriptors:
             journal.warn_rarely("can't accept connections", reason="Too many open files")
@@ -217,10 +218,10 @@ class HttpServer:
                     connection.time_is_up()
 
     async def stop(self, listeners: Sequence[socket.socket]) -> None:
-        """Accept no more clients, and wait a limited time until the others are gone.
+        """Stop accepting clients, and give existing ones a limited time to finish.
 
-        Differs: a server that stops waits a limited time for requests in progress. etcd ends them
-        at once with the error "server stopped".
+        Differs: at shutdown, the server waits a limited time for requests in progress. etcd ends
+        them immediately with the error "server stopped".
         """
         self.is_stopping = True
         for listener in listeners:
@@ -245,7 +246,7 @@ class SecuredListener(socket.socket):
 
 
 def listen_securely(host: str, port: int) -> SecuredListener:
-    """Listen for TLS at a port."""
+    """Listen for TLS connections on a port."""
     return for_tls(listen(host, port))
 
 
@@ -257,7 +258,7 @@ def for_tls(plain: socket.socket) -> SecuredListener:
 
 
 def listen_at_path(path: Path) -> socket.socket:
-    """Listen at a Unix socket. Like etcd, replace one that an earlier server has left."""
+    """Listen on a Unix socket. Like etcd, replace one left by an earlier server."""
     if path.is_socket():
         path.unlink()
     listener = socket.socket(socket.AF_UNIX)
@@ -272,7 +273,7 @@ def listen_at_path(path: Path) -> socket.socket:
 
 
 def listen(host: str, port: int) -> socket.socket:
-    """Listen at a port."""
+    """Listen on a TCP port."""
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     listener = socket.create_server((host, port), family=family, backlog=BACKLOG)
     listener.setblocking(False)

@@ -1,13 +1,13 @@
-"""The task pool: a task that has answered one call waits for the next.
+"""The task pool: reuses a task that has finished one call for the next.
 
     call 1 ---> a new task ------ answers, then waits --+
     call 3 ---> the same task <-------------------------+
     call 5 ---> a new task, if the first is still busy
 
-To start and end a task with its cancel scope takes a tenth of the time of a short call of gRPC. To
-wake a waiting task takes far less.
+Starting and ending a task and its cancel scope takes a tenth of the time of a short gRPC call.
+Waking an idle task is much cheaper.
 
-A scope that was cancelled stays so. So the task of a cancelled call ends with that call.
+A cancelled scope cannot be reset, so the task of a cancelled call exits with that call.
 """
 
 from __future__ import annotations
@@ -22,11 +22,11 @@ from trio.lowlevel import Abort, Task
 Job: TypeAlias = Callable[[], Awaitable[None]]
 
 MOST_IDLE = 64
-"""So many tasks wait for a job. After a rush of calls, the others end."""
+"""The maximum number of idle tasks. After a burst of calls, the rest exit."""
 
 
 class TaskPool:
-    """Runs jobs side by side, as a nursery does."""
+    """Runs jobs concurrently, like a nursery."""
 
     def __init__(self, nursery: trio.Nursery) -> None:
         """The tasks run in this nursery, until it is cancelled."""
@@ -37,7 +37,7 @@ class TaskPool:
         """Jobs that have not begun, by the scope of their task."""
 
     def start_soon(self, job: Job, timeout_s: float = inf) -> trio.CancelScope:
-        """Give a job to a task. The scope cancels this job; after its end, it is the next job's."""
+        """Start a job and return its cancel scope, which is reused once the job finishes."""
         if self._idle:
             task, scope = self._idle.popitem()
             trio.lowlevel.reschedule(task)
@@ -50,7 +50,7 @@ class TaskPool:
         return scope
 
     async def _work(self, scope: trio.CancelScope) -> None:
-        """Do one job after the other."""
+        """Run jobs one at a time."""
         task = trio.lowlevel.current_task()
 
         def leave(_: object) -> Abort:

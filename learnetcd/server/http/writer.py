@@ -1,4 +1,4 @@
-r"""The HTTP writer: responses as bytes.
+r"""The HTTP writer: serializes responses.
 
     HTTP/1.1 200 OK\r\n                        HTTP/1.1 200 OK\r\n
     Content-Type: application/json\r\n         Content-Type: application/json\r\n
@@ -7,9 +7,9 @@ r"""The HTTP writer: responses as bytes.
     {"action":"get", ...}                      57\r\n{"action":"set", ...}\r\n
                                                0\r\n\r\n
 
-On the left is a response whose length is known. On the right is one for a client that watches: its
-head leaves before any event, so its length is unknown. It comes in chunks, each with its own
-length, and an empty chunk ends it.
+The response on the left has a known length. The one on the right is for a watch, whose headers are
+sent before any event, so its length is unknown. It uses chunked encoding: each chunk carries its
+own length, and an empty chunk ends the body.
 
 Source: RFC 9112 §6, §7.1; RFC 9110 §6.6.1 for the date.
 """
@@ -34,7 +34,7 @@ def whole(response: HttpResponse, received: Received | None, keep_alive: bool) -
     if response.status not in WITHOUT_BODY:
         lines += f"Content-Length: {len(response.body)}\r\n"
     lines += _about_connection(received, keep_alive)
-    # RFC 9110 §9.3.2: the answer to HEAD has the length of the body, but no body.
+    # RFC 9110 §9.3.2: a response to HEAD has the body's length, but no body.
     is_head = received is not None and received.request.method == "HEAD"
     return lines.encode("latin-1") + b"\r\n" + (b"" if is_head else response.body)
 

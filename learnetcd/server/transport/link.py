@@ -7,12 +7,12 @@
      +    <====  message stream    we have opened it, it writes
           <====  append stream     we have opened it, it writes
 
-Sending never waits. A message goes to a stream or a queue. If there is no room, the message is
-lost, and the member is told so: Raft sends again what matters. So a slow member never delays
-messages to the others.
+Sending never blocks. A message goes to a stream or a queue; if there is no room, it is dropped and
+the member is notified. Raft retransmits whatever matters, so a slow peer never delays messages to
+the others.
 
-A stream that is silent for five seconds counts as dead, even if the operating system keeps its
-connection. So each stream has a heartbeat of its own, three times as often.
+A stream that is silent for five seconds is considered dead, even if the operating system still has
+the connection open. Each stream therefore sends its own heartbeat three times per timeout.
 
 Source: etcd 3.4 etcdserver/api/rafthttp/peer.go, stream.go, pipeline.go, snapshot_sender.go.
 """
@@ -57,29 +57,31 @@ MOST_WAITING_POSTS = 64
 MOST_UNSENT_PIECES = 4096
 
 SILENCE_S = 5
-"""A stream that is silent for so long is dead."""
+"""A stream that is silent for this long is considered dead."""
 HEARTBEAT_S = SILENCE_S / 3
 REDIAL_S = 0.1
 FIRST_PROBE_S = 1
 PROBE_S = 5
 STILL_S = 60
-"""A snapshot may take any time, but must not stand still for so long. After its last piece some
-megabytes may still be on the way, so its answer takes longer than that to a message."""
+"""A snapshot transfer has no overall time limit, but must not stall for this long. Several
+megabytes may still be in flight after the last write, so its response takes longer than a
+message's.
+"""
 
 REMOVED = (403, 410)
-"""The status by which others answer a member that was removed from the cluster."""
+"""The statuses that peers return to a member that has been removed from the cluster."""
 
 
 class Sink(Protocol):
-    """A stream that another member has opened: our messages to it go there."""
+    """A stream that a peer has opened, to which we write our messages."""
 
     @property
     def unsent(self) -> int:
-        """How many pieces the other side has not taken yet."""
+        """The number of writes that the peer has not yet accepted."""
         ...
 
     def write(self, data: bytes) -> None:
-        """Send, now or as soon as the other side takes it."""
+        """Send data, buffering it until the peer can accept it."""
         ...
 
     def close(self) -> None:
@@ -117,7 +119,7 @@ class Link:
     def __init__(
         self, member_id: int, urls: tuple[str, ...], local: Local, host: Host, client: HttpClient
     ) -> None:
-        """Nothing is connected yet."""
+        """Create a link with no connections yet."""
         self.member_id = member_id
         self.urls = urls
         """Its peer URLs; the first is tried first."""
@@ -126,7 +128,7 @@ class Link:
         self._host = host
         self._client = client
         self.connected_since: float | None = None
-        """The time since when nothing has failed, on trio's clock; None after a failure."""
+        """When the link last became healthy, on trio's clock; None after a failure."""
         self._messages: tuple[Sink, MessageEncoder] | None = None
         self._appends: tuple[Sink, AppendEncoder] | None = None
         self._to_post, self._posts = trio.open_memory_channel[Message](MOST_WAITING_POSTS)
@@ -149,7 +151,7 @@ class Link:
     # -- sending ----------------------------------------------------------------------------------
 
     def send(self, message: Message) -> None:
-        """Send a message by the best connection; it may be lost."""
+        """Send a message over the best available connection. It may be lost."""
         if isinstance(message, InstallSnapshot):
             self._install_later(message)
         elif isinstance(message, AppendEntries) and self._appends is not None:
@@ -162,7 +164,8 @@ class Link:
             self._post_later(message)
 
     def _write(self, sink: Sink, data: bytes) -> None:
-        # The encoder counts this as sent, so it can't be dropped: a stream that lags is closed.
+        # The encoder already counts this data as sent, so it cannot be dropped. Close a lagging
+        # stream instead.
         if sink.unsent > MOST_UNSENT_PIECES:
             sink.close()
             self._host.unreachable(self.member_id)
@@ -193,7 +196,7 @@ class Link:
             writer[0].close()
 
     def close(self) -> None:
-        """The member was removed."""
+        """Close the link, because the peer was removed."""
         self.scope.cancel()
         for kind in StreamKind:
             self._close(kind)
@@ -282,7 +285,7 @@ class Link:
         )
 
     def _log_failure(self, error: NotBelieved | OutOfFiles) -> None:
-        """Log what an operator must mend; a member that is only down comes back by itself."""
+        """Log a failure that needs an operator, unlike a peer that is merely down."""
         journal.warn_rarely(
             "can't connect to another member",
             member=name_of(self.member_id),
@@ -303,7 +306,7 @@ class Link:
     # -- streams that we open ---------------------------------------------------------------------
 
     async def _keep_reading(self, kind: StreamKind) -> None:
-        """Open a stream, read it to its end, and open it again."""
+        """Open a stream and read it until it ends, reconnecting forever."""
         path = f"/raft/stream/{kind.value}/{name_of(self._local.member_id)}"
         headers = self._local.headers(self.member_id)
         while True:
@@ -320,7 +323,7 @@ class Link:
             except (NotBelieved, OutOfFiles) as error:
                 self._log_failure(error)
             except (NoAnswer, Malformed):
-                pass  # after an unreadable message a new stream starts at a message's begin
+                pass  # reconnect: a new stream starts at a message boundary
             self._fails()
             await trio.sleep(REDIAL_S)
 

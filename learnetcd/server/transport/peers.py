@@ -1,17 +1,18 @@
-"""Peers: the links of this member to all others.
+"""Peers: this member's links to all other members.
 
     the store says   /0/members: 8e9e..., 2d2e..., b7f1...
     so there are     a link to 2d2e..., a link to b7f1...
 
-The members agree on the list of members: it is in the store, and changes when a change of members
-is applied. The tree of the store is never changed in place, so comparing the root of that directory
-shows whether the list is new.
+The member list is kept in the store, and changes when a membership change is applied. Because the
+store's tree is never modified in place, an identity check on that directory's node is enough to
+detect a change.
 
-A store may be behind. A member that joins, or was down, may hear from a leader that its own store
-does not know yet. It must answer, or it never gets the log that names this leader. So it also uses
-the list that it got when it joined, and the addresses that other members send with each request.
+The store may be out of date. A member that has just joined or restarted may hear from a leader that
+is not in its store yet, and must respond in order to receive the entry that adds that leader. It
+therefore also uses the list that it got when joining, and the URLs that peers send with each
+request.
 
-A member that finds itself removed stops: its messages would only disturb the others.
+A member that finds it has been removed stops, since its messages would only disrupt the cluster.
 
 Source: etcd 3.4 etcdserver/api/rafthttp/transport.go (AddRemote); etcdserver/server.go.
 """
@@ -49,8 +50,9 @@ from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.transport.link import Link, Sink
 
 LEAVING_S = 1
-"""A member that removes itself stays so long, to tell the others that this is committed
-(etcdserver/server.go, stopWithDelay)."""
+"""How long a member keeps running after its own removal, so that it can tell the others that the
+removal is committed (etcdserver/server.go, stopWithDelay).
+"""
 
 
 class Removed(UserError):
@@ -68,7 +70,7 @@ class Peers:
         known: Sequence[ClusterMember],
         meters: Meters,
     ) -> None:
-        """`known`: the members, for as long as the store does not name them."""
+        """`known` lists the members to use until the store records them."""
         self._driver = driver
         self._local = local
         self._client = client
@@ -80,17 +82,17 @@ class Peers:
         self._last_heartbeats: dict[int, tuple[int, int]] = {}
         """The term and the time of the last heartbeat to each member."""
         self._seen: Item | None = None
-        """The directory of members at the last look."""
+        """The members directory as of the last check."""
 
     async def run(self) -> None:
-        """Keep the links, until cancelled."""
+        """Maintain the links until cancelled."""
         async with self._client, trio.open_nursery() as self._nursery:
             while True:
                 self._look()
                 await self._driver.until(self._is_something_new)
 
     def send(self, message: Message) -> None:
-        """Send a message; without a link to its receiver it is lost."""
+        """Send a message, or drop it if there is no link to its receiver."""
         link = self._links.get(message.receiver)
         if link is None:
             return
@@ -103,7 +105,7 @@ class Peers:
             self._note_heartbeat(message)
 
     def _note_heartbeat(self, heartbeat: Heartbeat) -> None:
-        """Count it if it is late: the leader is overloaded (etcd 3.4 etcdserver/raft.go)."""
+        """Count a late heartbeat, a sign of an overloaded leader (etcd 3.4 etcdserver/raft.go)."""
         now = self._driver.at
         term, last = self._last_heartbeats.get(heartbeat.receiver, (0, now))
         if term == heartbeat.term and now - last > 2 * self._driver.member.config.tick_ms:
@@ -111,7 +113,7 @@ class Peers:
         self._last_heartbeats[heartbeat.receiver] = heartbeat.term, now
 
     def handle(self, request: HttpRequest) -> Result | Stream:
-        """Answer a request of another member."""
+        """Handle a request from a peer."""
         caller = Caller(request.headers, self._local)
         self._meet(caller)
         if link := self._links.get(id_of(caller.said(FROM)) or NO_MEMBER):
@@ -136,7 +138,7 @@ class Peers:
                 assert_never(answered)
 
     def _unpack(self, parcel: Parcel) -> Callable[[], HttpResponse]:
-        """Read a snapshot, and the v3 store that came with it; then the member gets both."""
+        """Decode a snapshot and its v3 database, then deliver both to the member."""
         delivery = self._endpoints.unpack(parcel)
         if isinstance(delivery, HttpResponse):
             return lambda: delivery
@@ -175,7 +177,7 @@ class Peers:
         return find(member.store.root, cluster.MEMBERS) is not self._seen
 
     def _meet(self, caller: Caller) -> None:
-        """Keep the address of a member that the store does not know yet."""
+        """Remember the URLs of a peer that is not in the store yet."""
         met = introduced(caller)
         if met is not None and met.id not in self._links:
             self._known[met.id] = met
@@ -209,13 +211,13 @@ class Peers:
         self.was_removed()
 
     def connected_for_s(self, member_id: int) -> float:
-        """For how long the link to a member has worked without a break; 0 if it does not."""
+        """How long the link to a peer has been continuously healthy; 0 if it is down."""
         link = self._links.get(member_id)
         since = None if link is None else link.connected_since
         return 0.0 if since is None else trio.current_time() - since
 
     async def ask_leader(self, path: str, body: bytes = b"") -> HttpResponse | None:
-        """Ask the leader what only that one knows; None if there is no answer now."""
+        """Forward a request to the leader, returning None if it cannot be reached."""
         leader = self._driver.member.raft.leader
         headers = {"Content-Type": "application/protobuf"}
         for url in self._links[leader].urls if leader in self._links else ():
@@ -228,7 +230,7 @@ class Peers:
         return await self._driver.database.read()
 
     async def versions(self) -> list[str]:
-        """The versions of the other members; "" for each that does not answer."""
+        """Fetch the peers' versions, with "" for each peer that does not respond."""
         others = [one for one in cluster.members(self._driver.member.store) if self._is_other(one)]
         versions = [""] * len(others)
 
@@ -286,7 +288,7 @@ class Peers:
 
 
 def log_refused_member(request: HttpRequest, answered: HttpResponse) -> None:
-    """Log a member of another cluster that has contacted us: one of them has a wrong address."""
+    """Log contact from another cluster's member, which indicates a misconfigured address."""
     journal.warn_rarely(
         "refused another member",
         reason=answered.body.decode().strip(),
