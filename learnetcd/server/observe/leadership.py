@@ -1,12 +1,12 @@
-"""Leadership: a line in the journal whenever this member learns who leads, or loses its leader.
+"""Leadership: logs a line whenever this member finds a new leader or loses its leader.
 
     m3 | 2026-11-22 18:52:09.001 I | elected a leader (leader: 227ea1e695d5f4e5, term: 2)
     m1 | 2026-11-22 18:53:40.270 I | lost the leader (leader: 227ea1e695d5f4e5, term: 3)
 
-An operator wants to know this first. It is the view of one member: a member that is cut off still
-believes in a leader that the others have replaced.
+This is the first thing that an operator wants to know. It reflects only one member's view: a
+partitioned member may still believe in a leader that the others have replaced.
 
-Source: etcd 3.4 raft/node.go (run), which says the same words.
+Source: etcd 3.4 raft/node.go (run), which logs the same messages.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ async def report_leaders(driver: MemberDriver) -> None:
 
 
 def change(before: int, now: int) -> tuple[str, int]:
-    """The journal's words for a change, and the leader that they are about."""
+    """Return the log message for a change, and the leader that it refers to."""
     if now == NO_MEMBER:
         return "lost the leader", before
     return ("elected a leader" if before == NO_MEMBER else "changed the leader"), now

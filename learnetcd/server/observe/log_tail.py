@@ -3,9 +3,9 @@
     look 1      record 1 .. record 40 | 0 0 0 0
     look 2                              record 41  record 42 | 0 0 0
 
-The files are long, and most records were read before. So each look continues where the last one
-ended, and only the newest records are kept. The records are not verified: a restart reads the log
-with all its checks (`learnetcd.etcd.disk.scan`); this page only shows them.
+WAL files are long and most of their records have already been read, so each read resumes where the
+last one ended and only the newest records are kept. This module only displays records and does not
+verify them; a restart does that (`learnetcd.etcd.disk.scan`).
 """
 
 from __future__ import annotations
@@ -67,7 +67,7 @@ def _records(file: File, at: int) -> Iterator[tuple[Unpacked, bytes]]:
                 at = end
         except Damaged as damage:
             if damage.end is None or damage.end <= len(piece):
-                return  # real damage, not just the end of the piece
+                return  # real corruption, not just the end of the chunk
         if len(piece) < size:
             return
         size = AT_ONCE if at > begin else 2 * size

@@ -4,14 +4,14 @@
     learnetcd replay a.recording              the same once more, in words
     learnetcd tui --recording a.recording     the same, to be stepped through, forwards and back
 
-A member depends only on its start and its inputs. So these are enough: the rest follows from them.
-Each line is handed to the operating system before the member gets the input. So however the server
-ends, the file has the inputs that led to it.
+A member is deterministic, so its initial state and inputs are enough to reproduce everything else.
+Each line is passed to the operating system before the member receives the input, so however the
+server exits, the file contains the inputs that led there.
 
-**The server comes first.** If the recording can't be written any more, or is too long, it ends, and
-the server goes on.
+**The server takes priority.** If the recording cannot be written or grows too large, it ends and
+the server keeps running.
 
-Left out: safety against a power cut. No program depends on a recording.
+Left out: durability across a power failure. Nothing depends on a recording.
 """
 
 from __future__ import annotations

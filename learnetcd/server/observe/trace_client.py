@@ -8,11 +8,11 @@
     a real etcd         a watch of all keys, as it happens         --->  events
                         a few of its pages, twice a second         --->  Place.pages
 
-A server may demand a certificate, or a name and a password. The user gives them as for etcdctl: by
-flags (`--ca-file`, `--username` ...) or by variables (ETCDCTL_CA_FILE ...).
+A server may require a certificate, or a user name and password. These are given as for etcdctl, in
+flags (`--ca-file`, `--username` ...) or variables (ETCDCTL_CA_FILE ...).
 
-An attachment only reads, unless the user holds a gate. To a real etcd it is one more client. It
-retries a server that can't be reached, for as long as it runs.
+An attachment is read-only unless the user holds a gate. To a real etcd it is just another client.
+It keeps retrying an unreachable server for as long as it runs.
 """
 
 from __future__ import annotations
@@ -33,9 +33,9 @@ from learnetcd.server.secure.credentials import Credentials
 
 ANSWER_S = 3
 RETRY_S = 0.5
-"""The pause before a server is tried again that could not be reached."""
+"""The delay before retrying an unreachable server."""
 MEMBER_S, ETCD_S = 0.2, 0.5
-"""How often the status is fetched, of a member of ours and of a real etcd."""
+"""The status polling intervals for a learnetcd member and for a real etcd."""
 
 MOST_EVENTS = 10_000
 LONGEST_LINE = 1 << 20
@@ -43,10 +43,10 @@ LONGEST_LINE = 1 << 20
 TRACE, MEMBER = "/debug/trace", "/debug/member"
 WATCH = "/v2/keys/?wait=true&recursive=true&stream=true"
 ETCD_PAGES = ("/v2/stats/self", "/v2/stats/store", "/v2/members", "/debug/vars")
-"""The pages about itself that a real etcd serves to every client."""
+"""The status endpoints that a real etcd serves to every client."""
 KEYS = "/v2/keys/?recursive=true&sorted=true"
 MOST_KEYS_BYTES = 1 << 20
-"""The keys of an etcd are not fetched again if they take more than this."""
+"""An etcd's keys are not fetched again if they exceed this size."""
 
 NOT_LET_IN = (401, 403)
 NOT_ASKED = "it has not answered yet"
@@ -60,11 +60,11 @@ class Place:
 
     url: str
     is_etcd: bool = False
-    """Whether it is no learnetcd, or one that was started without `--trace-stream`."""
+    """Whether it is a real etcd, or a learnetcd started without `--trace-stream`."""
     trouble: str = NOT_ASKED
     """Why its status is unknown now; empty while all is well."""
     pages: Mapping[str, Json] = field(default_factory=dict)
-    """The last answer of each path. The mapping is never changed, only replaced."""
+    """The latest response for each path. The mapping is replaced, never modified."""
     watcher: int = 0
     """Our number among the server's watchers."""
     wants_keys: bool = True
@@ -89,7 +89,7 @@ class Attachment:
         """The events of all servers in the order of their arrival, numbered from 1."""
         self._events_in_all = 0
         self.news = 0
-        """Goes up whenever something is new."""
+        """Incremented on every update."""
         self._client = HttpClient(ANSWER_S, shown=shown)
         self._all_asked = trio.Event()
 
@@ -139,7 +139,7 @@ class Attachment:
             await trio.sleep(ETCD_S if place.is_etcd else MEMBER_S)
 
     async def _page(self, place: Place, path: str) -> Json | None:
-        """Fetch a page; None if the server has no such page, `ValueError` if it is no JSON."""
+        """Fetch an endpoint. Return None if it is missing; raise `ValueError` if not JSON."""
         answer = await self._client.request(place.url, "GET", path)
         if answer.status in NOT_LET_IN:
             raise NoAnswer(
@@ -181,7 +181,7 @@ class Attachment:
     # -- holding ------------------------------------------------------------------------------
 
     async def gate(self, place: Place, name: str, do: str) -> None:
-        """Hold, step or open a gate; a `UserError` if the server refuses."""
+        """Hold, step or open a gate, raising `UserError` if the server rejects that."""
         form = {"Content-Type": "application/x-www-form-urlencoded"}
         body = f"watcher={place.watcher}&do={do}".encode()
         try:
@@ -196,7 +196,7 @@ class Attachment:
 
 
 def read_object(text: bytes) -> Json:
-    """Read a JSON object; a `ValueError` if the text is none."""
+    """Parse a JSON object, raising `ValueError` for anything else."""
     found = json.loads(text)
     if not isinstance(found, dict):
         raise ValueError(f"a JSON object is expected, not {text[:40]!r}")
@@ -204,7 +204,7 @@ def read_object(text: bytes) -> Json:
 
 
 async def lines(connection: ClientConnection) -> AsyncGenerator[bytes, None]:
-    """The body of an endless answer, line by line."""
+    """Yield the lines of a streaming response."""
     begun = b""
     while piece := await connection.piece():
         *whole, begun = (begun + piece).split(b"\n")

@@ -4,7 +4,7 @@
     one or more         inputs are counted, and each event goes to all listeners
     the last one left   `discard` again
 
-So a server can be watched at any time, and pays for it only while it is watched.
+A server can therefore be traced at any time, and pays for tracing only while someone is listening.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from learnetcd.server import journal
 from learnetcd.server.member_driver import MemberDriver
 
 Listener = Callable[[Heard], None]
-"""Called with each event; it must not wait."""
+"""Called with each event. It must not block."""
 
 
 class TraceFanout:

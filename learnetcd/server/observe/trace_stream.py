@@ -11,16 +11,15 @@
 
 `learnetcd tui --attach URL...` is the usual watcher; curl is another.
 
-**Access.** Every client that can connect to such a server sees every key and value. So the flag
-needs ports that only this machine can reach, or TLS with client certificates. Once accounts are on,
-a watcher needs the role root. A web page in a browser is refused, under any host name.
+**Access.** Any client that can connect to such a server sees every key and value, so the flag
+requires either loopback-only ports or TLS with client certificates. Once authentication is enabled,
+a watcher needs the root role. Requests from web pages are rejected, whatever host name they use.
 
-**Slow watchers.** The member never waits for a watcher. Events that a watcher has not taken pile up
-to a limit; beyond it they are left out. `{"missed": 12}` gives their number, at the place where
-they are missing.
+**Slow watchers.** The member never waits for a watcher. Unsent events are buffered up to a limit
+and then dropped. A line such as `{"missed": 12}` marks the gap and gives its size.
 
-**Lost watchers.** A gate is held for as long as the stream of its watcher lasts: when the watcher
-is killed, its gates open.
+**Lost watchers.** A gate stays held only while its watcher's stream is open, so killing a watcher
+opens its gates.
 """
 
 from __future__ import annotations
@@ -87,7 +86,7 @@ class Watcher:
 
 
 class TraceStream:
-    """The pages for watchers, in front of all other pages."""
+    """Serves the trace endpoints, in front of the rest of the API."""
 
     def __init__(
         self,
@@ -98,7 +97,7 @@ class TraceStream:
         settings: Settings,
         facts: Facts,
     ) -> None:
-        """Answer the requests of watchers, and all others by `handle`."""
+        """Handle watchers' requests, and delegate all others to `handle`."""
         self._facts = facts
         self._handle = handle
         self._driver = driver
@@ -111,7 +110,7 @@ class TraceStream:
         """For each held gate, the watcher that holds it."""
 
     def handle(self, request: HttpRequest) -> Result | Stream:
-        """Answer a request."""
+        """Handle a request."""
         match request.method, request.path.split("/")[1:]:
             case "GET", ["debug", "trace"]:
                 answer: Callable[[], HttpResponse | Stream] = self._stream
@@ -124,7 +123,7 @@ class TraceStream:
         refusal = refusal_of_pages(request, self._settings)
         if refusal is not None:
             return refusal
-        # The answer may be a stream, a type that `if_root` does not know.
+        # The result may be a stream, a type that `if_root` does not know about.
         then = cast("Callable[[], Result]", answer)
         return if_root(self._driver.member, self._facts, request, then, NOT_ALLOWED)
 
@@ -199,9 +198,9 @@ def state_of(gate: Gate) -> dict[str, Any]:
 
 
 def refusal_of_pages(request: HttpRequest, settings: Settings) -> HttpResponse | None:
-    """The refusal for a web page, whose script runs in the browser of a user here."""
+    """Reject a request that may come from a web page's script in a local browser."""
     host = host_in(request)
-    # A stranger can let a name point to us, but not an address.
+    # An attacker can point a host name at us (DNS rebinding), but not an IP address.
     if "origin" in request.headers or not (
         host == "localhost" or host in settings.host_whitelist or is_ip_address(host)
     ):

@@ -3,13 +3,13 @@
     read_settings(["--name", "infra0"], os.environ, read_file)
     (Settings(name="infra0", data_dir="infra0.etcd", ...), [])
 
-The flags have checked each value alone. Here the values meet. If two of them contradict each other,
-the server prints one sentence and does not start: if it guessed, it might come up with an empty
-data directory, or as another member.
+Each flag's value has already been validated on its own; this module checks combinations. If two
+settings conflict, the server prints an error and exits, because guessing could start it with an
+empty data directory or as a different member.
 
-Differs: contradicting settings are always refused. etcd accepts some of them if the data directory
-is not new. Left out: an advertised `localhost` is not replaced by this machine's own address when
-we listen on 0.0.0.0.
+Differs: conflicting settings are always rejected. etcd accepts some of them if the data directory
+is not new. Left out: an advertised `localhost` is not replaced by this machine's address when we
+listen on 0.0.0.0.
 
 Source: etcd 3.4 embed/config.go (Validate), etcdserver/config.go.
 """
@@ -66,7 +66,7 @@ def read_settings(
 
 
 def refuse_two_ways_to_find_a_cluster(given: Iterable[Given]) -> None:
-    """Three flags can name the members: refuse more than one of them."""
+    """Reject more than one of the three flags that specify the members."""
     ways = [
         found.origin
         for found in given
@@ -107,7 +107,7 @@ def warnings_of_ignored_values(settings: Settings) -> Iterator[str]:
 
 def complete(given: Iterable[Given]) -> Settings:
     """The given settings, with etcd's defaults for the rest; some depend on the name."""
-    # Any: each value has the type of its field, for the kind of the flag has made it.
+    # Any: each value already has its field's type, because the flag's kind parsed it.
     fields: dict[str, Any] = {
         found.flag.setting: found.value
         for found in given
@@ -146,7 +146,7 @@ def read_cluster(text: str) -> tuple[InitialMember, ...]:
 
 
 def refuse_one_url_for_two(members: Iterable[InitialMember]) -> None:
-    """Refuse two members with one peer URL: ids are made of URLs, so they would be the same."""
+    """Reject members that share a peer URL, since IDs are derived from URLs."""
     name_at: dict[str, str] = {}
     for member in members:
         for url in member.peer_urls:
@@ -195,7 +195,7 @@ def refuse_files(flag: str, url: str) -> None:
 
 
 def warning_of_plain_http(settings: Settings) -> list[str]:
-    """Warn of a certificate that is not used because the URL is plain HTTP."""
+    """Warn about a certificate that is unused because the URL is plain HTTP."""
     return [
         f"{flag}: nothing is encrypted at {url}, though --{prefix}cert-file is given."
         for flag, urls, prefix, has_files in (
@@ -223,7 +223,7 @@ def check_certificates(settings: Settings) -> None:
 
 
 def check_watching(settings: Settings) -> None:
-    """Refuse a trace stream that other machines can read without a certificate."""
+    """Reject a trace stream that other machines could read without a certificate."""
     if settings.allow_hold and not settings.trace_stream:
         raise UserError("--allow-hold needs --trace-stream: only watchers can hold a gate.")
     for url in settings.listen_client_urls:
@@ -237,7 +237,7 @@ def check_watching(settings: Settings) -> None:
 
 
 def check_own(settings: Settings) -> None:
-    """Refuse a recording of a learner's code: our own code would play it, and go another way."""
+    """Reject recording a student's code: a replay would use our code, and diverge."""
     if settings.own and settings.record:
         raise UserError("--own and --record don't go together: our code plays recordings.")
 
@@ -293,7 +293,7 @@ def check_cluster(settings: Settings) -> None:
 
 
 def check_proxy(settings: Settings) -> None:
-    """A proxy is no member: it need not be in the list, and it has no trace."""
+    """A proxy is not a member: it need not be in the list, and it has no trace."""
     if settings.proxy_refresh_interval_ms == 0:
         raise UserError("--proxy-refresh-interval must be more than 0 ms.")
     if settings.record or settings.trace_stream or settings.own:
@@ -318,7 +318,7 @@ def check_discovery(settings: Settings) -> None:
 
 
 def is_registry(url: str) -> bool:
-    """Whether it names a host and a key there, and the port, if there is one, is a number."""
+    """Whether a URL has a host, a key path and, if it has a port, a valid one."""
     try:
         parts = urlsplit(url)
         return (

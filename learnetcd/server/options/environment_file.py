@@ -6,7 +6,7 @@ r"""Environment files: variables as systemd reads them for a service.
     ETCD_INITIAL_CLUSTER="etcd-0-8=http://172.16.0.8:2380,
         etcd-0-14=http://172.16.0.14:2380"
 
-The packages of CentOS and Debian keep etcd's settings in such a file. `--environment-file` reads it
+The CentOS and Debian packages keep etcd's settings in such a file. `--environment-file` reads it
 without systemd.
 
     NAME=a b\      a backslash joins the next line; before another character it is dropped
@@ -57,7 +57,7 @@ def from_environment_file(path: str, text: str) -> dict[str, str]:
 
 
 def no_assignment(path: str, text: str, at: int) -> UserError:
-    """The sentence about a line that is neither an assignment nor a comment."""
+    """Build the error for a line that is neither an assignment nor a comment."""
     line = text[at:].partition("\n")[0].strip()
     hint = ""
     if line.partition(":")[0].strip() in FLAG_OF_NAME:

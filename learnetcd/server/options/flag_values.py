@@ -1,11 +1,11 @@
-"""The values of flags: what a flag accepts, and the value that it becomes.
+"""Flag values: the text that each kind of flag accepts, and how it is parsed.
 
     --max-wals=5                     5
     --enable-v2=false                False
     --listen-client-urls=http://127.0.0.1:2379,http://10.0.0.7:2379     a tuple of two
 
-A `ValueKind` reads the text, or says in a few words what it expects instead. It accepts what Go
-accepts, the language of etcd.
+A `ValueKind` parses the text, or briefly states what it expected. It accepts the same syntax as Go,
+the language that etcd is written in.
 
 Differs: etcd rejects a list of URLs with an empty item, as in `URL,`; ours accepts it.
 
@@ -38,8 +38,9 @@ class ValueKind:
     placeholder: str = "..."
     """The value in a usage message."""
     is_switch: bool = False
-    """Whether the flag may stand alone (`--pre-vote`). Then it takes no separate word as its value:
-    only `--pre-vote=false`."""
+    """Whether the flag can be used without a value (`--pre-vote`). If so, a value must be attached
+    with an equals sign, as in `--pre-vote=false`.
+    """
 
 
 def read_text(text: str) -> str:
@@ -80,14 +81,14 @@ def read_integer(text: str) -> int:
 
 
 def read_duration(text: str) -> str:
-    """A duration in Go's form. It stays a text, which names its unit."""
+    """Validate a duration in Go's syntax. It is kept as a string, including its unit."""
     if duration(text) is None:
         raise BadValue("it takes a time such as '5s' or '2h30m'")
     return text
 
 
 def places(text: str) -> list[str]:
-    """The words between commas. Templates may leave empty places."""
+    """Split at commas, skipping the empty items that templates may leave."""
     return [word.strip() for word in text.split(",") if word.strip()]
 
 
@@ -97,7 +98,7 @@ def read_urls(text: str) -> tuple[str, ...]:
 
 
 def read_url(text: str) -> str:
-    """One URL. etcd demands a scheme, a host and a port."""
+    """Parse one URL. etcd requires a scheme, a host and a port."""
     try:
         url = urlsplit(text)
         has_port = url.port is not None

@@ -1,7 +1,8 @@
 """The flags of `learnetcd serve`: all of etcd 3.4's, and what each of them does here.
 
-An operator can move a member from etcd to learnetcd and keep its flags, its variables or its file.
-So every flag that etcd takes has a row here, including those that its help omits. A row is one of:
+An operator can switch a member from etcd to learnetcd without changing its flags, variables or
+configuration file. Every flag that etcd accepts therefore has a row here, including those missing
+from its help. Each row is one of:
 
     HONOURED    it does what it does in etcd
     UNUSED      it has no effect here; one warning names all of these, and the server starts

@@ -1,6 +1,6 @@
 """The help of `learnetcd serve`: its purpose, examples, and every flag in its group.
 
-It is generated from the table of flags, so it lists all of them, with their true defaults.
+It is generated from the flag table, so it always lists every flag with its actual default.
 """
 
 from __future__ import annotations

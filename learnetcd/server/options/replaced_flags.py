@@ -1,4 +1,4 @@
-"""Successors: what to use instead of a setting that does not exist.
+"""Hints for unknown settings: what to use instead.
 
     --ca-file             use --trusted-ca-file with --client-cert-auth instead
     --log-format          a flag of a later etcd: leave it out
@@ -6,9 +6,9 @@
     ETCD_OPTS             flags, which a unit of systemd types for etcd
     ETCD_SERVICE_HOST     the address of a service named etcd, set by Kubernetes in each container
 
-The nearest spelling helps with typing errors, but misleads where a flag was renamed: `--cert-file`
-looks most like `--ca-file`, and would present the authority's certificate as the server's own. So
-renamed flags are in a table.
+Suggesting the closest spelling helps with typos, but is misleading for renamed flags. The closest
+match for `--ca-file` is `--cert-file`, which would present the CA's certificate as the server's
+own. Renamed flags are therefore listed in a table.
 
 Source: etcd 2.3 Documentation/configuration.md; kubernetes.io, Service, environment variables.
 """
@@ -31,7 +31,7 @@ SUCCESSORS = {
     "peers": ("initial-cluster",),
     "peers-file": ("initial-cluster",),
 }
-"""Former flags, each with those that replace it here."""
+"""Removed flags, each with its replacements."""
 
 # fmt: off
 LATER = {

@@ -1,10 +1,10 @@
-"""Retention: how much of the past of v3 keys a leader keeps, if the operator says so.
+"""Retention: how much v3 history the leader keeps when auto-compaction is enabled.
 
     --auto-compaction-mode periodic --auto-compaction-retention 2h     the last 2 hours
     --auto-compaction-mode revision --auto-compaction-retention 1000   the last 1000 revisions
 
-A revision has no time. So `periodic` notes ten times an hour which one is the newest, and later
-takes the oldest of these notes:
+Revisions have no timestamps, so `periodic` samples the current revision ten times an hour and later
+compacts to the oldest sample:
 
     time        10:00   10:06   10:12   ...   12:00      compact 7, the newest of 10:00
     revision    7       7       31            95
@@ -24,45 +24,45 @@ from learnetcd.server.options.settings import Settings
 
 HOUR_MS = 60 * 60 * 1000
 NOTES = 10
-"""So many notes are taken in an hour, or in a shorter period."""
+"""The number of samples per hour, or per period if that is shorter."""
 
 
 class ByTime:
     """Keep the revisions of the last hours or minutes."""
 
     def __init__(self, period_ms: int, now_ms: int = 0, revision: int = 0) -> None:
-        """Begin with the newest revision."""
+        """Start from the current revision."""
         self._interval_ms = min(period_ms, HOUR_MS)
         self.pause_ms = max(self._interval_ms // NOTES, 1)
         self._notes = deque([revision], maxlen=period_ms // self.pause_ms + 1)
         self._next_ms = now_ms + period_ms
 
     def due(self, now_ms: int, revision: int) -> int:
-        """Note the newest revision, and return the one to compact; 0 if it is not time yet."""
+        """Sample the current revision and return the one to compact to, or 0 if not yet due."""
         oldest = self._notes[0]
         self._notes.append(revision)
         return oldest if now_ms >= self._next_ms else 0
 
     def done(self, now_ms: int) -> None:
-        """Wait for the next time: an hour, or a shorter period."""
+        """Schedule the next compaction in an hour, or in one period if that is shorter."""
         self._next_ms = now_ms + self._interval_ms
 
 
 class ByRevision:
-    """Keep so many revisions."""
+    """Keep a fixed number of revisions."""
 
     pause_ms = HOUR_MS // 12
 
     def __init__(self, kept: int) -> None:
-        """Keep the last ones."""
+        """Keep the latest `kept` revisions."""
         self._kept = kept
 
     def due(self, now_ms: int, revision: int) -> int:
-        """Return the revision to compact; below 1 if there are not so many yet."""
+        """Return the revision to compact to, which is below 1 if there are too few."""
         return revision - self._kept
 
     def done(self, now_ms: int) -> None:
-        """Look again after the pause."""
+        """Do nothing: the next check simply follows the pause."""
 
 
 Retention: TypeAlias = ByTime | ByRevision

@@ -1,15 +1,15 @@
-"""The sources of settings: the command line, the environment, files; and which of them wins.
+"""Where settings come from (flags, the environment and files), and their precedence.
 
     etcd --name infra0              the flag
     ETCD_NAME=infra0 etcd           the variable, if the flag is not given
     etcd --config-file etcd.yml     the file alone: all other flags and variables are ignored
 
-A flag together with its variable is refused, because one of the two would be ignored. Each source
-becomes one `Given` for each flag in it: the value and its origin, so that an error can name the
-place. A bad flag is wrong usage (exit code 2), a bad variable or file is not (1).
+Setting both a flag and its variable is an error, because one of them would be ignored. Each source
+produces one `Given` per flag, holding the value and its origin so that errors can say where it came
+from. A bad flag is a usage error (exit code 2), while a bad variable or file exits with 1.
 
-`--environment-file` names a file of variables (`environment_file`). A variable of the environment
-itself wins over it.
+`--environment-file` names a file of variables (`environment_file`). The process's own environment
+takes precedence over it.
 
 Differs: unknown lines in the configuration file cause a warning; etcd ignores them silently. An
 empty variable counts as unset, without a warning.
@@ -51,7 +51,7 @@ class Given:
 def gather(
     words: Sequence[str], environ: Mapping[str, str], read_file: Callable[[str], str]
 ) -> tuple[list[Given], list[str]]:
-    """All values from the sources that count, and warnings."""
+    """Collect the values from all applicable sources, and any warnings."""
     typed = from_command_line(words)
     environment_file = source_text(typed, "environment-file") or environ.get(
         "ETCD_ENVIRONMENT_FILE", ""
@@ -71,7 +71,7 @@ def gather(
 
 
 def refuse_unadvertised(given: Sequence[Given]) -> None:
-    """Refuse --listen-client-urls without --advertise-client-urls: the default would be wrong.
+    """Reject --listen-client-urls without --advertise-client-urls, whose default is wrong.
 
     As in etcd, a configuration file may leave it out.
     """
@@ -148,7 +148,7 @@ def split_word(word: str) -> tuple[Flag, str | None]:
 
 
 def read_word(flag: Flag, text: str) -> object:
-    """The value of a flag; a bad one is wrong usage."""
+    """Parse a flag's value, treating an invalid one as a usage error."""
     try:
         return flag.kind.read(text)
     except BadValue as error:
@@ -216,7 +216,7 @@ def from_config_file(path: str, text: str) -> tuple[list[Given], list[str]]:
     for name, flag_name, value in lines_of(path, text):
         flag = FLAG_OF_NAME.get(flag_name)
         if value is None or value == "":
-            continue  # as in etcd's sample file: the default counts
+            continue  # as in etcd's sample file, this means the default
         if flag is None:
             hint = meant(name.rpartition(": ")[2], str)
             warnings.append(f"{path}: {name!r} is not a setting, and is ignored.{hint}")
@@ -242,7 +242,7 @@ HAS_VARIABLES = re.compile(r"(?m)^[\s#]*(export\s+)?ETCD_\w+\s*=")
 
 
 def load_yaml(path: str, text: str) -> dict[object, object]:
-    """The file as a dictionary, or an error that says why it is none."""
+    """Parse the file as a dictionary, or raise an error that explains why it is not one."""
     hint = (
         " Is it a file of variables? Use --environment-file for it."
         if HAS_VARIABLES.search(text)

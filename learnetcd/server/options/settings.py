@@ -2,9 +2,9 @@
 
     learnetcd serve --name infra0 --data-dir /var/lib/etcd --max-wals 0
 
-becomes one value that never changes while the server runs. A field has the name of etcd's flag
-(`--max-wals` is `max_wals`) and etcd's default, so `Settings()` is `etcd` without flags. The names
-of times end in their unit.
+becomes a single value that never changes while the server runs. Each field has the name of etcd's
+flag (`--max-wals` is `max_wals`) and etcd's default, so `Settings()` is `etcd` with no flags.
+Durations have their unit as a suffix.
 
 Source: etcd 3.4 embed/config.go.
 """
@@ -47,11 +47,11 @@ class Settings:
     max_wals: int = 5
     """The number of log files to keep (0: all)."""
     quota_backend_bytes: int = 0
-    """V3 writes are refused when the database has this size (0: 2 GiB, negative: no limit)."""
+    """v3 writes are rejected at this database size (0: 2 GiB, negative: no limit)."""
     auto_compaction_mode: str = "periodic"
     """What `auto_compaction_retention` counts: `periodic` (time), or `revision`."""
     auto_compaction_retention: str = "0"
-    """How much of the past of v3 keys is kept: hours, `30m`, or revisions (0: all)."""
+    """How much v3 history to keep: hours, `30m`, or revisions (0: all)."""
     max_txn_ops: int = 128
     """The most operations in a v3 transaction."""
     max_request_bytes: int = 1536 * 1024
@@ -59,9 +59,9 @@ class Settings:
     grpc_keepalive_min_time: str = "5s"
     """How long a v3 client must wait before it pings again."""
     grpc_keepalive_interval: str = "2h"
-    """A v3 client that is silent for so long is pinged ..."""
+    """How long a v3 client may be idle before it is pinged."""
     grpc_keepalive_timeout: str = "20s"
-    """... and has this time to answer."""
+    """How long the client then has to respond."""
     experimental_watch_progress_notify_interval: str = "10m"
     """How often an idle watcher gets a progress notification, if it asks for them."""
     heartbeat_interval_ms: int = 100
@@ -86,7 +86,7 @@ class Settings:
     discovery: str = ""
     """The URL of a registry, in place of a list of members."""
     discovery_fallback: str = "proxy"
-    """What a member does that finds its cluster full: `proxy` or `exit`."""
+    """What a member does if it finds its cluster full: `proxy` or `exit`."""
     discovery_proxy: str = ""
     """The HTTP proxy on the way to the registry, as `http://HOST:PORT`."""
     discovery_srv: str = ""
@@ -100,7 +100,7 @@ class Settings:
     force_new_cluster: bool = False
     """Start a new cluster of this member alone, with its data: all others are lost."""
     strict_reconfig_check: bool = True
-    """Refuse a change of members that would lose the quorum."""
+    """Reject membership changes that would cause a loss of quorum."""
     pre_vote: bool = False
     """Before an election, ask whether it can be won; only then raise the term."""
 
@@ -109,7 +109,7 @@ class Settings:
     peer_key_file: str = ""
     """Its key."""
     peer_client_cert_auth: bool = False
-    """Whether other members must show a certificate."""
+    """Whether peers must present a certificate."""
     peer_trusted_ca_file: str = ""
     """The authority that must have signed members' certificates."""
     peer_crl_file: str = ""
@@ -134,7 +134,7 @@ class Settings:
     key_file: str = ""
     """Its key."""
     client_cert_auth: bool = False
-    """Whether clients must show a certificate; its common name is that of a user then."""
+    """Whether clients must present a certificate, whose common name is the user name."""
     trusted_ca_file: str = ""
     """The authority that must have signed client certificates."""
     client_crl_file: str = ""
@@ -146,14 +146,14 @@ class Settings:
     cipher_suites: tuple[str, ...] = ()
     """The allowed TLS cipher suites, for clients and peers; empty for the defaults."""
     cors: tuple[str, ...] = ("*",)
-    """Web origins whose pages may read the answers; `*` is every origin."""
+    """The origins allowed to read responses (CORS); `*` allows all."""
     host_whitelist: tuple[str, ...] = ("*",)
     """Host names that clients may use; `*` is every name."""
 
     bcrypt_cost: int = 10
-    """How slow it is to guess a password from its hash; each step doubles the time."""
+    """The bcrypt cost. Each increment doubles the time to hash, or guess, a password."""
     auth_token_ttl: int = 300
-    """How long a token of the v3 API is good after its last use, in seconds."""
+    """How long a v3 token stays valid after its last use, in seconds."""
 
     # --- monitoring -----------------------------------------------------------------------------
 
@@ -175,7 +175,7 @@ class Settings:
     proxy_write_timeout_ms: int = 5000
     """The time limit to send it a request (0: none)."""
     proxy_read_timeout_ms: int = 0
-    """How long it may be silent while it answers (0: no limit)."""
+    """The read timeout for a member's response (0: none)."""
 
     # --- the journal ----------------------------------------------------------------------------
 

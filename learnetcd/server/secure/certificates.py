@@ -15,11 +15,12 @@
         --client-cert-auth --trusted-ca-file pki/ca.pem ...
     learnetcd ctl --ca-file pki/ca.pem --cert-file pki/client.pem --key-file pki/client-key.pem ...
 
-A certificate is a public key and a name, signed by an authority. The authority signs its own
-certificate, so a program must be told to trust it: by `--ca-file` or `--trusted-ca-file`.
+A certificate is a public key and a name, signed by a certificate authority (CA). The CA's own
+certificate is self-signed, so a program must be told to trust it with `--ca-file` or
+`--trusted-ca-file`.
 
-The certificates are valid for a year. They are for lessons: the authority of a company needs more,
-such as a key that is locked away.
+These certificates are valid for a year and are meant for teaching. A production CA needs more
+protection, such as keeping its key offline.
 
 Source: RFC 5280; etcd 3.4 pkg/transport/listener.go, SelfCert, for `--auto-tls`.
 """
@@ -47,12 +48,13 @@ if TYPE_CHECKING:
 
 DAYS = 365
 HERE = ("localhost", "127.0.0.1", "::1")
-"""The names of this machine for itself."""
+"""The loopback names and addresses."""
 LONGEST_NAME = 253
 LABEL = "[a-zA-Z0-9_]([a-zA-Z0-9_-]{0,61}[a-zA-Z0-9_])?"
 HOST = re.compile(rf"(\*\.)?({LABEL}\.)*(?![0-9]+$){LABEL}")
-"""A host name (RFC 1123 §2.1). Its last part is no number, or it would be an address. A star stands
-for any first part (RFC 6125 §6.4.3)."""
+"""A host name (RFC 1123 §2.1). Its last label is not numeric, which would make it an address. The
+first label may be a wildcard (RFC 6125 §6.4.3).
+"""
 
 USER = re.compile(r"[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,63}")
 """A user name that can be a file name, too (RFC 5280: at most 64 characters)."""
@@ -94,14 +96,14 @@ def write_new(path: Path, text: bytes, mode: int) -> Path:
 
 
 def exists_already(path: Path) -> str:
-    """The sentence about a file that exists."""
+    """Build the error message for a file that already exists."""
     return (
         f"{path} exists already, and is not overwritten: name another folder for new certificates."
     )
 
 
 def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> list[Path]:
-    """Make an authority and a certificate for each use, or add users to an existing authority."""
+    """Create a CA and a certificate for each purpose, or add users to an existing CA."""
     require_library()
     for host in hosts:
         refuse_unless_host(host)
@@ -132,7 +134,7 @@ def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> 
 
 
 def refuse_unless_host(text: str) -> None:
-    """Refuse a text that is neither an address nor a host name."""
+    """Reject a string that is neither an IP address nor a host name."""
     with suppress(ValueError):
         ip_address(text)
         return
@@ -141,7 +143,7 @@ def refuse_unless_host(text: str) -> None:
 
 
 def refuse_unless_user(name: str) -> None:
-    """Refuse a user name that can't be a file name."""
+    """Reject a user name that cannot be used as a file name."""
     if not USER.fullmatch(name) or name in TAKEN or name.endswith("-key"):
         raise UserError(
             f"--client: files are named after the user, and {name!r} can't be a file name here. "
@@ -168,7 +170,7 @@ def authority_in(folder: Path) -> Signed:
 
 
 def make_authority(name: str, days: int = DAYS) -> Signed:
-    """Make an authority; it signs its own certificate."""
+    """Create a CA with a self-signed certificate."""
     return make_certificate(name, None, (), (), days)
 
 
@@ -257,7 +259,7 @@ def require_library() -> None:
 
 
 def make_self_signed(folder: Path, hosts: Sequence[str]) -> tuple[str, str]:
-    """Make a self-signed certificate, once; give the paths of certificate and key."""
+    """Create a self-signed certificate if needed, and return the certificate and key paths."""
     files = str(folder / "cert.pem"), str(folder / "cert-key.pem")
     if all(map(os.path.exists, files)):
         return files
@@ -288,7 +290,7 @@ def run(args: Namespace) -> int:
 
 
 def server_flags(folder: Path) -> tuple[str, ...]:
-    """The flags by which `learnetcd serve`, or etcd, demands certificates."""
+    """The flags that make `learnetcd serve` or etcd require certificates."""
     return (
         f"--cert-file={folder / 'server.pem'}",
         f"--key-file={folder / 'server-key.pem'}",
@@ -302,7 +304,7 @@ def server_flags(folder: Path) -> tuple[str, ...]:
 
 
 def client_flags(folder: Path, user: str = "client") -> tuple[str, ...]:
-    """The flags by which `learnetcd ctl`, or etcdctl, shows a certificate."""
+    """The flags that make `learnetcd ctl` or etcdctl present a certificate."""
     return (
         f"--ca-file={folder / 'ca.pem'}",
         f"--cert-file={folder / f'{user}.pem'}",
@@ -311,7 +313,7 @@ def client_flags(folder: Path, user: str = "client") -> tuple[str, ...]:
 
 
 def v3_client_flags(folder: Path, user: str = "client") -> tuple[str, ...]:
-    """The same for the v3 API, where etcdctl has other names for them."""
+    """The equivalent flags for etcdctl's v3 API."""
     return (
         f"--cacert={folder / 'ca.pem'}",
         f"--cert={folder / f'{user}.pem'}",
@@ -320,7 +322,7 @@ def v3_client_flags(folder: Path, user: str = "client") -> tuple[str, ...]:
 
 
 def curl_flags(folder: Path) -> tuple[str, ...]:
-    """The same for curl, which wants a space after the name."""
+    """The equivalent flags for curl, which needs each value as a separate argument."""
     return tuple(word for flag in v3_client_flags(folder) for word in flag.split("=", 1))
 
 
@@ -332,5 +334,5 @@ def client_files(folder: Path) -> TlsFiles:
 
 
 def lines(flags: Sequence[str]) -> str:
-    """Flags, one a line, as a shell reads them."""
+    """Format flags one per line, with shell line continuations."""
     return " \\\n".join(f"  {flag}" for flag in flags)

@@ -1,11 +1,11 @@
-"""Credentials: the certificate, name and password that a program shows to a server.
+"""Credentials: the certificate, user name and password that a client presents.
 
     Credentials(ca_file="ca.pem")                                    the authority that it trusts
     Credentials(cert_file="alice.pem", key_file="alice-key.pem")     its own certificate
     Credentials(username="alice", password="secret")                 for v2 auth
 
-The fields are named after etcdctl's flags. Certificates belong to the connection. The password goes
-with each request, and any machine on the way can read it unless the URL begins with `https`.
+The fields are named after etcdctl's flags. Certificates apply to the connection. The password is
+sent with every request, and anyone on the network path can read it unless the URL uses `https`.
 
 Source: RFC 7617 (basic authentication); etcd 3.4 etcdctl/ctlv2/command/util.go.
 """
@@ -40,7 +40,7 @@ class Credentials:
 
     @property
     def certificates(self) -> Credentials:
-        """The same without the user, for an interface that knows users in another way."""
+        """A copy without the user, for an API that authenticates users differently."""
         return Credentials(self.ca_file, self.cert_file, self.key_file)
 
     @property

@@ -2,12 +2,12 @@
 
     $2a$10$N9qo8uLOickgx2ZMRZoMyeIjZAgcfl7p92ldGxad68LJZdL17lhWy
      |  |  |                     |
-     |  |  22 signs of salt      31 signs of hash
+     |  |  salt, 22 characters   hash, 31 characters
      |  cost: 2^10 rounds
      version
 
-Each password has its own salt, so a table of precomputed hashes is useless. The rounds cost some 50
-ms: nothing for a user who logs in, much for an attacker who tries a dictionary.
+Each password has its own salt, which defeats precomputed hash tables. The rounds take about 50 ms,
+which is negligible for a user logging in but expensive for a dictionary attack.
 
 bcrypt uses the first 72 bytes of a password, and etcd silently drops the rest. We do the same, so
 that a longer password that was set through etcd works here.

@@ -6,20 +6,21 @@
     the client shows its own             if the server demands one: signed by --trusted-ca-file
     both have a new key                  which encrypts everything that follows
 
-A certificate is a name and a public key, signed by an authority; the private key proves that its
-holder is the owner. Members are clients of each other, so they use one certificate for both sides.
-A member also checks, as etcd does, that the certificate of another member fits its address.
+A certificate is a name and a public key, signed by a certificate authority (CA); the private key
+proves ownership. Members are each other's clients, so they use one certificate for both roles. Like
+etcd, a member also checks that a peer's certificate matches its address.
 
-The files can be replaced while the server runs, before they expire: each handshake looks at them
-again. While the new files are bad, no new connection is accepted.
+Certificates can be rotated while the server runs, because the files are reread for each handshake.
+While the new files are invalid, no new connections are accepted.
 
-TLS 1.2 and newer. There is no session resumption: every connection shows its certificate again.
+TLS 1.2 or newer is required. There is no session resumption, so every connection presents its
+certificate.
 
 Source: RFC 8446 (TLS 1.3), RFC 9110 §4.3.4 (which certificate is valid for a host); etcd 3.4
 pkg/transport/listener.go, listener_tls.go.
 
-Differs: the file of `--trusted-ca-file` is read again after each change; etcd reads it only at its
-start. And a list of revoked certificates must be signed by the authority; etcd accepts any list.
+Differs: the `--trusted-ca-file` is reread after each change; etcd reads it only at startup. A
+certificate revocation list must also be signed by the CA, whereas etcd accepts any list.
 """
 
 from __future__ import annotations
@@ -46,24 +47,24 @@ HANDSHAKE_S = 10
 
 @fast_dataclass(frozen=True, slots=True)
 class TlsFiles:
-    """The files of certificates and keys, and the demands on the other side's certificate."""
+    """The certificate and key files, and the requirements for the other side's certificate."""
 
     cert_file: str = ""
     key_file: str = ""
     trusted_ca_file: str = ""
-    """The authorities that count; "" for those that this machine trusts."""
+    """The trusted CAs; "" for the system's."""
     crl_file: str = ""
     """A list of revoked certificates."""
     wants_certificates: bool = False
-    """Whether clients must show a certificate."""
+    """Whether clients must present a certificate."""
     allowed_name: str = ""
     """The common name that the other side's certificate must have, if there is one."""
     allowed_host: str = ""
     """The host for which it must be issued, if there is one."""
     looks_at_addresses: bool = False
-    """Whether it must fit the address of the client that shows it."""
+    """Whether it must match the address of the client that presents it."""
     is_self_signed: bool = False
-    """Whether we made our certificate ourselves: then neither side can check the other."""
+    """Whether our certificate is self-signed, so that neither side can verify the other."""
     cipher_suites: tuple[str, ...] = ()
     """The allowed suites, by their IANA names; empty for the defaults."""
 
@@ -79,14 +80,14 @@ Shown = dict[str, Any]
 
 
 class NotTrusted(Exception):
-    """The certificate is valid, but not accepted here; the sentence says why."""
+    """The certificate is valid, but not accepted here. The message explains why."""
 
 
 class SecuredSocket(socket.socket):
     """An encrypted connection with the interface of a plain, non-blocking one.
 
-    It encrypts and decrypts in memory. So a request that arrives in one piece is read in one piece;
-    OpenSSL itself would first read its length and then the rest.
+    Encryption is done in memory, so a request that arrives in one packet takes one read. On a
+    socket, OpenSSL would read the length first and then the rest.
     """
 
     def __init__(self, plain: socket.socket, context: ssl.SSLContext, host: str = "") -> None:
@@ -98,9 +99,9 @@ class SecuredSocket(socket.socket):
             self._incoming, self._outgoing, server_side=not host, server_hostname=host or None
         )
         self._encrypted = b""
-        """Encrypted bytes that the connection has not taken yet ..."""
+        """Encrypted bytes that the socket has not accepted yet."""
         self._standing_for = 0
-        """... and the number of plain bytes in them that `send` has not reported as sent."""
+        """The number of plaintext bytes in them that `send` has not yet reported as sent."""
         self._may_have_more = True
         """Whether there may be bytes that are not decrypted yet."""
         self._is_over = False
@@ -135,7 +136,7 @@ class SecuredSocket(socket.socket):
         self._incoming.write(data)
 
     def certificate(self) -> Shown:
-        """The other side's certificate; empty if it showed none, or none that was checked."""
+        """The other side's certificate; empty if none was presented or verified."""
         return self._tls.getpeercert() or {}
 
     def recv(self, buflen: int = PIECE, flags: int = 0) -> bytes:
@@ -168,7 +169,7 @@ class SecuredSocket(socket.socket):
         return data
 
     def send(self, data: Buffer, flags: int = 0) -> int:
-        """Send what the connection takes. The caller must repeat the rest unchanged."""
+        """Send as much as the socket accepts. The caller must retry the rest unchanged."""
         if self._encrypted and not self._flush():
             raise BlockingIOError
         plain = bytes(data)  # the same object, if it is bytes already; so is a slice of all of it
@@ -196,7 +197,7 @@ class SecuredSocket(socket.socket):
         return taken == len(encrypted)
 
     def shutdown(self, how: int) -> None:
-        """Close our side: first in TLS, because an attacker could end the plain connection."""
+        """Close our side at the TLS level first, since an attacker could forge a TCP close."""
         with suppress(OSError):
             self._tls.unwrap()
         with suppress(OSError):
@@ -206,7 +207,7 @@ class SecuredSocket(socket.socket):
 
 @fast_dataclass(frozen=True, slots=True)
 class Tls:
-    """Our certificate, and our demands on the other side's, read from files at each handshake."""
+    """Our certificate and our requirements for the other side's, read at each handshake."""
 
     files: TlsFiles
 
@@ -225,14 +226,14 @@ class Tls:
         return secured
 
     async def _check(self, secured: SecuredSocket) -> None:
-        """Do the checks of etcd that OpenSSL does not know."""
+        """Perform etcd's additional checks, which OpenSSL does not provide."""
         shown = secured.certificate()
         self.check_names(shown)
         if self.files.looks_at_addresses:
             await check_address(shown, secured.getpeername()[0])
 
     def check_names(self, shown: Shown) -> None:
-        """Refuse a certificate without the name that the settings demand."""
+        """Reject a certificate that lacks the name required by the settings."""
         name, host = self.files.allowed_name, self.files.allowed_host
         if name and common_name(shown) != name:
             raise NotTrusted(
@@ -273,10 +274,10 @@ def _server_context(files: TlsFiles) -> ssl.SSLContext:
     restrict(context, files.cipher_suites)
     context.options |= ssl.OP_NO_TICKET | ssl.OP_NO_RENEGOTIATION
     context.num_tickets = 0
-    # The first that the client knows, too: clients of gRPC only know h2.
+    # The first protocol that the client also supports is used. gRPC clients support only h2.
     context.set_alpn_protocols(["http/1.1", "h2"])
     context.load_cert_chain(files.cert_file, files.key_file, no_password)
-    # etcd 3.4 pkg/transport/listener.go, ServerConfig: an authority means that clients need one.
+    # etcd 3.4 pkg/transport/listener.go, ServerConfig: a CA implies client certificates.
     if files.trusted_ca_file or files.wants_certificates:
         context.verify_mode = ssl.CERT_REQUIRED
         load_authorities(context, files)
@@ -298,7 +299,7 @@ def _client_context(files: TlsFiles) -> ssl.SSLContext:
 
 
 def no_password() -> str:
-    """Keys with a password are refused: a member starts without a person to type it."""
+    """Reject an encrypted key, since nobody is present to type its password at startup."""
     raise ssl.SSLError("there is no password")
 
 
@@ -354,12 +355,12 @@ def names_of(address: str) -> list[str]:
 
 
 def covers(pattern: str, name: str) -> bool:
-    """Whether a name in a certificate covers a host name; here a star covers one part or more."""
+    """Whether a certificate name matches a host. Here `*` matches one or more labels."""
     return name.endswith(pattern[1:]) if pattern.startswith("*.") else name == pattern
 
 
 async def check_address(shown: Shown, address: str) -> None:
-    """Refuse a client whose address is not in its certificate (listener_tls.go, checkCertSAN).
+    """Reject a client whose address is not in its certificate (listener_tls.go, checkCertSAN).
 
     A name must resolve to the address, or the address to the name. Only the latter works for
     `*.example.com`.

@@ -1,4 +1,4 @@
-"""TLS errors: why a handshake has failed, in a sentence for the operator.
+"""TLS errors: explaining a failed handshake to the operator.
 
     PEER_DID_NOT_RETURN_A_CERTIFICATE   it showed no certificate
     CERTIFICATE_VERIFY_FAILED           its certificate is not valid: certificate has expired
@@ -6,11 +6,11 @@
     KEY_VALUES_MISMATCH                 the key in s-key.pem does not fit the certificate in s.pem
     EE_KEY_TOO_SMALL                    the key in s-key.pem is too short: ...
 
-OpenSSL reports a constant, and not the file that it is about. So after an error with our own files
-we read them again, one by one, to name the bad one.
+OpenSSL reports an error code, but not which file caused it. After an error in our own files, we
+therefore reread them one at a time to find the bad one.
 
-Differs: a server does not start with a certificate that is signed with SHA-1, or with an RSA key of
-1024 bits, because OpenSSL and today's clients refuse them. etcd starts.
+Differs: a server does not start with a certificate that is signed with SHA-1 or has a 1024-bit RSA
+key, because OpenSSL and current clients reject them. etcd does start.
 
 Source: RFC 8446 §6.2 (alerts: what one side tells the other before it goes); OpenSSL's sslerr.h.
 """
@@ -54,12 +54,12 @@ TOO_WEAK = {
 DER_SEQUENCE = b"\x30"
 """The first byte of a certificate or key in binary form; the length follows (X.690 §8.1)."""
 ALERT = "_ALERT_"
-"""In constants for an alert of the other side; the RFC's words follow."""
+"""Marks an error code as an alert from the other side. The RFC's name for it follows."""
 OF_CERTIFICATES = ("CERTIFICATE", "UNKNOWN_CA")
 
 
 class UnusableCertificate(OSError):
-    """Certificate files that can't be used; the sentence names the file and the reason."""
+    """The certificate files are unusable. The message names the file and the reason."""
 
 
 def why(error: BaseException) -> str:
@@ -78,7 +78,7 @@ def why(error: BaseException) -> str:
 
 
 def tls_message(reason: str) -> str:
-    """An alert, or another constant without a sentence of its own, in lower case."""
+    """Describe an alert, or another error code that has no dedicated message."""
     _, is_alert, alert = reason.partition(ALERT)
     words = (alert or reason).lower().replace("_", " ")
     if alert == "CERTIFICATE_REQUIRED":

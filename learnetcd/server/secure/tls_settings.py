@@ -4,8 +4,8 @@
     --cert-file server.pem --key-file server-key.pem            or --auto-tls
     --client-cert-auth --trusted-ca-file ca.pem                 if clients must show one, too
 
-A server that only seems to be secure is worse than none. So the files are read before the first
-client is accepted, and a bad file or a contradiction stops the start with one sentence.
+A server that only appears to be secure is worse than none. The files are therefore loaded before
+any client is accepted, and a bad file or conflicting settings abort startup with an error.
 
 Source: etcd 3.4 embed/config.go, embed/etcd.go (configurePeerListeners, configureClientListeners).
 """
@@ -78,14 +78,14 @@ def require_certificate(files: TlsFiles, urls: tuple[str, ...], port: str, prefi
 
 
 def check(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
-    """Refuse bad files before the start."""
+    """Reject bad files before startup."""
     require_certificate(files, urls, "peer" if prefix else "client", prefix)
     if bool(files.cert_file) != bool(files.key_file):
         raise UserError(
             f"--{prefix}cert-file and --{prefix}key-file go together: one of them is missing."
         )
     if not files.names:
-        return  # reading all authorities of this machine takes as long as all the rest
+        return  # loading the system's CAs would double the startup time
     try:
         if files.cert_file:
             server_context(files)
@@ -96,7 +96,7 @@ def check(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
 
 
 def warn_of_refusal(files: TlsFiles) -> None:
-    """Warn of a certificate that can be loaded, and that each client will refuse."""
+    """Warn about a certificate that loads but that every client will reject."""
     if reason := clients_refusal(files.cert_file, files.key_file):
         journal.warn("each client will refuse this", certificate=files.cert_file, reason=reason)
 

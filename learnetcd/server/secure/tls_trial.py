@@ -4,10 +4,11 @@
     s.pem is for clients only          ... unsuitable certificate purpose
     s.pem has a key on a rare curve    ... TLS has no cipher for a key of its kind
 
-OpenSSL loads such files without a word. Then each client breaks off, and only the clients know why.
-So the server plays a client of its own before the start, in memory.
+OpenSSL loads such files without complaint. Every client then aborts its handshake, and only the
+clients know why. The server therefore performs an in-memory handshake with itself at startup.
 
-It only warns, because a clock may be wrong, and because etcd serves such certificates, too.
+A failure is only a warning, because the clock may be wrong and because etcd also serves such
+certificates.
 """
 
 from __future__ import annotations
@@ -18,12 +19,12 @@ from contextlib import suppress
 from learnetcd.server.secure.tls_errors import why
 
 ROUNDS = 3
-"""A handshake takes two turns of each side; a third one shows a refusal."""
+"""A handshake takes two rounds. A third reveals a rejection."""
 NO_CIPHER = "NO_SHARED_CIPHER"
 
 
 def clients_refusal(cert_file: str, key_file: str) -> str:
-    """Why each client will refuse the certificate; empty if none has to."""
+    """Return why every client would reject the certificate, or "" if they need not."""
     server, client = (
         ssl.SSLContext(kind) for kind in (ssl.PROTOCOL_TLS_SERVER, ssl.PROTOCOL_TLS_CLIENT)
     )

@@ -1,22 +1,21 @@
-"""The director: the members that a proxy asks, and those that it avoids for now.
+"""The director: which members a proxy forwards to, and which it currently avoids.
 
     --initial-cluster            peer URLs of the members at the beginning
       GET /members, at one of them       --> client URLs: the endpoints, in a new random order
                                          --> peer URLs: the members to ask the next time
     DATA/proxy/cluster           {"PeerURLs":["http://10.0.0.1:2380", ...]}
 
-Members come and go. So the director fetches the list again and again, and keeps the peer URLs of
-the last answer in a file. A restarted proxy finds its cluster even if all members on its command
-line are gone. The file has etcd's format: each program can start with the file of the other.
+Because membership changes, the director periodically refetches the member list and saves the latest
+peer URLs to a file. A restarted proxy can then find its cluster even if every member on its command
+line is gone. The file has etcd's format, so either program can start from the other's file.
 
-An endpoint that failed is avoided for a while, so that not every client has to wait for it. The
-order of endpoints is random, so that not all proxies ask the same member; it stays until the next
-list.
+A failed endpoint is avoided for a while, so that not every client has to wait for it. Endpoints are
+shuffled on each refresh to spread the load of different proxies across members.
 
 Source: etcd 3.4 proxy/httpproxy/director.go; etcdmain/etcd.go, startProxy.
 
-Differs: the v2 proxy avoids a failed endpoint for the whole waiting time. etcd's proxy tries it
-again as soon as it reads the list of members anew.
+Differs: the v2 proxy avoids a failed endpoint for the full waiting period. etcd's proxy retries it
+as soon as it refreshes the member list.
 """
 
 from __future__ import annotations
@@ -42,9 +41,9 @@ from learnetcd.server.secure.tls import Tls
 from learnetcd.server.secure.tls_settings import peers_files
 
 TIMEOUT_S = 5
-"""For each member that is asked for the list."""
+"""The timeout for each request for the member list."""
 WITHOUT_ENDPOINTS_S = 1
-"""Without endpoints no client can be served, so the next question comes sooner."""
+"""With no endpoints no client can be served, so refresh sooner."""
 
 
 class Director:
@@ -60,14 +59,14 @@ class Director:
         """For each endpoint that failed: until when it is avoided, and why."""
 
     def endpoints(self) -> list[str]:
-        """The client URLs to ask, in this order, without those that are avoided."""
+        """Return the client URLs to try, in order, skipping those being avoided."""
         if not self._failed:
             return self._endpoints
         avoided = self.avoided()
         return [url for url in self._endpoints if url not in avoided]
 
     def avoided(self) -> dict[str, str]:
-        """The endpoints that failed a while ago, each with the reason."""
+        """Return the endpoints that failed recently, each with the reason."""
         now = trio.current_time()
         self._failed = {url: one for url, one in self._failed.items() if one[0] > now}
         return {url: why for url, (_, why) in self._failed.items()}
@@ -79,7 +78,7 @@ class Director:
         journal.warn("avoiding a member that failed", url=url, reason=why, for_ms=wait_ms)
 
     async def run(self) -> None:
-        """Fetch the list of members again and again."""
+        """Refresh the member list periodically."""
         while True:
             has_some = bool(self.endpoints())
             interval_s = self._settings.proxy_refresh_interval_ms / 1000
@@ -87,13 +86,13 @@ class Director:
             await self.refresh()
 
     async def refresh(self) -> None:
-        """Fetch the list of members; if none of them answers, there are no endpoints."""
+        """Fetch the member list. If no member responds, there are no endpoints."""
         before = set(self._endpoints)
         members = await self._current_members()
         endpoints = sorted({url for one in members for url in one.client_urls})
         if set(endpoints) != before:
             journal.info("endpoints found", urls=endpoints)
-        # A new list object: requests under way go on with the old one.
+        # Create a new list, so that requests in progress keep using the old one.
         self._endpoints = random.sample(endpoints, len(endpoints))
         peer_urls = sorted({url for one in members for url in one.peer_urls})
         if peer_urls:
@@ -117,7 +116,7 @@ class Director:
 
 
 def keep(settings: Settings, peer_urls: list[str]) -> None:
-    """Write the peer URLs to the file, which is complete at any moment."""
+    """Atomically write the peer URLs to the file."""
     target = proxy_folder(settings) / "cluster"
     draft = target.with_name("cluster.bak")
     try:

@@ -4,26 +4,25 @@
                   |
                   +-- director: which members there are, and which to avoid
 
-A program uses the proxy on its own machine, at an address that never changes, and need not know the
-members. The proxy is no member: it has no vote, and a cluster may have any number of proxies. It
-adds no promise and takes none away: the client gets the member's answer, errors included. A write
-without a quorum, for example, is refused by the member, after the member's own timeout.
+An application talks to a proxy on its own machine, at a fixed address, and need not know the
+members. A proxy is not a member: it has no vote, and a cluster can have any number of them. It
+neither adds nor weakens guarantees, since the client gets the member's response, including errors.
+A write without a quorum, for example, fails at the member after the member's own timeout.
 
-Some headers are about one connection only (*hop by hop*), so each side of the proxy has its own.
-The proxy adds the client's address in `X-Forwarded-For`. Everything else passes unchanged, and the
-proxy reads of an answer only where it ends. So forwarding costs about as much as a member needs for
-a read.
+*Hop-by-hop* headers apply to a single connection, so each side of the proxy has its own. The proxy
+adds the client's address to `X-Forwarded-For`. Everything else passes through unchanged, and a
+response is parsed only to find its end, so forwarding costs about as much as serving a read.
 
-A member that checks certificates sees the proxy's certificate, not the client's. So that
-certificate must not carry the name of a user. Names and passwords pass through.
+A member that verifies certificates sees the proxy's rather than the client's, so the proxy's
+certificate must not name a user. User names and passwords pass through.
 
 Source: etcd 3.4 proxy/httpproxy/reverse.go, proxy.go; RFC 9110 §7.6.1.
 
-Differs: if a member fails during a request, the v2 proxy repeats only reads at the next member. The
-client of a write gets the error 502 and must check the result; etcd's proxy repeats the write,
-which may then be done twice. The proxy forwards the events of a watch at once; in etcd they wait
-until the response ends. If a response breaks off, the client sees it; etcd ends the response as if
-it were complete. The `--cors` headers come only from the proxy; with etcd's they come twice.
+Differs: if a member fails during a request, the v2 proxy retries only reads on the next member. A
+write gets error 502, and its client must check the result; etcd's proxy retries the write, which
+may then be applied twice. Our proxy forwards watch events immediately, while etcd's holds them
+until the response ends. If a response is cut short, our client can tell; etcd ends it as if it were
+complete. The `--cors` headers come only from our proxy, whereas etcd's sends them twice.
 
 Left out: metrics of the proxy itself; it forwards `/metrics`, too.
 """
@@ -54,7 +53,7 @@ from learnetcd.server.v2proxy.director import Director, first_peer_urls
 from learnetcd.server.v2proxy.upstream import Upstream, Upstreams
 
 CONFIGURATION = "/v2/config/local/proxy"
-"""The one page of the proxy itself: its endpoints."""
+"""The only path that the proxy serves itself, which lists its endpoints."""
 
 # fmt: off
 OF_ONE_CONNECTION = frozenset([
@@ -67,12 +66,12 @@ FORWARDED = "x-forwarded-for"
 """The addresses of the client and of the proxies on the way."""
 CHANGED_HEADERS = OF_ONE_CONNECTION | {FORWARDED}
 SET_BY_PROXY = (*OF_ONE_CONNECTION, "access-control-[^:]*", "date")
-"""Headers of answers that are not passed back: the proxy sets its own."""
+"""Response headers that are not forwarded, because the proxy sets its own."""
 NOT_PASSED_BACK = re.compile(rf"\n(?:{'|'.join(SET_BY_PROXY)}):[^\n]*", re.IGNORECASE)
 
 
 class Proxy:
-    """A server that stands between clients and the members."""
+    """A server between clients and members."""
 
     def __init__(
         self, settings: Settings, director: Director, listeners: Sequence[socket.socket]
@@ -91,11 +90,11 @@ class Proxy:
         """Unanswered requests, in order of arrival."""
 
     def close(self) -> None:
-        """Close the kept connections."""
+        """Close the idle connections."""
         self.upstreams.close()
 
     def handle(self, request: HttpRequest) -> HttpResponse | Stream:
-        """Answer requests about the proxy itself, and forward all others."""
+        """Serve requests about the proxy itself, and forward all others."""
         if self.is_readonly and request.method != "GET":
             return HttpResponse(501, ())
         paths = target.paths_of(request)
@@ -120,7 +119,7 @@ class Proxy:
 
 
 class Passage:
-    """One forwarded request, and its answer on the way back."""
+    """One forwarded request and its response."""
 
     # fmt: off
     __slots__ = (
@@ -130,7 +129,7 @@ class Passage:
     # fmt: on
 
     def __init__(self, proxy: Proxy, request: HttpRequest, own: Headers) -> None:
-        """`own`: the proxy's own headers for the answer."""
+        """`own` holds the proxy's own response headers."""
         self._proxy = proxy
         self.request = request
         self._own = own
@@ -138,21 +137,21 @@ class Passage:
         self._endpoints: list[str] = []
         """The endpoints at the time of the request."""
         self._tried = 0
-        """How many of them were asked."""
+        """How many of them have been tried."""
         self._upstream: Upstream | None = None
-        """The connection from which the answer comes, while a member is asked."""
+        """The connection to the member that is currently handling the request."""
         self._body: list[bytes] = []
-        """The pieces of an answer that is sent when it is complete."""
+        """The buffered chunks of a response that is sent once it is complete."""
         self._has_begun = False
-        """Whether the client has got the head."""
+        """Whether the headers have been sent to the client."""
 
     @property
     def endpoint(self) -> str:
-        """The endpoint that is being asked; "" if there is none."""
+        """The endpoint being tried; "" if there is none."""
         return self._endpoints[self._tried - 1] if self._tried else ""
 
     def begin(self, client: Connection) -> None:
-        """Ask a member."""
+        """Forward the request to a member."""
         self.client = client
         self._proxy.under_way[self] = None
         self._endpoints = self._proxy.director.endpoints()
@@ -162,7 +161,7 @@ class Passage:
             self._fail(503, "httpproxy: zero endpoints currently available")
 
     def end(self, client: Connection) -> None:
-        """The client has its answer, or has gone."""
+        """Clean up after the response is sent or the client disconnects."""
         self._proxy.under_way.pop(self)
         if self._upstream is not None:
             self._upstream.close()  # the rest of an unfinished answer is not needed
@@ -170,7 +169,7 @@ class Passage:
     # -- to a member --------------------------------------------------------------------------
 
     def _ask_next(self) -> None:
-        """Ask the next endpoint, on a kept connection or on a new one."""
+        """Try the next endpoint, reusing an idle connection if there is one."""
         if self._tried == len(self._endpoints):
             self._give_up()
             return
@@ -206,16 +205,16 @@ class Passage:
         upstream.ask(self.request.method, data, self)
 
     def failed(self, why: str) -> None:
-        """The member has not answered, or not completely."""
+        """Handle a missing or incomplete response from the member."""
         self._upstream = None
         if self._has_begun:
-            self.client.close()  # so that the client does not take a part for the whole
+            self.client.close()  # so that the client can tell the response is incomplete
             return
         self._proxy.director.failed(self.endpoint, why)
         if self.request.method in {"GET", "HEAD"}:
             self._ask_next()
         else:
-            self._give_up()  # it may have arrived: another member might do it twice
+            self._give_up()  # it may have arrived, so a retry could apply it twice
 
     def _give_up(self) -> None:
         number = len(self._endpoints)
@@ -227,7 +226,7 @@ class Passage:
     # -- and back -----------------------------------------------------------------------------
 
     def answer_arrived(self, answer: AnswerReader) -> None:
-        """Forward the answer: as it arrives if its length is unknown, else as a whole."""
+        """Forward the response: streamed if its length is unknown, otherwise all at once."""
         if answer.is_complete:
             self._upstream = None
         elif not answer.has_head:
@@ -259,7 +258,7 @@ class Passage:
 
 
 def request_for_member(request: HttpRequest, address: str, host: str) -> bytes:
-    """The request in the form for a member: with the client's address, for the member's host."""
+    """Serialize a request for forwarding, adding the client's address."""
     headers, left_out = request.headers, CHANGED_HEADERS
     if "connection" in headers:
         left_out |= {name.strip().lower() for name in headers["connection"].split(",")}
@@ -276,7 +275,7 @@ def request_for_member(request: HttpRequest, address: str, host: str) -> bytes:
 
 
 def headers_for_client(lines: str) -> str:
-    """The headers of an answer in the form for the client, each with its line end."""
+    """Filter a response's headers for the client, keeping their line endings."""
     kept = NOT_PASSED_BACK.sub("", lines)
     return f"{kept[1:]}\n" if kept else ""
 
@@ -290,7 +289,7 @@ def serve_until_ended(settings: Settings) -> int:
 
 
 async def serve(settings: Settings) -> int:
-    """The same, in an event loop."""
+    """The asynchronous version of `serve_until_ended`."""
     raise_file_limit()
     ended_by = 0
     async with running(secured(settings)) as proxy:
