@@ -111,3 +111,19 @@ def test_a_long_run_is_divided_only_near_the_current_step() -> None:
     assert stage.view().stops[0].step > 0
     stage.session.seek(0)
     assert stage.next().beat.kind == "timeout"
+
+
+def test_captions_do_not_mention_heartbeats_once_every_member_is_down() -> None:
+    stage, leader = elected()
+    session = stage.session.full()
+    session.put(leader, "x", "1")
+    for member in (1, 2, 3):
+        session.crash(member)
+    assert stage.view().beat.after.messages
+    assert "heartbeat" not in stage.next().beat.caption
+
+
+def test_healing_a_whole_network_says_that_nothing_changed() -> None:
+    stage, _ = elected()
+    stage.session.full().heal()
+    assert (stage.view().beat.label, "nothing to heal" in stage.view().beat.caption) == ("", True)

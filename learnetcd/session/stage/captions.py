@@ -85,7 +85,8 @@ def words_of(span: Span) -> Words:
     """The caption, label and reason of a beat."""
     steps = span.causes
     if not steps:
-        return _words("heartbeat", _waiting(span), "", ())
+        reason = "heartbeat" if world_queries.has_leader(span.after) else "leaderless"
+        return _words("heartbeat", _waiting(span), "", (), reason)
     cause = steps[0].cause
     assert cause is not None
     who = Subject(step.cause.member for step in steps if step.cause)
@@ -142,7 +143,9 @@ def _waiting(span: Span) -> str:
         timers = "timers" if who.is_plural else "timer"
         return f"Heartbeats from {member_name(leader)} reset the election {timers} of {who}."
     if any(isinstance(step.decision, decisions.Drop) for step in span.steps):
-        return "The leader's heartbeats reach nobody."
+        if world_queries.has_leader(span.after):
+            return "The leader's heartbeats reach nobody."
+        return "The remaining messages are lost."
     if any(step.packet for step in span.steps):
         return "The remaining messages arrive and change nothing."
     return "Time passes, and nothing changes."
@@ -177,6 +180,8 @@ def _action(step: Step, who: Subject, span: Span) -> tuple[str, str]:
             caption = f"{who} cannot restart from its disk."
         case decisions.Cut():
             caption, label = _partition(span.after), "partition"
+        case decisions.Heal() if not span.before.cuts:
+            caption = "All links already work, so there is nothing to heal."
         case decisions.Heal():
             caption, label = "The network heals, and messages get through again.", "healed"
         case decisions.Pause():
@@ -308,10 +313,9 @@ def _replication(event: TraceEvent, who: Subject, span: Span) -> tuple[str, str]
                 caption = f"{who.do('write')} {entries} to disk and {who.verb('tell')} the leader."
         case log.MatchAdvanced():
             caption = f"{who} receives an acknowledgement, but cannot commit yet."
-        case log.EntryCommitted(first=first, last=last, verdict=verdict):
-            count = f"{len(verdict.facts.copies)} of {voters_of(world, member)}"
+        case log.EntryCommitted(first=first, last=last):
             entries, them = _entries(world, member, first, last), "it" if first == last else "them"
-            caption = f"A majority, {count}, has {entries} on disk, so {who} commits {them}."
+            caption = f"A majority has {entries} on disk, so {who} commits {them}."
             label = "committed"
         case log.CommitHeldBack(index=index):
             entries = _entries(world, member, index, index)

@@ -27,7 +27,13 @@ _SNAPSHOT = (
 REASONS: dict[str, tuple[str, str]] = {
     "start": (
         "Every member starts as a follower with a random election timeout. The first one to time "
-        "out starts an election, and the randomness makes a tie unlikely.",
+        "out starts an election, which begins a new term: a numbered period with at most one "
+        "leader.",
+        "Raft §5.2",
+    ),
+    "leaderless": (
+        "Without a leader there are no heartbeats, so the election timer of each running member "
+        "drains. An election can succeed only while a majority is up and connected.",
         "Raft §5.2",
     ),
     "heartbeat": (
@@ -113,8 +119,9 @@ REASONS: dict[str, tuple[str, str]] = {
         "Raft Figure 2",
     ),
     "crash": (
-        "A crash erases memory, but the term, the vote and the log are on disk. The other members "
-        "are not notified: they only notice that messages stop. A majority can continue alone.",
+        "The term, the vote and the log are on disk. The check marks were only in memory: the "
+        "entries stay committed, and a leader will say so again. The others only notice that "
+        "messages stop. A majority can continue alone.",
         "Raft §5.5",
     ),
     "restart": (

@@ -34,19 +34,19 @@ CAPTIONS: dict[str, dict[str, str]] = {
     },
     "one-write": {
         "S2 is the leader of term 1.": "S2 is the leader, and a client is about to write x=1.",
-        "A majority, 2 of 3, has x=1 on disk, so S2 commits it.": (
+        "A majority has x=1 on disk, so S2 commits it.": (
             "A majority has x=1 on disk, so S2 commits it without waiting for S3."
         ),
         "S3 writes x=1 to disk and tells the leader.": (
             "x=1 finally reaches S3, after the client already has its response."
         ),
-        "A majority, 2 of 3, has x=2 on disk, so S2 commits it.": (
+        "A majority has x=2 on disk, so S2 commits it.": (
             "S1 and S2 are still a majority, so x=2 commits while S3 is down."
         ),
         "S1 crashes. Only the data on its disk survives.": (
             "S1 crashes too. S2 alone is not a majority."
         ),
-        "A majority, 2 of 3, has x=3 on disk, so S2 commits it.": (
+        "A majority has x=3 on disk, so S2 commits it.": (
             "x=3 commits after all, although its client saw only a timeout."
         ),
     },

@@ -12,7 +12,7 @@ HELP: Offer = ("f1", "F1", "help")
 WHY: Offer = ("question_mark", "?", "why")
 
 ESSENTIAL = (
-    ("→ ←", "go to the next or the previous beat"),
+    ("→ ←", "step forward or back"),
     ("space", "play or pause"),
     ("P", "put a key, as a client"),
     ("K U", "crash a member, or restart it"),
