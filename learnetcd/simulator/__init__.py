@@ -1,12 +1,12 @@
-"""The simulator: a whole cluster in one process, in which the caller decides what happens.
+"""The simulator: a whole cluster in one process, with the caller deciding what happens next.
 
-The members are the real ones: the code that serves clients runs here, on a network, disks and
-clocks that are plain values. Time is a number. So a program can stop a cluster between any two
-events, run it again, run it differently, and inspect it without disturbing it.
+The members run the same code that serves real clients, but their network, disks and clocks are
+plain values, and time is just a number. A program can therefore stop a cluster between any two
+events, replay it, try a different outcome, and inspect it without disturbing it.
 
     world = World(Setup(members=(1, 2, 3), seed=7))
-    world.decide(Campaign(2))                   # S2 stands for election
-    world.decide(world.next_decision())         # whatever is due next: here, S2's disk is done
+    world.decide(Campaign(2))                   # S2 starts an election
+    world.decide(world.next_decision())         # whatever is due next: here, S2's sync completes
     print(world.now, world.choices())
 
 | package | contents |

@@ -1,10 +1,10 @@
-"""A class vote: a question that a class was asked about a run, and what it answered.
+"""Class votes: a question put to a class about a run, and the answers given.
 
     class-vote {"question": "Who stands first?", "options": ["S1", "S2"], "counts": [4, 19], ...
 
-A lecture (`learnetcd class`) asks the room, and the run gives the right answer. A recording of the
-run holds its class votes in such lines. So a later reader sees what the room believed, at the same
-step, and classes can be compared. There are counts, and no names.
+During a lecture (`learnetcd class`), the audience is polled and the run reveals the correct answer.
+A recording stores each vote as a line like the one above, so later readers can see what the class
+expected at that step, and classes can be compared. Only counts are stored, never names.
 """
 
 from __future__ import annotations
@@ -23,30 +23,30 @@ WORD = "class-vote"
 
 @dataclass(slots=True)
 class ClassVote:
-    """A question, as one class answered it."""
+    """One question, and one class's answers to it."""
 
     question: str
     options: list[str]
     counts: list[int]
-    """How many chose each option."""
+    """The number of votes for each option."""
     right: int | None = None
-    """The place of the right option; None until it was shown."""
+    """The index of the correct option, or None until it is revealed."""
     why: str = ""
-    """Why it is right."""
+    """The explanation of the correct answer."""
     asked_at: int = 0
     """The step of the run at which the class was asked."""
     answered_at: int = 0
     """The step at which it saw the answer."""
     began: str = ""
-    """The date and the time at which the class began: the same in all that it answered."""
+    """The date and time when the class began, which is the same in all its votes."""
 
     def line(self) -> str:
-        """Write it as a line of a recording; `parse` reads it back."""
+        """Format the vote as a line of a recording. This is the inverse of `parse`."""
         return f"{WORD} {json.dumps(asdict(self), ensure_ascii=False)}"
 
     @staticmethod
     def parse(line: str) -> ClassVote:
-        """Read such a line; a damaged one is a `UserError`."""
+        """Parse a class-vote line, raising `UserError` if it is corrupt."""
         try:
             return ClassVote.of(json.loads(line.removeprefix(f"{WORD} ")))
         except (ValueError, TypeError, KeyError, AttributeError):
@@ -54,7 +54,7 @@ class ClassVote:
 
     @staticmethod
     def of(kept: dict[str, Any]) -> ClassVote:
-        """Make one of the fields in a file; those of a later version are passed over."""
+        """Build a vote from stored fields, ignoring any added by later versions."""
         known = {one.name: kept[one.name] for one in fields(ClassVote) if one.name in kept}
         vote = ClassVote(**known)
         vote.question, vote.why, vote.began = map(printable, (vote.question, vote.why, vote.began))
@@ -70,7 +70,7 @@ class ClassVote:
         return vote
 
     def told(self) -> Iterator[tuple[int, str]]:
-        """What the class was asked and answered, in a sentence each, with its step."""
+        """Yield (step, sentence) for the question and, once revealed, for the answers."""
         lettered = zip(ascii_uppercase, self.options, strict=False)
         options = "; ".join(f"{letter} {option}" for letter, option in lettered)
         yield self.asked_at, f"The class was asked: {self.question} {options}."

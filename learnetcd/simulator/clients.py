@@ -1,17 +1,17 @@
-"""The clients: their requests, and the answers.
+"""Simulated clients: their requests and the responses they receive.
 
-    c1   put /x 1 at S2     asked at 100 ms     done      at 142 ms
-    c2   put /x 2 at S2     asked at 180 ms     unknown   at 210 ms: S2 died
-    c3   get /x   at S1     asked at 250 ms     pending
-    c4   watch /x at S1     asked at 260 ms     waiting   told: set /x 3
+    c1   put /x 1 at S2     sent at 100 ms     done      at 142 ms
+    c2   put /x 2 at S2     sent at 180 ms     unknown   at 210 ms: S2 crashed
+    c3   get /x   at S1     sent at 250 ms     pending
+    c4   watch /x at S1     sent at 260 ms     waiting   notified: set /x 3
 
-"Unknown" means: the connection broke or the request timed out. The write may have happened, may
-still happen, or never will. Only a refused connection proves that nothing happened.
+"Unknown" means that the connection broke or the request timed out. The write may have taken effect,
+may take effect later, or may never do so. Only a refused connection proves that nothing happened.
 
-Records are kept in the order of the requests, and request ids grow (except in a live run): so a
-binary search finds a record, and a fork shares all but the last few.
+Records are stored in request order, and request ids increase (except in a live run). Lookups can
+therefore use binary search, and a fork shares all but the last few records.
 
-Left out: retries. The caller that drives the world decides about them.
+Left out: retries, which are up to the code that drives the world.
 """
 
 from __future__ import annotations
@@ -28,29 +28,29 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 @fast_dataclass(frozen=True, slots=True)
 class ClientRecord:
-    """A request of a client and what became of it."""
+    """A client request and its outcome."""
 
     request_id: int
     member: int
     request: Request
     asked_at: int
     asked_in: int
-    """The step."""
+    """The step in which the request was sent."""
     answer: Answer | None = None
-    """None while it is pending; UNKNOWN when the member died or gave up."""
+    """None while the request is pending; UNKNOWN if the member crashed or timed out."""
     answered_at: int = 0
     answered_in: int = 0
     notices: tuple[Event | WatchResponse, ...] = ()
-    """The events that a watcher got, in this order, after the answer that it has to wait."""
+    """The events a watcher has received since its initial WAITING response, in order."""
     watches: bool = False
-    """Whether it may get more events."""
+    """Whether the watch is still open."""
 
     @property
     def outcome(self) -> str:
-        """The state of the request in a word; a watch has three words of its own.
+        """The request's status as a single word. Watches have three additional statuses.
 
-        `watching`: it still waits for events. `told`: it got its event. `ended`: the watch ended
-        without one; a stream always ends so.
+        `watching` means that the watch is still waiting for events, and `told` that it received its
+        event. `ended` means that it closed without one, which is how a stream always ends.
         """
         if self.answer is None:
             return "pending"
@@ -64,15 +64,15 @@ class ClientRecord:
 
 
 class Clients(Mapping[int, ClientRecord]):
-    """All requests of a run, by request id, in the order in which they were asked."""
+    """All requests in a run, keyed by request id, in the order they were sent."""
 
     __slots__ = ("_pending", "_records", "_watching")
 
     def __init__(self) -> None:
-        """Begin without requests."""
+        """Create an empty collection of requests."""
         self._records: Chunks[ClientRecord] = Chunks()
-        self._pending: dict[int, int] = {}  # where the pending ones are, by request id
-        self._watching: dict[int, int] = {}  # and where the watchers are
+        self._pending: dict[int, int] = {}  # request id -> position in `_records`
+        self._watching: dict[int, int] = {}  # likewise, for open watches
 
     def __getitem__(self, request_id: int) -> ClientRecord:
         low, high = self._records.start, self._records.end
@@ -82,7 +82,7 @@ class Clients(Mapping[int, ClientRecord]):
             if record.request_id == request_id:
                 return record
             low, high = (middle + 1, high) if record.request_id < request_id else (low, middle)
-        # A live member may accept a waiting client after others that came later.
+        # In a live run, a member may admit a waiting request after later ones.
         for record in self._records:
             if record.request_id == request_id:
                 return record
@@ -96,22 +96,22 @@ class Clients(Mapping[int, ClientRecord]):
 
     @property
     def last_id(self) -> int:
-        """The id of the last request: in a simulated run the next one must be higher."""
+        """The id of the latest request. In a simulated run, the next id must be higher."""
         records = self._records
         return records[records.end - 1].request_id if len(records) else 0
 
     @property
     def pending(self) -> tuple[int, ...]:
-        """The ids of the requests without an answer, oldest first."""
+        """The ids of the requests that are awaiting a response, oldest first."""
         return tuple(self._pending)
 
     @property
     def watching(self) -> tuple[int, ...]:
-        """The ids of the watches that may get more events."""
+        """The ids of the watches that are still open."""
         return tuple(self._watching)
 
     def latest(self, count: int) -> list[ClientRecord]:
-        """List the last requests, the oldest of them first."""
+        """Return the latest `count` requests, oldest first."""
         records = self._records
         return records.slice(max(records.start, records.end - count), records.end)
 
@@ -121,7 +121,7 @@ class Clients(Mapping[int, ClientRecord]):
         self._records.append(record)
 
     def answer(self, request_id: int, answer: Answer, now: int, step: int) -> None:
-        """Answer a client, unless it has its answer already."""
+        """Record the response to a request, unless it already has one."""
         place = self._pending.pop(request_id, None)
         if place is not None:
             watches = answer.outcome is Outcome.WAITING
@@ -152,18 +152,18 @@ class Clients(Mapping[int, ClientRecord]):
             del self._watching[request_id]
 
     def leave(self, request_id: int, now: int, step: int) -> None:
-        """A client stops waiting: its request may still be carried out."""
+        """Stop waiting for a request. The cluster may still execute it."""
         self.answer(request_id, Answer(Outcome.UNKNOWN), now, step)
         self.notify(request_id, None, done=True)
 
     def disconnect(self, member: int, now: int, step: int) -> None:
-        """Break the connections to a member that died: its pending requests end as unknown."""
+        """Close the connections to a crashed member. Its pending requests end as unknown."""
         for request_id, place in [*self._pending.items(), *self._watching.items()]:
             if self._records[place].member == member:
                 self.leave(request_id, now, step)
 
     def fork(self) -> Clients:
-        """Copy it for next to nothing."""
+        """Return a cheap copy."""
         copy = Clients.__new__(Clients)
         copy._records = self._records.fork()
         copy._pending = self._pending.copy()

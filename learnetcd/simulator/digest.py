@@ -1,17 +1,17 @@
-"""The digest of a state: two worlds have one digest exactly if they are equal.
+"""State digests: two worlds have the same digest if and only if they are equal.
 
     world.digest()     everything, down to the last counter: is this fork the same world?
-    world.mark()       what is visible from outside: is this the recorded run?
+    world.mark()       only externally visible state: is this the recorded run?
 
-A replay must end where the run ended, on every machine and with every version of Python. To check
-that, a state is written out in one canonical way and hashed: fields in the order in which their
-class declares them, dictionaries and sets sorted, floats nowhere. `hash()` and `repr()` of an
-object would not do: they may differ from one process to the next.
+A replay must end in the same state as the original run, on any machine and any Python version. To
+verify this, the state is serialized canonically and hashed: fields appear in declaration order,
+dictionaries and sets are sorted, and there are no floats. `hash()` and `repr()` are unsuitable
+because they can differ between processes.
 
-A digest covers everything except tracers, attributes that a class can compute from the rest
-(`NOT_STATE`), and the inside of stores and rules, which have digests of their own. A new attribute
-of a member takes part without a change here. So a digest changes with the version of learnetcd and
-does not belong into a file. A mark does: it covers only terms, logs and messages.
+A digest covers everything except tracers, derived attributes (`NOT_STATE`), and the internals of
+stores and rules, which have their own digests. New member attributes are included automatically, so
+digests change between learnetcd versions and must not be stored in files. A mark can be stored,
+because it covers only terms, logs and messages.
 """
 
 from __future__ import annotations
@@ -39,10 +39,10 @@ if TYPE_CHECKING:
     from learnetcd.simulator.world import World
 
 RECENT = 32
-"""How many entries at the end of a log a mark on the way looks at."""
+"""The number of entries at the end of each log that an intermediate mark covers."""
 
 SIZE = 8
-"""Bytes of a digest: it only has to tell states apart; it is no protection."""
+"""The digest size in bytes. It only has to distinguish states and provides no security."""
 
 
 def digest(*values: object) -> str:
@@ -56,7 +56,7 @@ def digest(*values: object) -> str:
 
 
 def mark(world: World, recent: int | None) -> str:
-    """The mark of a world; with `recent`, only so many last entries of each log count."""
+    """The mark of a world. If `recent` is given, only the last entries of each log are covered."""
     if world.setup.beginnings:
         return mark_of_members([world.member(member) for member in world.alive_ids], recent)
     seen: list[object] = [world.now, world.step, sorted(world.cuts)]
@@ -73,7 +73,7 @@ def mark(world: World, recent: int | None) -> str:
 
 
 def mark_of_members(members: Iterable[Member], recent: int | None) -> str:
-    """The mark of members alone: a live run shows no more than that."""
+    """A mark that covers only the members, which is all that a live run exposes."""
     return digest([[member.id, *seen_of(member, recent)] for member in members])
 
 
@@ -90,10 +90,10 @@ def seen_of(member: Member, recent: int | None) -> list[object]:
 
 
 def words(value: object) -> Iterator[str]:
-    """Write a value out."""
+    """Serialize a value canonically."""
     if value is None or isinstance(value, bool | int | str | bytes):
-        yield ascii(value)  # not repr: what it escapes differs between versions of Unicode
-    elif isinstance(value, Entry):  # first of the rest, for there are many
+        yield ascii(value)  # not repr, whose escaping depends on the Unicode version
+    elif isinstance(value, Entry):  # tested early because entries are numerous
         yield f"{value.index}@{value.term}"
         yield from words(value.payload)
     elif isinstance(value, Enum):
@@ -118,18 +118,18 @@ def words(value: object) -> Iterator[str]:
     elif isinstance(value, Rules):
         yield from value.broken
     elif not isinstance(value, Callable | Overrides):  # type: ignore[arg-type]
-        # Tracers only watch; of a learner's code in a member, only the results count.
+        # Tracers are only observers, and student code counts only through its results.
         yield type(value).__name__
         for name in attributes(type(value)):
             yield from words(getattr(value, name))
 
 
 def content(disk: Disk) -> tuple[object, ...]:
-    """The content of a disk: the same digest for both forms of it."""
+    """The contents of a disk, in a form that is the same for both implementations."""
     try:
         safe: object = disk.recovered()
     except DiskRefused:
-        safe = "refused"  # each form has its own words for it
+        safe = "refused"  # the error message differs between implementations
     return disk.synced, safe, disk.last_records(disk.written - disk.synced)
 
 
@@ -137,7 +137,7 @@ _ATTRIBUTES: dict[type, tuple[str, ...]] = {}
 
 
 def attributes(kind: type) -> tuple[str, ...]:
-    """The names of what objects of a class hold, in the order in which they are declared."""
+    """The names of a class's state attributes, in declaration order."""
     names = _ATTRIBUTES.get(kind)
     if names is None:
         names = _ATTRIBUTES[kind] = tuple(_declared(kind))

@@ -1,17 +1,18 @@
-"""Grains: how far one press of a key goes, from a single effect to the next important change.
+"""Step sizes (grains): how far one key press advances, from one effect to the next major change.
 
-    EFFECT    one decision: a delivery, a sync, an apply, a timer
-    MESSAGE   until a message has arrived or an election timer has fired; then that member's own
-              disk and store finish at once, so that only messages, timers and clients remain
+    EFFECT    one decision: a delivery, a sync, an apply or a timer
+    MESSAGE   until a message arrives or an election timer fires; that member's disk and store
+              then finish immediately, so only messages, timers and clients remain
     TURN      everything that is due now at the member whose turn it is
-    CHANGE    until a member stands, wins, steps down, commits ... : a *landmark*
+    CHANGE    until a *landmark*: a member starts an election, wins, steps down, commits...
 
-Take S2, whose election timer fires. EFFECT shows S2 writing its vote, and the next EFFECT the sync;
-MESSAGE shows both at once ("votes 1 of 2"); CHANGE would have gone on to here from anywhere.
+Suppose S2's election timer fires. One EFFECT step shows S2 writing its vote, and the next shows the
+sync. MESSAGE shows both at once ("votes 1 of 2"), and CHANGE would have skipped ahead to this
+point.
 
-To find out how far to go, a *scout* (a fork of the world) goes ahead and writes down its decisions;
-the caller carries them out afterwards, and may show each of them on the way. After a step back, the
-scout follows the recorded decisions: the run goes forward on the same path as before.
+To find where to stop, a *scout* runs ahead on a fork of the world and records its decisions. The
+caller then executes them and can display each one. After a step back, the scout follows the
+recorded decisions, so the run retraces the same path.
 """
 
 from __future__ import annotations
@@ -28,11 +29,11 @@ from learnetcd.simulator.decisions import Decision, Deliver, FireTimer
 from learnetcd.simulator.world import Due, World
 
 NO_STOP = (RequestAnswered, RequestTimedOut, LeaderLearned)
-"""Landmarks that are shown on the timeline and don't stop a `CHANGE`."""
+"""Landmarks that appear on the timeline but do not stop a `CHANGE` step."""
 
 
 class Grain(IntEnum):
-    """How far one press of a key goes; a coarser one is greater."""
+    """How far one key press advances. Coarser step sizes compare greater."""
 
     EFFECT = 0
     MESSAGE = 1
@@ -41,27 +42,27 @@ class Grain(IntEnum):
 
 
 def plan(world: World, grain: Grain, recorded: Iterable[Decision] = ()) -> list[Decision]:
-    """List the decisions of one press of the key, the `recorded` ones first; nothing is changed."""
+    """List the decisions for one key press, following `recorded` first. `world` is unchanged."""
     scout = Scout(world, recorded)
     _HOW_FAR[grain](scout)
     return scout.decisions
 
 
 def plan_after_act(world: World, member: int, recorded: Iterable[Decision] = ()) -> list[Decision]:
-    """List the work of a member's disk and store after an act on it: they finish at once."""
+    """List the disk and store work that completes immediately after a user action on a member."""
     scout = Scout(world, recorded)
     _finish_local_work(scout, {member})
     return scout.decisions
 
 
 class Scout:
-    """Goes ahead on a fork of the world and writes down what it decides."""
+    """Runs ahead on a fork of the world and records its decisions."""
 
     def __init__(self, world: World, recorded: Iterable[Decision] = ()) -> None:
-        """Start where `world` is, with a path to follow first."""
+        """Start from `world`, following the `recorded` decisions first."""
         self.decisions: list[Decision] = []
         self.landmarks: dict[int, list[TraceEvent]] = {}
-        """Those of the last decision, by member."""
+        """The landmarks produced by the latest decision, by member."""
         self.world = world.fork(tracer=self._note)
         self.recorded = iter(recorded)
         self.next_recorded = next(self.recorded, None)
@@ -72,15 +73,15 @@ class Scout:
 
     @property
     def follows(self) -> bool:
-        """Whether a recorded path lies ahead."""
+        """Whether any recorded decisions remain."""
         return self.next_recorded is not None
 
     def next(self) -> Decision | None:
-        """The next decision: the recorded one, else the one that is due first."""
+        """The next recorded decision, or else the one that is due first."""
         return self.next_recorded if self.follows else self.world.next_decision()
 
     def decide(self, decision: Decision) -> None:
-        """Carry a decision out on the fork, and write it down."""
+        """Execute a decision on the fork and record it."""
         self.landmarks = {}
         self.world.decide(decision)
         self.decisions.append(decision)
@@ -88,14 +89,16 @@ class Scout:
             self.next_recorded = next(self.recorded, None)
 
     def find(self, wanted: Callable[[Due], bool]) -> Decision | None:
-        """The first wanted thing that can happen now; on a recorded path, the next one or none."""
+        """The first possible decision that is `wanted`. On a recorded path, only the next
+        counts.
+        """
         for due in self.world.choices():
             if wanted(due) and (not self.follows or due.decision == self.next_recorded):
                 return due.decision
         return None
 
 
-# --- how far each grain goes ----------------------------------------------------------------------
+# --- how far each step size advances --------------------------------------------------------------
 
 
 def _one_effect(scout: Scout) -> None:
@@ -105,7 +108,7 @@ def _one_effect(scout: Scout) -> None:
 
 
 def _one_message(scout: Scout) -> None:
-    """Go on until something that a reader calls a step; then the member finishes its own work."""
+    """Advance to the next event that a user would call a step, then finish its local work."""
     limit = _Limit(scout)
     while (decision := scout.next()) is not None and not limit.reached():
         is_a_step = _is_a_step(scout.world, decision)
@@ -117,7 +120,9 @@ def _one_message(scout: Scout) -> None:
 
 
 def _is_a_step(world: World, decision: Decision) -> bool:
-    """Not a step: a leader's heartbeat timer, a message that is lost at a cut, a disk's work."""
+    """Whether to stop here. Leader timers, messages lost in a partition and disk work
+    don't count.
+    """
     match decision:
         case Deliver():
             return True
@@ -140,10 +145,10 @@ def _one_turn(scout: Scout) -> None:
 
 
 def _one_change(scout: Scout) -> None:
-    """Go on to the next landmark, and finish what happens at that very instant.
+    """Advance to the next landmark, and finish everything else that is due at that instant.
 
-    Without a landmark it ends when what was started is finished, and after two election timeouts at
-    the latest.
+    If there is no landmark, stop when the work in progress completes, or after two election
+    timeouts at most.
     """
     limit = _Limit(scout)
     before = _what_members_hold(scout.world)
@@ -159,7 +164,7 @@ def _one_change(scout: Scout) -> None:
 
 
 class _Limit:
-    """A press of a key goes on for two election timeouts at most."""
+    """Limits one key press to two election timeouts."""
 
     def __init__(self, scout: Scout) -> None:
         self.scout = scout
@@ -180,7 +185,7 @@ def _violations(world: World) -> int:
 
 
 def _what_members_hold(world: World) -> tuple[object, ...]:
-    """Leader, term, vote, log and commit index of all members: a reader sees when they change."""
+    """The state whose changes a user notices: each member's leader, term, vote, log and commit."""
     held = []
     for member in world_queries.living(world):
         raft, log = member.raft, member.raft.log
@@ -190,10 +195,10 @@ def _what_members_hold(world: World) -> tuple[object, ...]:
 
 
 def _finish_instant(scout: Scout, members: set[int]) -> None:
-    """Finish what is due at this very millisecond, then the local work of those concerned.
+    """Finish everything due in this millisecond, then the local work of the members involved.
 
-    Three timers that fire at once all fire: a stop between them would show a picture that never
-    was.
+    If three timers expire together, all three fire, because stopping between them would show a
+    state that never existed.
     """
     now = scout.world.now
     members = set(members)

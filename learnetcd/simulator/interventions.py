@@ -1,17 +1,19 @@
-"""Interventions: decisions that do not follow from the run itself: faults, and acts of a person.
+"""Interventions: faults and user actions, which do not follow from the run itself.
 
-    crash S2 keep 1      the machine dies; the oldest unsynced record happened to reach the disk
-    pause S1             the process stops, its clock does not: on waking, everything is overdue
-    cut S1>S3            one way only: S3 still hears nothing, S1 hears S3
-    rule own-term off    a safety rule forgets a clause, so that its reason can be seen
+    crash S2 keep 1      the machine crashes; its oldest unsynced record reached the disk
+    pause S1             the process stops but its clock runs, so everything is overdue on resume
+    cut S1>S3            an asymmetric partition: S3 can reach S1, but S1 cannot reach S3
+    rule own-term off    a safety rule is disabled, to show why it is needed
 
-All happen *now*: they don't move the clock. Each function first checks whether the decision is
-possible (`Impossible` if not), then calls `happens`, then changes the world.
+Interventions generally happen *now* and do not advance the clock. Each function first checks that
+the decision is possible (raising `Impossible` otherwise), then calls `happens`, and then changes
+the world.
 
-A crash ends the running work of the machine and breaks the connections of its clients. Messages
-that it has sent still travel; those to it are lost on arrival, unless it is back by then.
+A crash aborts the machine's pending work and breaks its client connections. Messages it has already
+sent stay in flight, while messages addressed to it are dropped on arrival unless it has restarted
+by then.
 
-`disk_faults` says what other faults of a disk there are, and what each breaks or keeps.
+See `disk_faults` for the other disk faults and their effects on safety.
 """
 
 from __future__ import annotations
@@ -86,7 +88,7 @@ if TYPE_CHECKING:
 
 
 def intervene(world: World, decision: Decision) -> None:
-    """Carry out a decision of a person, or of a scheduler that plays one."""
+    """Execute a decision made by the user, or by a scheduler acting as one."""
     match decision:
         case Drop() | Hold() | Release() | Duplicate():
             _meddle(world, decision)
@@ -112,12 +114,12 @@ def intervene(world: World, decision: Decision) -> None:
 
 
 def _meddle(world: World, decision: Drop | Hold | Release | Duplicate) -> None:
-    """Lose, hold, or double one message."""
+    """Drop, hold, release or duplicate one message."""
     key = (decision.sender, decision.receiver, decision.number, decision.copy)
     packet = world.packet(key)
     match decision:
         case Drop():
-            # The weather and cuts lose a message when it should arrive; a person may do it before.
+            # Random loss and partitions drop a message on arrival, but a user can drop it earlier.
             due = isinstance(world.arrival(packet), Drop) and not packet.held
             world.happens(packet.arrives_at if due else world.now, packet.sent_in)
             world.lose(key)
@@ -143,7 +145,7 @@ def _meddle(world: World, decision: Drop | Hold | Release | Duplicate) -> None:
 def _ask(
     world: World, decision: Campaign | SetTimer | Transfer | ForgetLeader | TellUnreachable
 ) -> None:
-    """Give one member an order, outside the protocol."""
+    """Give one member a command from outside the protocol."""
     machine = world.living(decision.member)
     at = machine.clock(world.now)
     match decision:
@@ -164,7 +166,7 @@ def _ask(
 
 
 def _tell_from_outside(world: World, decision: Receive | TellDelivered) -> None:
-    """Give a member news of members outside this run."""
+    """Feed a member an input concerning members outside this run."""
     machine = world.living(decision.member)
     at = machine.clock(world.now)
     match decision:
@@ -179,7 +181,7 @@ def _tell_from_outside(world: World, decision: Receive | TellDelivered) -> None:
 
 
 def message_of(data: str) -> Message:
-    """Decode a message; `Impossible` if the bytes are none."""
+    """Decode a message, raising `Impossible` if the bytes are invalid."""
     encoded, _, database = data.partition("+")
     try:
         message = messages.decode(bytes.fromhex(encoded))
@@ -194,7 +196,7 @@ def message_of(data: str) -> Message:
 
 
 def _end_or_begin(world: World, decision: Crash | Restart | StartMember) -> None:
-    """Let a machine die, come back, or be there for the first time."""
+    """Crash a machine, restart it, or start it with an empty disk."""
     name = member_name(decision.member)
     match decision:
         case Crash(member, kept, torn):
@@ -225,8 +227,8 @@ def _end_or_begin(world: World, decision: Crash | Restart | StartMember) -> None
             if world.alive(member) or not within_7([member]):
                 raise Impossible(f"{name} can't be started: it runs, or is not one of S1 to S7.")
             world.happens(world.now)
-            # The log names members that were added, not the first ones, because it begins after
-            # them. Without those, a new member would take the first added one for the only one.
+            # The log records members added later but not the initial ones, so supply those here.
+            # Otherwise a new member would take the first added member for the only one.
             world.add_machine(member, Stored(Snapshot(0, 0, world.setup.configuration())))
             world.start(member)
         case _:
@@ -237,7 +239,7 @@ def _hinder(
     world: World,
     decision: Pause | Resume | HoldGate | OpenGate | Skew | SlowDisk | SlowApply,
 ) -> None:
-    """Stop a process for a while, or a part of it; bend a clock, slow a disk down."""
+    """Pause or resume a member or one of its gates, skew its clock, or slow its disk or store."""
     name = member_name(decision.member)
     match decision:
         case Pause(member):
@@ -282,7 +284,7 @@ def _hinder(
 
 
 def _fail_disk(world: World, decision: FailDisk) -> None:
-    """Give a disk a fault, or take it away."""
+    """Inject or clear a disk fault."""
     member, fault = decision.member, decision.fault
     if fault not in DISK_FAULTS:
         raise unknown_name("disk fault", fault, DISK_FAULTS)
@@ -294,7 +296,7 @@ def _fail_disk(world: World, decision: FailDisk) -> None:
 
 
 def _reconfigure(world: World, decision: SetRule | SetProfile) -> None:
-    """Change the rules or the knobs of one member, or of all in the order of their ids."""
+    """Change the rules or settings of one member, or of all members in id order."""
     members = (decision.member,) if decision.member else world.member_ids
     for member in members:
         world.machine(member)  # it must exist
@@ -330,7 +332,7 @@ def _switch_rule(world: World, machine: Machine, rule: str, on: bool) -> None:
 def _change_surroundings(
     world: World, decision: Cut | Heal | Delay | SetWeather | PassTime
 ) -> None:
-    """Change what lies between the members."""
+    """Change the network, or let time pass."""
     if isinstance(decision, Delay):
         _check_range(decision.low, decision.high)
     world.happens(decision.ms if isinstance(decision, PassTime) else world.now)

@@ -1,6 +1,6 @@
-"""The live recorder: it writes down a real member's run while it runs.
+"""The live recorder, which records a real member's run as it happens.
 
-    what the driver tells a member               what is written
+    input from the driver                        line in the recording
     WallClockRead(at=0, wall_ms=...)             wall-clock S1 1784793600000
     CampaignAsked(at=0)                          campaign S1
     WalSynced(at=3, batch=2)                     until 3
@@ -9,22 +9,22 @@
     RequestSubmitted(at=812, 75..., PUT /x 1)    until 812
                                                  put S1 c7587... /x 1
 
-A member is a function of its inputs. So its first state and all inputs, in order and with their
-times, are the whole run. Each input is also a decision of the simulator, so the result is a
-recording like any other: a replay gives the same log and the same store. A reader can step back in
-it, ask why, and go on differently.
+A member is a deterministic function of its inputs, so its initial state and its timestamped inputs
+define the whole run. Each input corresponds to a simulator decision, which makes the result an
+ordinary recording: replaying it produces the same log and store. Users can step backward through
+it, ask why something happened, and try a different continuation.
 
-Check lines come every 250 decisions, and cost the same however long the run is. A killed server
-does not write the last one; its recording can still be played up to there.
+A check line is written every 250 decisions, at a cost that does not grow with the run. A server
+that is killed omits the final one, but its recording can still be replayed up to that point.
 
+**In a multi-member cluster**, each member records its own part:
 **Of several members**, each records its own part:
 
     MessageReceived(at=905, AppendEntries ...)   receive S1027... 0803108da4...   in etcd's bytes
     SnapshotReported(at=990, peer, True)         delivered S1027... S3338... on
-
-So the recording has all that this member received, and a replay gives its log, its commit index and
-its store. The messages that it sent go nowhere in a replay, and the invariants of the cluster are
-not checked: that takes all members.
+The recording thus contains everything this member received, and a replay reproduces its log, commit
+index and store. Messages that it sends are discarded in a replay, and the cluster invariants are
+not checked, because that would require all members.
 """
 
 from __future__ import annotations
@@ -89,7 +89,7 @@ from learnetcd.simulator.timeline import FRAME
 
 
 class LiveRecorder:
-    """Writes down what happens to one member."""
+    """Records the inputs of one member."""
 
     def __init__(
         self,
@@ -104,10 +104,10 @@ class LiveRecorder:
         others: bool = False,
         on_secret: Callable[[], object] | None = None,
     ) -> None:
-        """Begin with a member that was just made of `stored`; `write` takes line after line.
+        """Start recording a member just created from `stored`. `write` is called once per line.
 
-        `others`: whether it is one of several. `on_secret` is called once, as soon as the
-        recording contains a password or a token.
+        `others` indicates that the cluster has other members. `on_secret` is called once, as soon
+        as the recording contains a password or a token.
         """
         assert member.started_at == 0, "a recording begins when the member's clock does"
         self._member = member
@@ -119,7 +119,7 @@ class LiveRecorder:
             seed=seed,
             profile=profile,
             knobs=knobs_of(member.config, profile),
-            # The recording has the real times: nothing is simulated to take time.
+            # The recording has the real times, so no delays are simulated.
             network_ms=(0, 0),
             disk_ms=(0, 0),
             apply_ms=(0, 0),
@@ -133,7 +133,7 @@ class LiveRecorder:
             self._report_secret()
 
     def note(self, input: Input) -> None:
-        """Write down the next input of the member."""
+        """Record the member's next input."""
         if self._pen.steps >= self._next_check:
             self._check(last=False)
             self._next_check = self._pen.steps + FRAME
@@ -160,7 +160,7 @@ class LiveRecorder:
 
 
 def knobs_of(config: Config, profile: str) -> tuple[tuple[str, Knob], ...]:
-    """Where a member's knobs differ from its profile's."""
+    """The settings in which a member differs from its profile."""
     usual = PROFILES[profile]
     names = [field.name for field in fields(Config) if field.name != "rules"]
     return tuple(
@@ -177,7 +177,7 @@ def _knob(value: Knob | ReadOption) -> Knob:
 
 
 def decision_in_part(member: int, input: Input) -> Decision:
-    """The same for one of several members, when the others are not in the recording."""
+    """Like `decision_of`, for a member whose peers are not in the recording."""
     match input:
         case MessageReceived(_, message):
             return Receive(member, text_of(message))
@@ -188,7 +188,7 @@ def decision_in_part(member: int, input: Input) -> Decision:
 
 
 def text_of(message: Message) -> str:
-    """A message in hexadecimal; behind a snapshot, the database with the v3 store follows."""
+    """Hex-encode a message. A snapshot is followed by `+` and the v3 database."""
     data = messages.encode(message).hex()
     v3 = message.snapshot.v3 if isinstance(message, InstallSnapshot) else None
     return f"{data}+{backend.packed(v3).hex()}" if isinstance(v3, Mvcc) else data

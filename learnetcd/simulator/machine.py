@@ -1,19 +1,19 @@
-"""A machine: one member with all that belongs to it alone: disk, clock, and what is under way.
+"""A simulated machine: one member together with its disk, its clock and its pending tasks.
 
-      member (None while it is dead)
+      member    None while it is down
       disk      written  . . . synced
-      clock     runs at `rate` per mille of true time
-      under way    timer 640 ms      sync 2 ms      apply 1 ms      snapshot -
+      clock     runs at `rate` thousandths of real time
+      tasks     timer 640 ms      sync 2 ms      apply 1 ms      snapshot -
 
-The orders of a member take time: a sync takes the disk's time, committed entries wait to be
-applied, a timer waits until it fires. Each of these is a `Task`: it knows when it will be done, and
-the step that ordered it, which is its cause.
+The work that a member requests takes time: a sync has the disk's latency, committed entries wait to
+be applied, and a timer has to expire. Each of these is a `Task`, which records when it will
+complete and which step caused it.
 
-One sync runs at a time, and it makes durable what was written *before it began*; the next one
-covers all that is written meanwhile (group commit). A disk with one sync for each batch would fall
-behind for ever when it is slower than the heartbeats.
+Only one sync runs at a time, and it makes durable whatever was written *before it began*. The next
+sync covers everything written in the meantime (group commit). With one sync per batch, a disk
+slower than the heartbeat interval would fall further and further behind.
 
-The faults of a disk, such as a full one, are on a page of their own: `disk_faults`.
+Disk faults, such as running out of space, are described in `disk_faults`.
 """
 
 from __future__ import annotations
@@ -31,14 +31,15 @@ from learnetcd.simulator.disks.disk_faults import FULL, LYING, SOUND, TORN, Writ
 from learnetcd.simulator.setup import Setup
 
 EXACT = 1000
-"""The rate of a clock that runs right, per mille."""
+"""The rate of an accurate clock, in thousandths."""
 
 DISK, APPLYING = 500, 600
-"""The streams of random numbers, one for each kind."""
+"""The random number streams, one for each kind of delay."""
 
 SYNC, KEEP_SNAPSHOT, APPLY, REPORT, ARRIVAL, TIMER = range(6)
-"""The order of tasks that are due at the same moment. Timers are last: a heartbeat that arrives in
-the very millisecond of the election timeout still counts."""
+"""The order of tasks that are due at the same time. Timers come last, so a heartbeat that arrives
+in the same millisecond as the election timeout still counts.
+"""
 
 GATES = {
     "due": "its timers run out, and it is not told",
@@ -50,33 +51,33 @@ GATES = {
 """The kinds of input to a member. Each can be held (`learnetcd.server.gates`)."""
 
 GATE_OF = {SYNC: "synced", KEEP_SNAPSHOT: "synced", APPLY: "committed", TIMER: "due"}
-"""The gate at which each kind of task waits, when it is done."""
+"""The gate at which each kind of completed task waits."""
 
 DueKey = tuple[int, int, int]
-"""When, what kind, and which of that kind: sorts all that is due."""
+"""The sort key for due events: time, kind, and a tiebreaker within that kind."""
 
 
 def is_before(key: DueKey, other: DueKey) -> bool:
-    """Whether one thing is due before another; nearly always, the times decide."""
+    """Whether `key` sorts before `other`. Comparing the times is almost always enough."""
     return key[0] < other[0] if key[0] != other[0] else key < other
 
 
 @dataclass(slots=True)  # not frozen: that would slow down almost every step
 class Task:
-    """An order of a member that takes time."""
+    """Work that a member has requested and that takes time to complete."""
 
     due: int
-    """On the cluster's clock."""
+    """The completion time, on the cluster's clock."""
     asked_in: int
-    """The step."""
+    """The step that requested the work."""
     number: int
     """The batch to sync, or the index to apply through."""
     written: int = 0
-    """For a sync: how many records were written when it began."""
+    """For a sync, the number of records that had been written when it began."""
 
 
 class Machine:
-    """One member and its surroundings."""
+    """One member and its environment."""
 
     __slots__ = (
         "_clock_set_at",
@@ -105,23 +106,23 @@ class Machine:
     )
 
     def __init__(self, member_id: int, setup: Setup, disk: Disk) -> None:
-        """Put a machine there, not running yet."""
+        """Create a machine whose member has not started yet."""
         self.id = member_id
         self.config = setup.config(member_id)
         self.disk = disk
         disk.set_rules(self.config.rules)
         self.disk_fault = SOUND
         self._honest_disk: Disk | None = None
-        """While the disk lies about syncs: what it really holds."""
+        """The disk's true contents, while it is falsely acknowledging syncs."""
         self.disk_ms = setup.disk_ms
-        """How long a sync takes, from and to."""
+        """The minimum and maximum duration of a sync."""
         self.apply_ms = setup.apply_ms
         """How long committed entries wait until they are applied."""
         self.member: Member | None = None
         self.incarnation = 0
-        """How often it was started before."""
+        """The number of times the member has been started."""
         self.inputs = 0
-        """How many inputs its member was fed, over all incarnations."""
+        """The number of inputs fed to the member, across all incarnations."""
         self.paused = False
         self.held: frozenset[str] = frozenset()
         """The gates that are held."""
@@ -129,29 +130,29 @@ class Machine:
         self._clock_shows = 0
         self._clock_set_at = 0
         self._seed = setup.seed
-        self._counter = 0  # of the random numbers for its disk
+        self._counter = 0  # random numbers drawn for disk and apply delays
         self.timer: Task | None = None
         self.sync: Task | None = None
         self.syncs_after: tuple[Task, ...] = ()
-        """The syncs that were ordered since the running one began: the next one covers them all."""
+        """Syncs requested since the current one began. The next sync covers all of them."""
         self.apply: Task | None = None
         self.snapshots: tuple[tuple[Task, Snapshot], ...] = ()
-        """Snapshots of its own that are being saved, the oldest first."""
+        """Locally taken snapshots that are being saved, oldest first."""
         self.next_due: tuple[DueKey, Decision] | None = None
-        """The first thing due here; None while the member is dead, paused, or at rest."""
+        """This machine's earliest event, or None if the member is down, paused or idle."""
 
     # -- the clock ----------------------------------------------------------------------------
 
     def clock(self, now: int) -> int:
-        """What this machine's clock shows."""
+        """This machine's clock reading at cluster time `now`."""
         return self._clock_shows + (now - self._clock_set_at) * self.rate // EXACT
 
     def when(self, clock: int) -> int:
-        """The first moment of the cluster's clock at which this one shows `clock` or more."""
+        """The earliest cluster time at which this machine's clock reads at least `clock`."""
         return self._clock_set_at - (self._clock_shows - clock) * EXACT // self.rate
 
     def set_rate(self, rate: int, now: int, step: int) -> None:
-        """Let the clock run faster or slower from now on; it never jumps."""
+        """Change the clock's speed without making its reading jump."""
         self._clock_shows = self.clock(now)
         self._clock_set_at = now
         self.rate = rate
@@ -159,7 +160,9 @@ class Machine:
             self.set_timer(step)
 
     def set_timer(self, step: int) -> None:
-        """Set the time of the member's next timer; its cause is the step that changed the time."""
+        """Schedule the member's next timer. Its cause is the step that last changed the
+        deadline.
+        """
         assert self.member is not None
         deadline = self.member.deadline()
         if deadline is None:
@@ -170,10 +173,10 @@ class Machine:
         if timer is None or timer.due != due:
             self.timer = Task(due, step, deadline)
 
-    # -- what is under way ------------------------------------------------------------------------
+    # -- pending tasks ------------------------------------------------------------------------
 
     def ask_sync(self, batch: int, now: int, step: int) -> None:
-        """Begin a sync, or have one begin when the running one is done."""
+        """Start a sync, or queue one if another is in progress."""
         task = Task(now, step, batch, self.disk.written)
         if self.sync is None:
             task.due += self._draw_ms(DISK, self.disk_ms)
@@ -182,9 +185,10 @@ class Machine:
             self.syncs_after += (task,)
 
     def finish_sync(self, now: int, batch: int = 0) -> int:
-        """Make safe what the sync covers, begin the next one; give the batch that is done.
+        """Make the current sync's records durable, start the next sync, and return the synced
+        batch.
 
-        With `batch`, as a real disk did: one sync may have covered several that were asked for.
+        Pass `batch` to reproduce a real disk, where one sync may have covered several requests.
         """
         assert self.sync is not None
         waiting = (self.sync, *self.syncs_after)
@@ -197,7 +201,7 @@ class Machine:
         return batch or done[-1].number
 
     def ask_apply(self, through: int, now: int, step: int) -> None:
-        """Have committed entries applied; entries that are committed meanwhile go along."""
+        """Schedule committed entries to be applied, extending the pending task if there is one."""
         if self.apply is None:
             self.apply = Task(now + self._draw_ms(APPLYING, self.apply_ms), step, through)
         else:
@@ -209,7 +213,7 @@ class Machine:
         self.snapshots += ((task, snapshot),)
 
     def finish_snapshot(self) -> int:
-        """The oldest snapshot is on the disk: first its file, then the record naming it."""
+        """Finish saving the oldest snapshot: first its file, then the record that refers to it."""
         (task, snapshot), *rest = self.snapshots
         self.snapshots = tuple(rest)
         self.disk.write([snapshot])
@@ -224,7 +228,7 @@ class Machine:
         return low + draw(self._seed, kind + self.id, self._counter, high - low + 1)
 
     def tasks(self) -> list[tuple[DueKey, Decision, Task]]:
-        """Everything that will happen here by itself, in no order."""
+        """The tasks that will complete without outside intervention, in no particular order."""
         if self.paused:
             return []
         if not self.held:
@@ -232,7 +236,7 @@ class Machine:
         return [task for task in self.under_way() if GATE_OF[task[0][1]] not in self.held]
 
     def under_way(self) -> list[tuple[DueKey, Decision, Task]]:
-        """The same, also what waits at a gate that is held."""
+        """All pending tasks, including those blocked by a pause or a held gate."""
         if self.member is None:
             return []
         me = self.id
@@ -249,27 +253,27 @@ class Machine:
         return found
 
     def look_ahead(self) -> None:
-        """Find the first thing due here; to be called after each change."""
+        """Recompute `next_due`. Call this after every change."""
         first: tuple[DueKey, Decision] | None = None
         for key, decision, _ in self.tasks():
             if first is None or is_before(key, first[0]):
                 first = (key, decision)
         self.next_due = first
 
-    # -- life and death -----------------------------------------------------------------------
+    # -- faults, crashes and restarts ---------------------------------------------------------
 
     def fail_disk(self, fault: str) -> None:
-        """Let the disk have this fault from now on."""
+        """Inject a disk fault."""
         self.disk_fault = fault
         self._honest_disk = self.disk.fork() if fault == LYING else None
 
     @property
     def disk_after_crash(self) -> Disk:
-        """The disk that a crash now would leave: the same one, unless it lies about syncs."""
+        """The disk a crash would leave behind. It differs from `disk` only if syncs are faked."""
         return self._honest_disk or self.disk
 
     def check_write(self) -> None:
-        """Raise `WriteFailed` if the disk can't take what was just written."""
+        """Raise `WriteFailed` if a disk fault makes the latest write fail."""
         if self.disk_fault == FULL:
             raise WriteFailed("its disk is full")
         if self.disk_fault == TORN:
@@ -278,7 +282,7 @@ class Machine:
             raise WriteFailed("the power fails while it writes", kept=written // 2)
 
     def die(self, kept: int, torn: int) -> None:
-        """Lose everything but the disk."""
+        """Crash the member, losing everything except the disk."""
         if self._honest_disk is not None:
             self.disk, kept, torn = self._honest_disk.fork(), 0, 0
             self.fail_disk(SOUND)
@@ -289,14 +293,14 @@ class Machine:
         self.disk.crash(kept, torn)
 
     def start(self, now: int, tracer: Tracer) -> list[Effect]:
-        """Begin with the content of the disk; raises `DiskRefused` if it makes no sense."""
+        """Start the member from its disk. Raises `DiskRefused` if the contents are invalid."""
         stored = self.disk.recovered()
         self.member = Member(
             self.id,
             self.config,
             stored,
             seed=self._seed,
-            # Each incarnation has random numbers of its own.
+            # Each incarnation draws from its own range of random numbers.
             first_draw=self.incarnation << 32,
             started_at=self.clock(now),
             tracer=tracer,
@@ -305,14 +309,14 @@ class Machine:
         return self.member.start()
 
     def continue_life_of(self, old: Machine) -> None:
-        """Be the same machine with a new disk: its clock goes on, its random numbers are new."""
+        """Take over from `old` after a disk replacement: same clock, but new random numbers."""
         for name in ("_clock_set_at", "_clock_shows", "_counter", "config", "disk_ms", "apply_ms"):
             setattr(self, name, getattr(old, name))
         self.disk.set_rules(self.config.rules)
         self.incarnation, self.inputs, self.rate = old.incarnation, old.inputs, old.rate
 
     def fork(self, tracer: Tracer) -> Machine:
-        """Copy it; tasks are shared, because a waiting task never changes."""
+        """Return a copy. Tasks are shared, because a pending task never changes."""
         copy = Machine.__new__(Machine)
         for name in Machine.__slots__:
             setattr(copy, name, getattr(self, name))

@@ -1,21 +1,22 @@
-"""The network between members: messages on their way, and their faults.
+"""The simulated network: messages in flight between members, and the faults that affect them.
 
-    S1 ==[3]==[4]=====> S2        each link is one way and keeps its order, like a TCP connection
-    S1 ==[9]=X          S3        the link is cut: 9 will be lost when it should arrive
-    S2 ======(7)======> S1        7 is held: those behind it overtake it
+    S1 ==[3]==[4]=====> S2        each link is one-way and preserves order, like a TCP connection
+    S1 ==[9]=X          S3        the link is cut: 9 will be dropped when it is due to arrive
+    S2 ======(7)======> S1        7 is held: later messages overtake it
 
-A message is numbered on its link, from 1, and its fate is drawn when it is sent: how long it
-travels, and whether the weather loses it, duplicates it or delays it behind others. The draw
-depends on (seed, link, number) alone, so the weather stays the same when another message is taken
-out.
+Messages are numbered per link, starting at 1. When a message is sent, random draws determine its
+latency and whether it is dropped, duplicated or reordered. The rates of these faults are called the
+*weather*. Each draw depends only on (seed, link, number), so removing a message does not change the
+draws for the others.
 
-A message at a cut is lost at the moment of its arrival, not before: heal in time and it gets
-through. A copy knows its original: `17.1` is the first copy of 17 and takes no number of its own.
+A message on a cut link is dropped only when it is due to arrive, so it still gets through if the
+partition heals in time. A duplicate is named after its original instead of taking a new number:
+`17.1` is the first copy of message 17.
 
-The loss of a snapshot is reported to its sender (etcd's `ReportSnapshot`). A leader that has sent
-one sends nothing else until it arrives, so without a report it would wait for ever.
+A lost snapshot is reported to its sender (etcd's `ReportSnapshot`). A leader pauses replication to
+a follower while a snapshot is in flight, so without the report it would wait forever.
 
-Left out: bandwidth, and connections that break and are made anew.
+Left out: bandwidth, and connections that break and reconnect.
 """
 
 from __future__ import annotations
@@ -34,15 +35,15 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.words import message_kind
 
 PacketKey = tuple[int, int, int, int]
-"""Sender, receiver, number, copy: the name of a packet in decisions."""
+"""(sender, receiver, number, copy), which is how decisions identify a packet."""
 
 LINKS, LOSS, DOUBLING, OVERTAKING = 100, 200, 300, 400
-"""Where the draws of each kind begin; members' own draws use the ids 1 to 7."""
+"""The first random stream for each kind of draw. Members use streams 1 to 7 for their own draws."""
 
 
 @fast_dataclass(slots=True)  # not frozen: that would slow down each message
 class Packet:
-    """A message on its way."""
+    """A message in flight."""
 
     sender: int
     receiver: int
@@ -51,36 +52,36 @@ class Packet:
     message: Message
     sent_at: int
     sent_in: int
-    """The step in which it was sent: the cause of its arrival."""
+    """The step that sent the packet, and therefore the cause of its arrival."""
     arrives_at: int
     order: int
-    """Which of two that arrive at the same moment was sent first."""
+    """The position in sending order, which breaks ties between simultaneous arrivals."""
     held: bool = False
-    """Whether a person stopped it."""
+    """Whether the user has held it."""
     lost: bool = False
-    """The weather will lose it."""
+    """Whether random packet loss will drop it."""
     doubled: bool = False
-    """The weather will make a copy of it."""
+    """Whether random duplication will copy it."""
     copies: int = 0
-    """How many copies were made of it."""
+    """The number of duplicates made so far."""
 
     @property
     def key(self) -> PacketKey:
-        """What decisions name it by."""
+        """The key that identifies this packet in decisions."""
         return (self.sender, self.receiver, self.number, self.copy)
 
     @property
     def link(self) -> Link:
-        """Where it travels."""
+        """The link that carries this packet."""
         return (self.sender, self.receiver)
 
 
 @fast_dataclass(frozen=True, slots=True)
 class SnapshotReport:
-    """A transport's report about a snapshot that was sent."""
+    """The transport's report on whether a snapshot was delivered."""
 
     member: int
-    """The sender, which gets the report."""
+    """The snapshot's sender, which receives the report."""
     peer: int
     delivered: bool
     at: int
@@ -88,10 +89,10 @@ class SnapshotReport:
 
 
 class Network:
-    """All messages on their way, the cuts, and the weather."""
+    """All messages in flight, the cut links, and the random fault rates."""
 
     NOT_STATE = ("_arrivals", "_parked")
-    """An index of the packets: it can be built again from them."""
+    """These attributes only index the packets and can be rebuilt from them."""
 
     __slots__ = (
         "_arrivals",
@@ -110,20 +111,20 @@ class Network:
     )
 
     def __init__(self, setup: Setup) -> None:
-        """Begin without messages."""
+        """Create a network with no messages in flight."""
         self.packets: dict[PacketKey, Packet] = {}
         self.cuts: frozenset[Link] = frozenset()
         self.weather = setup.weather
         self.to_lose: tuple[LoseNext, ...] = ()
-        """Messages that will be lost, as soon as they are sent."""
+        """Rules for dropping messages that have not been sent yet."""
         self.reports: tuple[SnapshotReport, ...] = ()
         self._seed = setup.seed
         self._usual_delay = setup.network_ms
         self._delays = {(a, b): (low, high) for a, b, low, high in setup.link_ms}
-        # A heap of (arrives_at, order, key). Packets that are gone or held may still be in it: they
-        # are thrown out when they come up.
+        # A heap of (arrives_at, order, key). Entries for removed or held packets are discarded
+        # lazily, when they reach the top.
         self._arrivals: list[tuple[int, int, PacketKey]] = []
-        self._parked: dict[int, list[tuple[int, int, PacketKey]]] = {}  # for receivers that pause
+        self._parked: dict[int, list[tuple[int, int, PacketKey]]] = {}  # for paused receivers
         self._numbers: dict[Link, int] = {}
         self._last_arrival: dict[Link, int] = {}
         self._order = 0
@@ -131,7 +132,7 @@ class Network:
     # -- sending ------------------------------------------------------------------------------
 
     def send(self, message: Message, now: int, step: int) -> None:
-        """Put a message on its way."""
+        """Send a message, drawing its latency and any faults."""
         sender, receiver = link = (message.sender, message.receiver)
         number = self._numbers[link] = self._numbers.get(link, 0) + 1
         arrives_at = now + self._travel_ms(link, number)
@@ -139,7 +140,7 @@ class Network:
         if self.weather != (0, 0, 0):
             lost, doubled, late = self._fate(link, number)
         if late:
-            # It may be overtaken by all that is sent while it takes its time.
+            # Delay it, so that messages sent in the meantime can overtake it.
             arrives_at += 3 * (arrives_at - now) + 1
         else:
             arrives_at = max(arrives_at, self._last_arrival.get(link, 0))
@@ -150,11 +151,11 @@ class Network:
         self._launch(Packet(sender, receiver, number, 0, message, now, step, arrives_at, 0, *fate))
 
     def lose_next(self, wish: LoseNext) -> None:
-        """Lose the next messages of a kind."""
+        """Arrange for the next messages of a given kind to be dropped."""
         self.to_lose += (wish,)
 
     def _is_to_lose(self, message: Message) -> bool:
-        """Whether a message is one of those, which are then one fewer."""
+        """Whether a `LoseNext` rule matches the message. If so, decrement the rule's count."""
         kind = message_kind(message).replace(" ", "-")
         for wish in self.to_lose:
             if (
@@ -205,16 +206,16 @@ class Network:
         return None
 
     def unpark(self, receiver: int) -> None:
-        """Let the messages to a member that was paused arrive."""
+        """Resume delivery to a member that was paused."""
         self._arrivals += self._parked.pop(receiver, [])
         heapify(self._arrivals)
 
     def take(self, key: PacketKey) -> Packet:
-        """Take a packet off its link: it arrived, or it is lost."""
+        """Remove a packet from its link, because it was delivered or dropped."""
         return self.packets.pop(key)
 
     def report(self, packet: Packet, delivered: bool, now: int, step: int) -> None:
-        """Report on a snapshot to its sender, after the time of a way back."""
+        """Schedule a snapshot report for the sender, delayed by the return link's latency."""
         if isinstance(packet.message, InstallSnapshot) and packet.copy == 0:
             sender, receiver = packet.link
             at = now + self._travel_ms((receiver, sender), packet.number)
@@ -225,30 +226,30 @@ class Network:
         return next((r for r in self.reports if (r.member, r.peer) == (member, peer)), None)
 
     def take_report(self, report: SnapshotReport) -> None:
-        """Remove a report: its member has it."""
+        """Remove a report that its member has received."""
         self.reports = tuple(other for other in self.reports if other is not report)
 
     def forget_reports(self, member: int) -> None:
-        """Drop the reports for a member that died, because its transport died too."""
+        """Discard a crashed member's reports, because its transport crashed with it."""
         self.reports = tuple(report for report in self.reports if report.member != member)
 
-    # -- what befalls messages ----------------------------------------------------------------
+    # -- faults -------------------------------------------------------------------------------
 
     def blocked(self, packet: Packet) -> bool:
-        """Whether a cut lies in its way."""
+        """Whether the packet's link is cut."""
         return packet.link in self.cuts
 
     def hold(self, key: PacketKey) -> None:
-        """Stop a packet where it is."""
+        """Hold a packet in flight until it is released."""
         self.packets[key] = replace(self.packets[key], held=True)
 
     def release(self, key: PacketKey, now: int) -> None:
-        """Let a held packet go on; it arrives at once if it would have been there by now."""
+        """Release a held packet. If its arrival time has passed, it is due immediately."""
         packet = self.packets[key]
         self._launch(replace(packet, held=False, arrives_at=max(packet.arrives_at, now)))
 
     def duplicate(self, key: PacketKey, now: int, step: int) -> None:
-        """Make a copy of an original, which takes a time of its own to arrive."""
+        """Duplicate an original packet. The copy draws its own latency."""
         original = self.packets[key]
         copy = original.copies + 1
         self.packets[key] = replace(original, doubled=False, copies=copy)
@@ -269,11 +270,11 @@ class Network:
         self._delays = {**self._delays, link: (low, high)}  # forks share the old one
 
     def delay(self, link: Link) -> tuple[int, int]:
-        """How long a link takes, from and to."""
+        """The minimum and maximum latency of a link."""
         return self._delays.get(link, self._usual_delay)
 
     def fork(self) -> Network:
-        """Copy it; packets are shared."""
+        """Return a copy that shares the packets."""
         copy = Network.__new__(Network)
         copy.packets = self.packets.copy()
         copy.cuts, copy.weather = self.cuts, self.weather
@@ -288,15 +289,15 @@ class Network:
 
 
 def packet_name(key: PacketKey) -> str:
-    """As decisions name it: `S1>S2 17`, or `S1>S2 17.1` for a copy."""
+    """Format a packet key as decisions do: `S1>S2 17`, or `S1>S2 17.1` for a duplicate."""
     sender, receiver, number, copy = key
     return f"S{sender}>S{receiver} {number}" + (f".{copy}" if copy else "")
 
 
 def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
-    """Read the links to cut: groups `1|23`, or single links `1>3 3>2`, or both.
+    """Parse a partition, given as groups (`1|23`), one-way links (`1>3 3>2`), or both.
 
-    Members that are in no group keep all their links.
+    Members that are not mentioned keep all their links.
     """
     known = {str(member): member for member in sorted(members)}
     links: set[Link] = set()
@@ -321,7 +322,7 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
 
 
 def describe_cut(cuts: Iterable[Link], members: Iterable[int]) -> str:
-    """Write a cut as `parse_cut` reads it: as groups if it is a wall between those it touches."""
+    """Format cut links for `parse_cut`, as groups if they form a complete, symmetric partition."""
     cuts = set(cuts)
     touched = {member for link in cuts for member in link}
     groups: list[list[int]] = []

@@ -1,4 +1,4 @@
-"""A recording: a whole run as text that can be read, compared, sent, and played again.
+"""Recordings: a whole run as text that can be read, compared, shared and replayed.
 
     learnetcd recording 3 by 0.1.0                      the version of learnetcd that wrote it
     title Who leads?
@@ -15,21 +15,22 @@
     ...
     end 731 at 9040 ms: world 0c9d..., text 4f21...
 
-A check line holds two digests after that many decisions: of the world, and of the text above. They
-answer two questions when a recording is opened: *was it changed on its way?* (`parse`, which names
-the line) and *does this learnetcd still do the same?* (`play`).
+A check line holds two digests, taken after the given number of decisions: one of the world and one
+of the preceding text. When a recording is opened, they answer two questions: *has the file been
+modified?* (`parse`, which reports the line) and *does this version of learnetcd still behave the
+same way?* (`play`).
 
-Nothing is repaired: a recording that has lost a line would show a different run. But it may break
-off, because a server that records may be killed (`live_recorder`), and a mail may be cut. And a
-later learnetcd may behave differently, or know more decisions. `follow` plays the part before that,
-with a sentence on why it ends.
+Corrupt recordings are never repaired, because a missing line would produce a different run. A
+recording may be truncated, however: the server writing it can be killed (see `live_recorder`), or
+an email can be cut short. A later version of learnetcd may also behave differently or support more
+decisions. In these cases, `follow` replays as much as it can and explains why it stopped.
 
-If a class was asked about the run, the lines before `run` also have its answers (`class_vote`).
+If a class was polled about the run, its votes appear before the `run` line (see `class_vote`).
 
-A server writes a million lines in a few hours. So the digests are compared at once, but a line
-becomes a decision only when it is played (`Lines`).
+A server writes a million lines in a few hours, so although the text digests are verified
+immediately, each decision is parsed only when it is replayed (see `Lines`).
 
-Left out: recordings that are written by hand. Scenes are for that.
+Left out: handwritten recordings. Use a scene instead.
 """
 
 from __future__ import annotations
@@ -55,7 +56,7 @@ VERSION = "3"
 VERSION_WITHOUT_WRITER = "2"
 """The same format, without the version of learnetcd that wrote it."""
 VERSION_WITH_VOTES = "4"
-"""The same format, with the answers of a class. Only recordings that have them are written so."""
+"""The same format, plus class votes. It is used only for recordings that contain votes."""
 HEADER = "learnetcd recording"
 BREAKS_OFF = "Here the recording breaks off: nobody wrote its end."
 ELSEWHERE = "by another version of learnetcd, or with parts of your own (tui --own plays those)"
@@ -72,17 +73,17 @@ class Mark:
     now: int
     digest: str
     is_last: bool = False
-    """Whether it is the end line, which covers whole logs; the others cover the last entries."""
+    """Whether this is the end line, which covers entire logs rather than just recent entries."""
 
 
 class Lines(Sequence[Decision]):
-    """Decisions as they were written. Each is read when it is asked for; it may be unknown then.
+    """Decisions stored as text and parsed on access, which fails for an unknown decision.
 
-    To other programs they are what they were in learnetcd 0.1, a tuple: equal to one, and added to.
+    For compatibility with learnetcd 0.1, this supports equality and concatenation like a tuple.
     """
 
     def __init__(self, lines: Sequence[str]) -> None:
-        """Take the lines, without the check lines between them."""
+        """Wrap the decision lines, which must not include check lines."""
         self._lines = lines
 
     def __len__(self) -> int:
@@ -109,21 +110,21 @@ class Lines(Sequence[Decision]):
 
 @fast_dataclass(frozen=True, slots=True)
 class Recording:
-    """A setup, decisions, and the digests that they must lead to."""
+    """A setup, a list of decisions, and the digests that replaying them must produce."""
 
     setup: Setup
     decisions: Sequence[Decision]
     marks: tuple[Mark, ...]
-    """Every 250 steps, and after the last one, which is there also in an empty run."""
+    """One mark every 250 steps, plus a final one, which even an empty run has."""
     title: str = ""
     written_by: str = __version__
     """The version of learnetcd; empty in recordings of format 2."""
     class_votes: tuple[ClassVote, ...] = ()
-    """What a class was asked about this run, and answered."""
+    """The questions put to a class about this run, and its votes."""
 
     @property
     def breaks_off(self) -> bool:
-        """Whether its end is missing: the server was killed, or the file was cut."""
+        """Whether the end line is missing because the server was killed or the file truncated."""
         return not self.marks or not self.marks[-1].is_last
 
     @staticmethod
@@ -136,7 +137,7 @@ class Recording:
         return Recording(timeline.setup, tuple(timeline.decisions()), marks, title)
 
     def text(self) -> str:
-        """Write it; `Recording.parse` reads it back."""
+        """Serialize the recording. This is the inverse of `Recording.parse`."""
         lines: list[str] = []
         pen = Pen(self.setup, self.title, lines.append, self.written_by, self.class_votes)
         for mark in self.marks:
@@ -149,16 +150,16 @@ class Recording:
 
     @staticmethod
     def parse(text: str) -> Recording:
-        """Read it; a damaged, edited or foreign recording is a `UserError` that names the line."""
+        """Parse a recording. Corrupt, edited or unknown input raises `UserError` with the line."""
         return _read(plain(text))
 
     @staticmethod
     def read(path: Path) -> Recording:
-        """Read it from a file; a file that is no text is a `UserError`, too."""
+        """Read a recording from a file. A file that is not text also raises `UserError`."""
         return Recording.parse(read_text(path, "recording"))
 
     def follow(self, judge: Judge | None = None) -> tuple[Timeline, str]:
-        """Replay it as far as the run is the same; the text says why it ends early, if it does."""
+        """Replay up to any divergence. Return the timeline and, if it ends early, the reason."""
         timeline = Timeline(self.setup, judge)
         timeline.expect(self.decisions, self.worlds(timeline.world.fork()))
         timeline.play_to(timeline.length)
@@ -166,13 +167,13 @@ class Recording:
         return timeline, self.ends_early(timeline.difference, timeline.length)
 
     def ends_early(self, difference: str, last_step: int) -> str:
-        """Why a replay that came to this step is not the whole run; empty if it is."""
+        """Explain why a replay that stopped at `last_step` is incomplete, or return ""."""
         if difference:
             return f"{difference} Here it ends at step {last_step}."
         return BREAKS_OFF if self.breaks_off else ""
 
     def play(self, judge: Judge | None = None) -> Timeline:
-        """Replay all of it; a run that differs is a `UserError`."""
+        """Replay the whole recording, raising `UserError` if the run diverges."""
         timeline, _ = self.follow(judge)
         if timeline.difference:
             raise UserError(timeline.difference)
@@ -181,9 +182,9 @@ class Recording:
     def worlds(
         self, world: World, decide: Callable[[Decision], object] | None = None
     ) -> Iterator[World]:
-        """Carry out one decision after the other in this world, and show it after each.
+        """Execute the decisions in `world` one at a time, yielding the world after each.
 
-        A run that differs is a `UserError`. A caller may `decide` in its own way, to hear more.
+        Raises `UserError` if the run diverges. Pass a custom `decide` to observe each step.
         """
         decide = decide or world.decide
         marks = {mark.step: mark for mark in self.marks}
@@ -191,7 +192,7 @@ class Recording:
         for step in range(1, len(self.decisions) + 1):
             try:
                 decision = self.decisions[step - 1]
-            except UserError as unknown:  # a later learnetcd wrote it
+            except UserError as unknown:  # written by a later version of learnetcd
                 raise UserError(
                     f"Step {step} of the recording can't be read: {unknown} {self._elsewhere()}"
                 ) from None
@@ -233,7 +234,7 @@ class Pen:
         written_by: str = __version__,
         class_votes: Sequence[ClassVote] = (),
     ) -> None:
-        """Write the lines before the decisions; `write` takes each line."""
+        """Write the header and the setup. `write` is called once per line."""
         refuse_two_lines(title)
         self.steps = 0
         """How many decisions were written."""
@@ -251,7 +252,7 @@ class Pen:
         self._put(decision.text())
 
     def check(self, mark: Mark) -> None:
-        """Say what the world must look like here."""
+        """Write a check line with the expected state of the world at this step."""
         word, text_sum = "end" if mark.is_last else "check", self._hasher.hexdigest()
         line = f"{word} {mark.step} at {mark.now} ms: world {mark.digest}, text {text_sum}"
         self._put(line)
@@ -271,18 +272,18 @@ def header(written_by: str, version: str = VERSION) -> str:
 
 
 def refuse_two_lines(title: str) -> None:
-    """Refuse a title of several lines: the second one would be read as a setup."""
+    """Reject a multiline title, whose second line would be parsed as part of the setup."""
     if "\n" in title or "\r" in title:
         raise UserError("The title of a recording is one line.")
 
 
 def mark_of(world: World, last: bool) -> Mark:
-    """Name a state: on the way by the recent part of the logs, at the end by all of them."""
+    """Hash a state. The `last` mark covers entire logs; the others cover only recent entries."""
     return Mark(world.step, world.now, world.mark(whole=last), last)
 
 
 def _hash(lines: Iterable[str], hasher: blake2b | None = None) -> blake2b:
-    """Hash more lines, after those that the hasher has already."""
+    """Add lines to `hasher`, or to a new hasher if none is given."""
     hasher = blake2b(digest_size=8) if hasher is None else hasher
     for line in lines:
         hasher.update(line.encode("utf-8", "surrogatepass") + b"\n")
@@ -295,12 +296,12 @@ def _refusal(number: int, what: str) -> UserError:
 
 
 def _verified_lines(text: str) -> list[str]:
-    """Split a text into lines, and check that none was changed since they were written."""
-    # Spaces at the end of a line say nothing, but for a title.
+    """Split the text into lines and verify that none has been modified."""
+    # Trailing spaces are insignificant, except in a title.
     lines = [x if x.startswith("title ") else x.rstrip() for x in text.rstrip().split("\n")]
-    _writer(lines[0])  # a text that is no recording at all is refused first
+    _writer(lines[0])  # first, reject text that is not a recording at all
     if not text.endswith("\n") and not _CHECK.fullmatch(lines[-1]):
-        lines.pop()  # it breaks off in the middle of a line
+        lines.pop()  # truncated in the middle of a line
     hasher, first = _hash([]), 0
     for place, line in enumerate(lines):
         found = _CHECK.fullmatch(line)
@@ -318,7 +319,7 @@ def _verified_lines(text: str) -> list[str]:
 
 
 def _writer(line: str) -> str:
-    """The version of learnetcd that wrote a recording, out of its first line."""
+    """Extract the writer's learnetcd version from a recording's first line."""
     if not line.startswith(f"{HEADER} "):
         raise _refusal(1, f"it says {line[:40]!r}, so this is no recording of learnetcd")
     version, _, writer = line.removeprefix(f"{HEADER} ").partition(" by ")
@@ -330,8 +331,8 @@ def _writer(line: str) -> str:
 
 
 def _blame(block: list[str], first: int) -> UserError:
-    """Name the changed line, as far as that is possible."""
-    # A block begins with the check line of the one before it, or else it holds the setup.
+    """Build an error that locates the modified line as precisely as possible."""
+    # The first block holds the setup. Every other block starts with the previous check line.
     begin = 1 if first > 1 else block.index("run") + 1 if "run" in block else len(block)
     for number, line in enumerate(block[begin:], first + begin):
         try:
@@ -370,7 +371,7 @@ def _read(text: str) -> Recording:
             marks.append(Mark(int(found[2]), int(found[3]), found[4], found[1] == "end"))
     checked = marks[-1].step if marks else 0
     for number, line in enumerate(decisions[checked:], len(lines) - len(decisions) + checked + 1):
-        try:  # no check after it proves that it was written so
+        try:  # no later check line covers this line, so validate it now
             parse(line)
         except UserError as error:
             raise _refusal(number, f"{error}".removesuffix(".")) from None

@@ -1,15 +1,15 @@
-"""Request words: how a client's request is written, and read again.
+"""The text format of client requests, and its parser.
 
     put /x 2 prev_value:1              set /x to 2 if it is 1
     get /x quorum                      read it through the log
-    watch /x recursive since:7         tell me what happens there, from etcd index 7 on
-    change add-voter:S4                a change of members
-    auth put /2/users/ann {...}        a request of the cluster's own about accounts
-    v3 Put {"key":"eA==","value":"MQ=="}    a request of the v3 interface, as its gateway has it
-    v3 Put {...} by:5:alice            asked by alice, when the revision of the accounts was 5
+    watch /x recursive since:7         watch for changes, starting at etcd index 7
+    change add-voter:S4                a membership change
+    auth put /2/users/ann {...}        an internal request that updates accounts
+    v3 Put {"key":"eA==","value":"MQ=="}    a v3 request, in the gRPC gateway's JSON format
+    v3 Put {...} by:5:alice            sent by alice, at auth revision 5
 
-One request has one text. A word that could not be read back as it is stands as a JSON string:
-`put "/a b" "two words"`.
+Each request has exactly one text form. A word that would not parse correctly on its own is written
+as a JSON string: `put "/a b" "two words"`.
 """
 
 from __future__ import annotations
@@ -34,23 +34,23 @@ from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, 
 from learnetcd.etcd.v3.message_json import from_json, to_json
 
 VERBS = (*(method.value.lower() for method in Method), "watch", "cluster", "auth", "change", "v3")
-"""The first words of requests."""
+"""The keywords that start a request."""
 
 V3_MESSAGES = {
     message.__name__.removesuffix("Request"): message
     for message in (*get_args(Logged), *get_args(Unlogged))
 }
-"""The messages of the v3 interface that a member takes, by name."""
+"""The v3 request types that a member accepts, by name."""
 
 WRITERS = (Method.PUT, Method.POST)
-"""The methods that have a value."""
+"""The methods that take a value."""
 
 
 # --- writing --------------------------------------------------------------------------------------
 
 
 def words_of(request: Request) -> list[str]:
-    """Write a request, its verb first."""
+    """Format a request as a list of words, starting with its verb."""
     match request:
         case MembershipRequest(change):
             return ["change", *_change_words(change)]
@@ -78,7 +78,7 @@ def _key_words(request: KeyRequest) -> list[str]:
 
 
 def word_of(value: object) -> str:
-    """A value as a recording has it: `on`, `off`, or as Python writes it."""
+    """Format a value for a recording: `on` or `off` for booleans, otherwise `str(value)`."""
     if isinstance(value, bool):
         return "on" if value else "off"
     return str(value)
@@ -92,7 +92,7 @@ def _watch_words(request: WatchRequest) -> list[str]:
 
 
 def _change_words(change: ConfigChange) -> list[str]:
-    """A change of members: `add-voter:S4 remove:S1 joint-implicit`; without any: `leave`."""
+    """Format a membership change: `add-voter:S4 remove:S1 joint-implicit`, or `leave`."""
     if change.leaves_joint:
         return ["leave"]
     words = [f"{one.kind.value.replace(' ', '-')}:S{one.member}" for one in change.changes]
@@ -104,7 +104,7 @@ def _change_words(change: ConfigChange) -> list[str]:
 
 
 def _quoted(word: str) -> str:
-    """A word as it is if it can be read back, else as a JSON string without line breaks."""
+    """Quote a word as a single-line JSON string, unless it parses correctly unquoted."""
     return word if re.fullmatch("[!#-~][!-~]*", word) else json.dumps(word)
 
 
@@ -114,12 +114,12 @@ _TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[^ "][^ ]*')
 
 
 def split(line: str) -> list[str]:
-    """Cut a line into words; a JSON string is one."""
+    """Split a line into words, treating a JSON string as one word."""
     return [match[0] for match in _TOKEN.finditer(line)]
 
 
 def request_of(verb: str, words: list[str]) -> Request:
-    """Read what `words_of` wrote; anything else is a `ValueError` or `KeyError`."""
+    """Parse the output of `words_of`. Anything else raises `ValueError` or `KeyError`."""
     match verb:
         case "change":
             return MembershipRequest(_parse_change(words))
@@ -138,7 +138,7 @@ def request_of(verb: str, words: list[str]) -> Request:
 
 
 def _parse_caller(words: list[str]) -> Caller:
-    """Read who asked: `by:5:alice`; nothing for a client without a name."""
+    """Parse the caller, as in `by:5:alice`. Anonymous clients omit it."""
     if not words:
         return NOBODY
     _, revision, name = _unquoted(words)[0].split(":", 2)

@@ -1,12 +1,13 @@
-"""The schedule: it lets a cluster run by itself until a condition holds.
+"""The default scheduler, which runs a cluster until a condition holds.
 
-    run(world, until=lambda world: leader(world) != 0)      # what is due, one after the other
-    catch_up(world, [Campaign(1), ...])                     # a list, as far as it is possible
+    run(world, until=lambda world: leader(world) != 0)      # execute decisions as they become due
+    catch_up(world, [Campaign(1), ...])                     # execute a list, skipping invalid ones
 
-`carry_out` is where the decisions go: `world.decide`, or a timeline's, which remembers them.
+The `carry_out` argument executes each decision. It defaults to `world.decide`; pass a timeline's
+`decide` to record the decisions as well.
 
-Left out: chance. The decisions of `run` follow from the world alone;
-`verification.random_runs.random_scheduler` draws them at random.
+Left out: randomness. The decisions that `run` makes depend only on the world, whereas
+`verification.random_runs.random_scheduler` picks them at random.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ def run(
     max_steps: int = 100_000,
     carry_out: CarryOut | None = None,
 ) -> bool:
-    """Carry out what is due until the condition holds; False if it never does."""
+    """Execute due decisions until the condition holds. Return False if it is not reached."""
     carry_out = world.decide if carry_out is None else carry_out
     for _ in range(max_steps):
         if until(world):
@@ -40,7 +41,7 @@ def run(
 
 
 def run_for(world: World, ms: int, carry_out: CarryOut | None = None) -> None:
-    """Carry out what is due in the next milliseconds."""
+    """Execute the decisions that are due in the next `ms` milliseconds."""
     end = world.now + ms
     carry_out = world.decide if carry_out is None else carry_out
     while (decision := world.next_decision()) is not None and (world.next_at() or 0) <= end:
@@ -49,7 +50,7 @@ def run_for(world: World, ms: int, carry_out: CarryOut | None = None) -> None:
 
 
 def catch_up(world: World, decisions: Iterable[Decision]) -> list[Decision]:
-    """Carry out the decisions in order, skip the impossible ones, and list the others."""
+    """Execute the decisions in order, skipping impossible ones, and return those that ran."""
     done = []
     for decision in decisions:
         try:
@@ -61,7 +62,7 @@ def catch_up(world: World, decisions: Iterable[Decision]) -> list[Decision]:
 
 
 def leader(world: World) -> int:
-    """The living leader of the highest term; 0 when there is none."""
+    """The running leader with the highest term, or 0 if there is none."""
     leaders = [
         (raft.term, raft.id)
         for raft in (world.member(member).raft for member in world.alive_ids)

@@ -1,12 +1,12 @@
-"""Sentences: one for each event of a run.
+"""A one-sentence description of each event in a run.
 
-    event   S2 leads term 1: it has the votes of S1, S2.         from a trace event of S2
-    act     Cut: S1 no longer reaches S3.                        a decision about the network
-    silence S3 heard the heartbeat reply of S1: nothing new.     a step without a trace event
+    event_sentence      a trace event, such as S2 winning an election
+    act_sentence        an outside action, such as cutting the link from S1 to S3
+    arrival_sentence    a step with no trace event, such as a routine heartbeat reply
 
-Members emit trace events about their own steps (`learnetcd.core.tracing`). Nothing emits one for a
-crash or a cut; this page has the sentences for these. The screen, `simulate` and the exports all
-take their sentences from here, so a reader meets the same ones everywhere.
+Members emit trace events for their own steps (see `learnetcd.core.tracing`), but nothing emits one
+for a crash or a partition, so this module describes those. The TUI, `simulate` and the exports all
+take their sentences from here, which keeps the wording consistent.
 """
 
 from __future__ import annotations
@@ -74,12 +74,12 @@ from learnetcd.simulator.world import World
 from learnetcd.text import printed
 
 KINDS_BY_NAME = {kind.__name__: words for kind, words in KINDS.items()}
-"""What each kind of message is called, by the name of its class."""
+"""The display name of each message type, keyed by class name."""
 
 
 @printed
 def event_sentence(event: TraceEvent, member: int) -> str:
-    """The sentence of a trace event, with requests in the words of the screen."""
+    """Describe a trace event, formatting requests as the TUI does."""
     me = member_name(member)
     match event:
         case RequestReceived(request_id=number, request=request):
@@ -125,7 +125,7 @@ def asked(number: int, request: object) -> str:
 
 @printed
 def act_sentence(world: World, decision: Decision) -> str:
-    """The sentence of a fault or an order; empty for a member's own step."""
+    """Describe a fault or a command. Returns "" for a member's own step."""
     match decision:
         case Cut(links=links):
             return _cut_sentence(describe_cut(links, world.member_ids))
@@ -182,7 +182,7 @@ def act_sentence(world: World, decision: Decision) -> str:
 
 
 def _cut_sentence(cut: str) -> str:
-    """Say a cut: `1|23` is a wall, `1>3 3>2` are single ways."""
+    """Describe a partition: `1|23` separates groups, and `1>3 3>2` cuts one-way links."""
     if "|" in cut:
         sides = (" ".join(member_name(int(digit)) for digit in side) for side in cut.split("|"))
         return f"Cut {cut}: no message passes between {' and '.join(sides)}."
@@ -191,7 +191,7 @@ def _cut_sentence(cut: str) -> str:
 
 
 def _message_sentence(world: World, decision: Drop | Hold | Release | Duplicate) -> str:
-    """The sentence of a message that is lost, held, released or duplicated."""
+    """Describe a message being dropped, held, released or duplicated."""
     sender, receiver = decision.sender, decision.receiver
     key = (sender, receiver, decision.number, decision.copy)
     packet = world.network.packets.get(key)
@@ -215,7 +215,7 @@ def _why_lost(world: World, sender: int, receiver: int) -> str:
 
 
 def arrival_sentence(world: World, decision: Decision) -> str:
-    """The sentence of a step that brings no trace event."""
+    """Describe a step that produced no trace event."""
     match decision:
         case Deliver(sender=sender, receiver=receiver, number=number, copy=copy):
             packet = world.network.packets.get((sender, receiver, number, copy))

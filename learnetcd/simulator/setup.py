@@ -1,10 +1,10 @@
-"""The setup of a simulated run: its members, their knobs, the network and the disks.
+"""The setup of a simulated run: its members, their settings (knobs), the network and the disks.
 
     setup = Setup(members=(1, 2, 3), seed=7, profile="etcd-3.3",
                   knobs=(("election_ticks", 20),), first_timers=((1, 14), (2, 11), (3, 18)))
 
-A setup and a list of decisions are a whole run: both are plain values, and both have a text form,
-which is how a recording begins:
+A setup and a list of decisions fully determine a run. Both are plain values with a text form, and a
+recording begins with the setup's:
 
     members S1 S2 S3
     seed 7
@@ -12,13 +12,13 @@ which is how a recording begins:
     knob election_ticks 20
     timer S1 14
 
-The numbers of the network and the disks are milliseconds of the cluster's clock. With a range such
-as `5 20`, each message gets a delay that depends only on (seed, link, number of the message): when
-one message is taken out of a run, the delays of all others stay as they were.
+Network and disk delays are in milliseconds on the cluster's clock. Given a range such as `5 20`,
+each message's delay depends only on (seed, link, message number), so removing one message from a
+run does not change the delays drawn for the others.
 
-The setup of a real member's recording also has the content of its disk (`initial_disk`).
+In a recording of a real member, the setup also includes the disk's contents (see `initial_disk`).
 
-Left out: what happens. A scene is a setup and some decisions.
+Left out: what happens during the run. A scene combines a setup with decisions.
 """
 
 from __future__ import annotations
@@ -39,10 +39,10 @@ from learnetcd.simulator.disks import initial_disk
 from learnetcd.simulator.disks.initial_disk import InitialDisk
 
 WALL_MS = 1_500_000_000_000
-"""The wall clock when a run begins (a day in July 2017): times to live count from it."""
+"""The wall-clock time at the start of a run (a day in July 2017). TTLs are measured from it."""
 
 Knob = int | bool | str
-"""The value of one knob of `Config`; "unlimited", "safe" and "lease" are the words among them."""
+"""The value of one `Config` setting. The string values are "unlimited", "safe" and "lease"."""
 
 EXAMPLES = (
     *("members S1 S2 S3", "learners S4", "seed 7", "profile etcd-3.3", "knob election_ticks 20"),
@@ -53,9 +53,9 @@ EXAMPLES = (
 """An example of each line of a setup."""
 
 HOLD_PROPOSALS = ("hold_proposals", True)
-"""The knob with which a member holds a write until it knows a leader, as a server does.
+"""The setting that makes a member hold writes until it knows the leader, as a server does.
 
-It cannot be a default: recordings and scenes that do not name it were made without it.
+It cannot be the default, because recordings and scenes that omit it were made without it.
 """
 
 VALUES, FILES = "values", "files"
@@ -64,49 +64,51 @@ VALUES, FILES = "values", "files"
 
 @fast_dataclass(frozen=True, slots=True)
 class Setup:
-    """Everything that a run depends on, but for its decisions."""
+    """Everything that a run depends on, apart from its decisions."""
 
     members: tuple[int, ...] = (1, 2, 3)
-    """The voters at the beginning, all with empty logs."""
+    """The initial voters, all with empty logs."""
     learners: tuple[int, ...] = ()
-    """Members at the beginning that do not vote."""
+    """The initial non-voting members."""
     seed: int = 1
-    """All chance is drawn from it: election timeouts, delays, losses."""
+    """The source of all randomness: election timeouts, delays and message loss."""
     profile: str = "paper"
-    """The name of a set of knobs, for all members."""
+    """The name of the set of default settings for all members."""
     knobs: tuple[tuple[str, Knob], ...] = ()
-    """Knobs that differ from the profile's, at all members."""
+    """Settings that override the profile on all members."""
     member_knobs: tuple[tuple[int, str, Knob], ...] = ()
-    """(member, knob, value): those that differ at one member."""
+    """Overrides for individual members, as (member, setting, value)."""
     broken_rules: tuple[str, ...] = ()
-    """The rules that are broken from the beginning."""
+    """The safety rules that are disabled from the start."""
     first_timers: tuple[tuple[int, int], ...] = ()
-    """(member, ticks): when its first election timer fires, instead of a random time."""
+    """(member, ticks) pairs that replace a member's first randomized election timeout."""
     network_ms: tuple[int, int] = (10, 10)
-    """How long a message travels, from and to."""
+    """The minimum and maximum message latency."""
     link_ms: tuple[tuple[int, int, int, int], ...] = ()
-    """(sender, receiver, from, to): links that are slower or faster than the others."""
+    """Latency overrides for individual links, as (sender, receiver, minimum, maximum)."""
     disk_ms: tuple[int, int] = (2, 2)
     """How long a sync takes."""
     apply_ms: tuple[int, int] = (1, 1)
     """How long committed entries wait until they are applied."""
     weather: tuple[int, int, int] = (0, 0, 0)
-    """How many in a thousand messages are lost, duplicated, or overtake others."""
+    """The rates of message loss, duplication and reordering, per thousand messages."""
     disks: str = VALUES
     """The form of the disks: values, or bytes in files."""
     wall_ms: int = WALL_MS
     """The wall clock when the run begins, in milliseconds since 1970."""
     beginnings: tuple[InitialDisk, ...] = ()
-    """Of a live run: the first content of its members' disks."""
+    """In a live run, the initial contents of the members' disks."""
     others_outside: bool = False
-    """Of a live run: whether the cluster has members outside the recording. Their messages are
-    recorded, messages to them are not, and the invariants of the cluster are not checked."""
+    """In a live run, whether the cluster has members outside the recording. If so, messages from
+    them are recorded, messages to them are not, and cluster invariants are not checked.
+    """
     parts: tuple[tuple[int, Overrides], ...] = ()
-    """The members that run parts of a learner's code. A recording does not hold it: it can be
-    played with that code or without."""
+    """The members that run a student's code. Recordings omit this field, so they can be replayed
+    with or without that code.
+    """
 
     def __post_init__(self) -> None:
-        """Refuse an impossible setup."""
+        """Reject an invalid setup."""
         everybody = (*self.members, *self.learners)
         can_be = bool(self.beginnings) or within_7(everybody)  # real ids are big numbers
         if not self.members or len(set(everybody)) < len(everybody) or not can_be:
@@ -130,7 +132,7 @@ class Setup:
             self.config(member)
 
     def with_times_of(self, other: Setup) -> Setup:
-        """The same setup with the delays of another one."""
+        """Return this setup with the delays of `other`."""
         return replace(
             self,
             network_ms=other.network_ms,
@@ -140,13 +142,13 @@ class Setup:
         )
 
     def holding_proposals(self) -> Setup:
-        """The same setup with `HOLD_PROPOSALS`, unless it sets that knob itself."""
+        """Return this setup with `HOLD_PROPOSALS` added, unless it already has that setting."""
         if "hold_proposals" in dict(self.knobs):
             return self
         return replace(self, knobs=(*self.knobs, HOLD_PROPOSALS))
 
     def config(self, member: int, profile: str = "") -> Config:
-        """Build the knobs of one member, of the setup's profile or of another one."""
+        """Build one member's `Config` from `profile`, which defaults to the setup's own."""
         knobs = dict(self.knobs) | {
             name: value for who, name, value in self.member_knobs if who == member
         }
@@ -162,18 +164,18 @@ class Setup:
         return config if parts is None else replace(config, parts=parts)
 
     def stored(self, member: int) -> Stored:
-        """The first content of a member's disk."""
+        """The initial contents of a member's disk."""
         for one in self.beginnings:
             if one.member == member:
                 return one.stored()
         return Stored(Snapshot(0, 0, self.configuration()))
 
     def configuration(self) -> Configuration:
-        """The first configuration of the cluster."""
+        """The initial cluster configuration."""
         return Configuration(tuple(sorted(self.members)), learners=tuple(sorted(self.learners)))
 
     def lines(self) -> list[str]:
-        """Write it down, one line for each thing; `Setup.parse` reads it back."""
+        """Serialize the setup, one item per line. This is the inverse of `Setup.parse`."""
         lines = [_members_line("members", self.members)]
         if self.learners:
             lines.append(_members_line("learners", self.learners))
@@ -194,8 +196,8 @@ class Setup:
 
     @staticmethod
     def parse(lines: Iterable[str]) -> Setup:
-        """Read what `lines` wrote; any other line is a `UserError` that quotes it."""
-        # What `lines` leaves out means this, also when the defaults are others one day.
+        """Parse the output of `lines`. Any other line raises a `UserError` that quotes it."""
+        # Omitted lines must keep these meanings, even if the defaults change.
         values: dict[str, object] = {"disks": VALUES, "wall_ms": WALL_MS}
         beginnings: list[list[str]] = []
         for line in lines:
@@ -227,12 +229,12 @@ def is_setup_line(line: str) -> bool:
 
 
 def within_7(members: Iterable[int]) -> bool:
-    """Whether these can be members of a simulated cluster: S1 to S7, which fit on a screen."""
+    """Whether these ids are valid in a simulated cluster: S1 to S7, which fit on one screen."""
     return all(1 <= member <= 7 for member in members)
 
 
 def _knob(name: str, value: Knob) -> object:
-    """The value of a knob in its type; an unknown name or a wrong type is refused."""
+    """Convert a setting's value to its type, rejecting unknown names and wrong types."""
     types = _types_of_knobs()
     if name not in types:
         raise unknown_name("knob", name, types)
@@ -248,7 +250,7 @@ def _knob(name: str, value: Knob) -> object:
 @cache
 def _types_of_knobs() -> dict[str, str]:
     types = {field.name: str(field.type) for field in fields(Config)}
-    del types["rules"], types["parts"]  # these are no knobs
+    del types["rules"], types["parts"]  # these are not settings
     return types
 
 
@@ -273,7 +275,7 @@ def _member(word: str) -> int:
 
 
 def _read_line(values: dict[str, object], words: list[str]) -> None:
-    """Add what one line says to the values of a `Setup`."""
+    """Parse one line into `values`, the keyword arguments for `Setup`."""
 
     def add(name: str, value: object) -> None:
         values[name] = (*values.get(name, ()), value)  # type: ignore[misc]  # tuples, all of them

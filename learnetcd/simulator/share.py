@@ -1,13 +1,13 @@
-"""A share code: a whole run in one line, to be sent to another person.
+"""Share codes: a whole run in one line that can be sent to someone else.
 
-    LE1-eNpVjU0KwjAQhfc5xRwgQpO2qQ...         setup and decisions, compressed, in 64 letters
+    LE1-eNpVjU0KwjAQhfc5xRwgQpO2qQ...         setup and decisions, compressed, in base64
 
-It is a recording without the check lines: a code is for now, between two people with the same
-version of learnetcd; a recording is for keeping. Seed and knobs determine all random choices, and
-the decisions everything else, so nothing more is needed.
+A share code is a recording without the check lines. It is meant for immediate use between people
+with the same version of learnetcd, whereas a recording is for archiving. The seed and settings
+determine all random choices and the decisions determine the rest, so nothing else is needed.
 
-The text of a run repeats a few words. The compression knows them beforehand (`WORDS`), so that even
-a short run gets shorter.
+The text of a run uses a small vocabulary. Giving it to the compressor as a preset dictionary
+(`WORDS`) makes even short runs compress well.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.text import read_text, user_path
 
 MARK = "LE1-"
-"""The beginning of all codes; another format would have another one."""
+"""The prefix of every share code. A new format would use a different prefix."""
 
 WORDS = "\n".join(
     [
@@ -41,11 +41,11 @@ WORDS = "\n".join(
         *("campaign S1", "sync S1", "deliver S1>S2 1", "sync S2", "deliver S2>S1 1"),
     ]
 ).encode()
-"""The words of nearly every run. Never change a letter: no old code would open any more."""
+"""The preset compression dictionary. Never change it, or existing codes will no longer open."""
 
 
 def code_of(setup: Setup, decisions: Iterable[Decision]) -> str:
-    """A run as one line."""
+    """Encode a run as a share code."""
     lines = [*setup.lines(), "run", *(decision.text() for decision in decisions)]
     packer = zlib.compressobj(9, zdict=WORDS)
     packed = packer.compress("\n".join(lines).encode()) + packer.flush()
@@ -53,14 +53,14 @@ def code_of(setup: Setup, decisions: Iterable[Decision]) -> str:
 
 
 def is_code(words: str) -> bool:
-    """Whether this is a code, and no name of a file."""
+    """Whether this is a share code rather than a file name."""
     return words.lstrip().startswith(MARK)
 
 
 def read_code(code: str) -> Recording:
-    """The run of a code; a `UserError` if it is none."""
+    """Decode a share code, raising `UserError` if it is invalid."""
     try:
-        letters = "".join(code.split()).removeprefix(MARK)  # a mail may have broken the line
+        letters = "".join(code.split()).removeprefix(MARK)  # email may have wrapped the line
         packed = base64.b64decode(letters + "=" * (-len(letters) % 4), "-_", validate=True)
         unpacker = zlib.decompressobj(zdict=WORDS)
         lines = (unpacker.decompress(packed) + unpacker.flush()).decode().split("\n")
@@ -78,11 +78,11 @@ def read_code(code: str) -> Recording:
     recording = Recording.of(timeline, "A shared run")
     if timeline.length == len(decisions):
         return recording
-    # Another learnetcd made it: `Recording.follow` goes as far as it can, and says so.
+    # The code is from another version. `Recording.follow` replays what it can and reports why.
     return replace(recording, decisions=decisions, marks=recording.marks[:-1], written_by="")
 
 
 def opened(words: str) -> Recording:
-    """A recording, by the name of its file or by a share code, which may be in a file, too."""
+    """Open a recording from a file name or a share code. The file may also hold a share code."""
     text = words if is_code(words) else read_text(user_path(words), "recording")
     return read_code(text) if is_code(text) else Recording.parse(text)

@@ -1,15 +1,15 @@
-"""State lines: a member in one line, a cluster in three, as a lecturer writes them on the board.
+"""State lines: a one-line summary of each member, as a lecturer might write it on the board.
 
     S1 F t2 v2 c1 [x=1@1]
     S2 L t2 v2 c2 [x=1@1 y=2@2]
     S3 - t1 v3 c0 [x=1@1]
 
-From left to right: name; role (F follower, P pre-candidate, C candidate, L leader, - down); term;
-vote (`.` for none); commit index; the log, each entry as value@term. Of a member that is down, the
-line shows what its disk holds. Two clusters whose lines are equal look the same to a reader, so
-scenes and tests compare these lines.
+From left to right, the fields are name, role (F follower, P pre-candidate, C candidate, L leader, -
+down), term, vote (`.` for none), commit index, and the log, with each entry as value@term. For a
+member that is down, the line shows the contents of its disk. Clusters with equal lines look the
+same to a user, so scenes and tests compare these lines.
 
-Left out: timers, messages, disks. Each has a place of its own on the screen.
+Left out: timers, messages and disks, which the TUI shows separately.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ ROLE_LETTERS = {
 
 
 def state_lines(world: World, last: int | None = None) -> tuple[str, ...]:
-    """One line for each member, in order; with all entries, or with so many from the end."""
+    """One line per member, in order. If `last` is given, only that many entries are shown."""
     return tuple(state_line(world, member, last) for member in world_queries.members(world))
 
 
@@ -61,7 +61,7 @@ def state_line(world: World, member: int, last: int | None = None) -> str:
 
 
 def _log(entries: Sequence[Entry], begins_after: int, last: int | None) -> str:
-    """The entries in a row; for those that a snapshot replaced, the last index: `[..100 x=1@2]`."""
+    """Format the log, abbreviating omitted entries to their last index: `[..100 x=1@2]`."""
     if last is not None and len(entries) > last:
         begins_after += len(entries) - last
         entries = entries[-last:]

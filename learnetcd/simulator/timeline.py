@@ -1,24 +1,26 @@
-"""The timeline: all branches of a run, and the way back to each moment.
+"""The timeline: every branch of a run, with the ability to return to any step.
 
     step      0 ---- 250 ---- 500 ---- 730          main
                            |
                            +-- 431 ---- 500 -- 512  branch 2: another decision after step 430
 
-A branch is a list of decisions. Going back undoes nothing: the timeline keeps a *frame* (a fork of
-the world) every 250 steps, and reaches a moment by replaying the decisions since the frame before
-it. That is exact, because the same decisions give the same world. It takes a few milliseconds, and
-a few hundred bytes a step. From 100,000 steps on, the frames are further apart.
+A branch is a list of decisions. Going back does not undo anything. Instead, the timeline keeps a
+*frame* (a fork of the world) every 250 steps, and reaches a step by replaying decisions from the
+preceding frame. The result is exact because the simulation is deterministic. A seek takes a few
+milliseconds, and each step costs a few hundred bytes. In very long runs the frames are spaced
+further apart (see `MOST_FRAMES`).
 
-A different decision in the past begins a new branch. It shares the earlier steps with its parent,
-and nothing is thrown away. The same decision as before goes forward on the branch.
+Making a different decision at an earlier step starts a new branch, which shares the preceding steps
+with its parent; nothing is discarded. Repeating the same decision just moves forward on the current
+branch.
 
-A long recording is played little by little, or as far as a caller asks (`expect`). Until then, its
-steps lie ahead: they have decisions, and no frames.
+A long recording is replayed incrementally, or as far as a caller requests (see `expect`). Steps
+that have not been replayed yet have decisions but no frames.
 
-Going back step by step would replay almost the same steps each time; so the first step back keeps
-the last worlds of its replay, and the next ones find them there (`_trail`).
+Stepping backward repeatedly would replay almost the same steps each time, so the first step back
+caches the last worlds of its replay in `_trail`.
 
-Left out: trace events. They are not kept; `events(step)` makes them again.
+Left out: storing trace events. `events(step)` regenerates them on demand.
 """
 
 from __future__ import annotations
@@ -35,38 +37,40 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 
 FRAME = 250
-"""Steps from one frame to the next, in a run that is not very long."""
+"""The number of steps between frames, except in very long runs."""
 
 MOST_FRAMES = 800
-"""Of one branch. If there are more, every other one goes: each holds the logs of all members."""
+"""The frame limit per branch. Above it, every other frame is discarded, because each frame holds
+the logs of all members.
+"""
 
 TRAIL = 50
-"""So many worlds are kept for steps back. Each costs as much as five steps of replay."""
+"""The number of worlds cached for stepping back. Each costs as much as replaying five steps."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Branch:
-    """One branch, as callers see it."""
+    """The public description of a branch."""
 
     name: str
     parent: str
-    """Empty for the first one, "main"."""
+    """The parent's name, or empty for the first branch, "main"."""
     parts_at: int
-    """The last step that it shares with its parent."""
+    """The last step shared with the parent."""
     length: int
-    """Steps in all, shared ones included."""
+    """The total number of steps, including shared ones."""
 
 
 @fast_dataclass(slots=True)
 class _Path:
-    """The steps of a branch that are its own, and the frames on them."""
+    """The steps that a branch does not share with its parent, and their frames."""
 
     name: str
     parent: _Path | None
     parts_at: int
     decisions: list[Decision] = field(default_factory=list)
     recorded: Sequence[Decision] = ()
-    """Of a recording that is still played: `decisions` are the beginning of it."""
+    """All decisions of a recording that is still being replayed. `decisions` is a prefix."""
     frames: dict[int, World] = field(default_factory=dict)
 
     @property
@@ -74,52 +78,52 @@ class _Path:
         return self.parts_at + max(len(self.decisions), len(self.recorded))
 
     def decision(self, step: int) -> Decision:
-        """The decision that led to that step, which is this path's own."""
+        """The decision that produced `step`, which must belong to this path."""
         at = step - self.parts_at - 1
         return self.decisions[at] if at < len(self.decisions) else self.recorded[at]
 
     def owner(self, step: int) -> _Path:
-        """Find the branch on which that step was made: this one, or one that it comes from."""
+        """Find the branch that created `step`: either this one or an ancestor."""
         path = self
         while path.parent is not None and step <= path.parts_at:
             path = path.parent
         return path
 
     def all_decisions(self) -> list[Decision]:
-        """Its own, after those that it shares."""
+        """The shared decisions, followed by this path's own."""
         shared = [] if self.parent is None else self.parent.all_decisions()[: self.parts_at]
         return [*shared, *self.decisions, *self.recorded[len(self.decisions) :]]
 
 
 class Timeline:
-    """All branches that begin at one setup, and the current moment.
+    """All branches that start from one setup, and the current position among them.
 
-    Invariant: `world` is what the decisions of the current branch up to `step` lead to.
+    Invariant: `world` is the result of the current branch's first `step` decisions.
     """
 
     def __init__(self, setup: Setup, judge: Judge | None = None) -> None:
-        """Begin at step 0 of the branch "main"; a judge watches every history."""
+        """Start at step 0 of the branch "main". If given, `judge` checks every branch."""
         self.setup = setup
         self.world = World(setup, judge=judge)
-        """The state at `step`, to look at. It moves along; fork it to keep it."""
+        """The state at `step`, read-only. It changes with the position, so fork it to keep it."""
         self._path = _Path("main", None, 0, frames={0: self.world.fork()})
         self._paths = [self._path]
         self._spacing = FRAME
-        self._trail: dict[int, World] = {}  # worlds of the current branch, for steps back
+        self._trail: dict[int, World] = {}  # cache for stepping back on the current branch
         self._coming: Iterator[World] | None = None
         self.recorded_to = 0
-        """The last step of a recording that was played so far."""
+        """The last step of the recording that has been replayed so far."""
         self.difference = ""
-        """Why a recording could not be played to its end; empty if it could."""
+        """Why the recording could not be replayed to its end, or empty if it could."""
 
     @property
     def step(self) -> int:
-        """How many decisions of the current branch were carried out."""
+        """The number of decisions executed on the current branch."""
         return self.world.step
 
     @property
     def length(self) -> int:
-        """Steps of the current branch, those ahead included."""
+        """The number of steps in the current branch, including those after the current one."""
         return self._path.length
 
     @property
@@ -134,33 +138,33 @@ class Timeline:
         return self._path.owner(step).decision(step)
 
     def decisions(self, branch: str | None = None) -> list[Decision]:
-        """All decisions of a branch (else the current one), those ahead included."""
+        """All decisions of a branch (by default the current one), including later ones."""
         path = self._path if branch is None else self._named(branch)
         return path.all_decisions()
 
     # -- a recorded run -----------------------------------------------------------------------
 
     def expect(self, decisions: Sequence[Decision], worlds: Iterator[World]) -> None:
-        """Put a recorded run ahead of a new timeline.
+        """Queue a recorded run on a new timeline.
 
-        `worlds` carries out one decision after the other, each time it is asked for the next world.
-        It raises a `UserError` if the run is not the recorded one: then the branch ends there.
+        Each time `worlds` is advanced, it executes one decision and yields the result. If the
+        replay diverges from the recording, it raises `UserError` and the branch ends there.
         """
         self._path.recorded, self._coming = decisions, worlds
 
     @property
     def is_played(self) -> bool:
-        """Whether all recorded steps were carried out."""
+        """Whether all recorded steps have been replayed."""
         return self._coming is None
 
     @property
     def played_to(self) -> int:
-        """The last step of the current branch that was carried out already."""
+        """The last step of the current branch that has been executed."""
         is_recorded = self._coming is not None and self._path is self._paths[0]
         return self.recorded_to if is_recorded else self.length
 
     def play_to(self, step: int) -> None:
-        """Carry out the recorded steps up to this one and the next, which proves it right."""
+        """Replay the recording through `step`, plus one more step, which verifies it."""
         path = self._paths[0]
         while self._coming is not None and self.recorded_to <= step:
             try:
@@ -182,10 +186,11 @@ class Timeline:
     # -- forward ------------------------------------------------------------------------------
 
     def decide(self, decision: Decision, tried: World | None = None) -> None:
-        """Carry out a decision here, or raise `Impossible` and change nothing.
+        """Execute a decision at the current step, or raise `Impossible` and change nothing.
 
-        In the past, the recorded decision goes forward; a different one begins a new branch. A
-        caller that has `tried` it on a fork of this world may pass the fork, to save the work.
+        Before the end of a branch, the recorded decision moves forward and any other decision
+        starts a new branch. A caller that has already executed the decision on a fork of this world
+        can pass that fork as `tried` to avoid repeating the work.
         """
         step = self.step
         self.make_ready(step + 1)
@@ -223,7 +228,7 @@ class Timeline:
         self._trail = {at: world for at, world in self._trail.items() if at <= step}
 
     def forward(self) -> Decision | None:
-        """Carry out the next decision of the branch; None at its end."""
+        """Execute and return the branch's next decision, or return None at its end."""
         self.make_ready(self.step + 1)
         if self.step == self.length:
             return None
@@ -231,28 +236,28 @@ class Timeline:
         self.world.decide(decision)
         return decision
 
-    # -- anywhere -----------------------------------------------------------------------------
+    # -- seeking ------------------------------------------------------------------------------
 
     def seek(self, step: int) -> None:
         """Go to any step of the current branch."""
         self.world = self._reach(step)
 
     def back(self, steps: int = 1) -> None:
-        """Go back, to the beginning at most; repeated steps back are fast."""
+        """Step back, but not past the beginning. Repeated calls are fast."""
         step = max(0, self.step - steps)
-        if step not in self._trail and steps <= TRAIL:  # not for a far jump
+        if step not in self._trail and steps <= TRAIL:  # long jumps are not cached
             self._trail = {}
             self._reach(step, keep=True)
         self.seek(step)
 
     def world_at(self, step: int) -> World:
-        """A state of the current branch, to keep; the current step does not change."""
+        """Return an independent copy of the world at `step`, without moving there."""
         return self._reach(step)
 
     def first_step(self, reached: Callable[[World], bool]) -> int | None:
-        """Find the first step of the current branch at which a lasting condition holds.
+        """Find the first step of the current branch at which a monotonic condition holds.
 
-        The frames show between which two of them it lies; a replay finds the step.
+        A binary search finds the last frame before that step, and a replay finds the step itself.
         """
         self.make_ready(self.length)
         low, high = 0, self.length // self._spacing
@@ -279,7 +284,7 @@ class Timeline:
         return told
 
     def _reach(self, step: int, keep: bool = False) -> World:
-        """Make the world of a step from the nearest one before it."""
+        """Rebuild the world at `step` by replaying from the nearest earlier one."""
         self.make_ready(step)
         if not 0 <= step <= self.length:
             raise UserError(f"There is no step {step}: {self.branch} has {self.length}.")
@@ -305,14 +310,14 @@ class Timeline:
     # -- branches -----------------------------------------------------------------------------
 
     def branches(self) -> list[Branch]:
-        """All branches, the first one first."""
+        """All branches, in order of creation."""
         return [
             Branch(p.name, "" if p.parent is None else p.parent.name, p.parts_at, p.length)
             for p in self._paths
         ]
 
     def switch(self, branch: str, step: int | None = None) -> None:
-        """Go to another branch: to that step, or to the present one as far as there is one."""
+        """Switch branches, moving to `step` or as close as possible to the current step."""
         path = self._named(branch)
         step = min(self.step, path.length) if step is None else step
         if not 0 <= step <= path.length:
@@ -324,11 +329,11 @@ class Timeline:
         self.seek(step)
 
     def same_until(self, branch: str) -> int:
-        """The last step that the current branch shares with another: from there on they differ."""
+        """The last step that the current branch shares with `branch` before they diverge."""
         return _shared_steps(self._path, self._named(branch))
 
     def rename(self, branch: str, name: str) -> None:
-        """Give a branch a better name."""
+        """Rename a branch."""
         if name in {path.name for path in self._paths}:
             raise UserError(f"There is a branch {name!r} already.")
         self._named(branch).name = name
@@ -353,7 +358,7 @@ def _shared_steps(one: _Path, other: _Path) -> int:
 
 
 def replay(setup: Setup, decisions: Iterable[Decision], judge: Judge | None = None) -> World:
-    """Carry out a list of decisions from the start, keeping nothing on the way."""
+    """Execute decisions from the initial state, without keeping any frames."""
     world = World(setup, judge=judge)
     for decision in decisions:
         world.decide(decision)

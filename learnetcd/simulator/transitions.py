@@ -1,18 +1,18 @@
-"""Deciding: what each decision does to the world, and which input a member gets.
+"""State transitions: how each decision changes the world, and which input the member receives.
 
-For most decisions that is: find the member that it concerns, move the clock to the time when it was
-due, feed the member one input, and carry out the effects.
+Most decisions follow the same pattern: find the member concerned, advance the clock to the time the
+decision is due, feed the member one input, and execute the resulting effects.
 
     decide(world, Deliver(1, 2, 5))
         now       = when message 5 of S1>S2 arrives
         effects   = S2's member.step(MessageReceived(...))
         WriteWal    -> S2's disk has more records
-        SyncWal     -> a sync is under way, done in 2 ms: the decision Sync(2) will be due then
-        SendMessage -> a message is on its way: Deliver(2, 1, 3) will be due when it arrives
+        SyncWal     -> a 2 ms sync starts: the decision Sync(2) is due when it completes
+        SendMessage -> a message is in flight: Deliver(2, 1, 3) is due when it arrives
 
-Here are the decisions that follow from the run itself, and those of clients. All others are on the
-page `interventions`. An impossible decision (about a message that is gone, or a dead member) raises
-`Impossible` and changes nothing, so that the shrinker can just try.
+This module handles client decisions and those that follow from the run itself; the rest are in
+`interventions`. An impossible decision, such as one about a missing message or a crashed member,
+raises `Impossible` and changes nothing, so the shrinker can safely try any decision.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ if TYPE_CHECKING:
 
 
 def decide(world: World, decision: Decision) -> None:
-    """Carry out one decision, or raise `Impossible` and change nothing."""
+    """Execute one decision, or raise `Impossible` and change nothing."""
     match decision:
         case Deliver():
             _deliver(world, decision)
@@ -173,7 +173,7 @@ def _submit(world: World, member: int, request_id: int, request: Request) -> Non
         clock = machine.clock(world.now)
         world.feed(machine, RequestSubmitted(clock, request_id, request))
     else:
-        # The connection is refused: the client knows that nothing happened.
+        # The connection is refused, so the client knows that nothing happened.
         world.clients.answer(request_id, Answer(Outcome.REFUSED), world.now, world.step)
 
 

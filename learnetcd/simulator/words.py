@@ -1,14 +1,14 @@
-"""Words: entries, messages, records and requests as short texts for people.
+"""Short, human-readable forms of entries, messages, records and requests.
 
     entry      x=1   -x   (empty)   +S4   get x
     message    append t2 after 3@2 [z=4] commit 2
     record     entry 4@2 z=4      term 2, vote S1, commit 3
     request    put x=1            get x (quorum)
 
-One line each, short enough for a column of a screen. A log is a row of entries with their terms:
-`[x=1@1 y=2@1]`.
+Each is a single line, short enough for one column of the TUI. A log is shown as a row of entries
+with their terms: `[x=1@1 y=2@1]`.
 
-Left out: sentences. Those come from the trace events, which know what happened and why.
+Left out: full sentences. Those come from trace events, which know what happened and why.
 """
 
 from __future__ import annotations
@@ -88,11 +88,11 @@ def command_text(command: Command | Expiry | V3Command | Foreign) -> str:
 
 
 LONGEST_RUN_MS = 30 * 86_400_000
-"""A clock above this is that of a real machine."""
+"""A time further than this from the simulated start must come from a real clock."""
 
 
 def moment_text(wall_ns: int) -> str:
-    """A wall clock as a time of the run: `7.500s`; that of a live run as it is."""
+    """Format a wall-clock time relative to the run (`7.500s`), or in full for a live run."""
     if not 0 <= wall_ns // 1_000_000 - WALL_MS < LONGEST_RUN_MS:
         return timestamp.written(wall_ns)
     return f"{(wall_ns // 1_000_000 - WALL_MS) / 1000:.3f}s"
@@ -104,7 +104,7 @@ def entry_text(entry: Entry) -> str:
 
 
 def key_request_text(request: KeyRequest) -> str:
-    """A request about a key; a key that was put without a value stands alone."""
+    """Format a key request. A put without a value shows only the key."""
     key, options = key_text(request.path), options_text(request)
     match request.method:
         case Method.PUT:
@@ -118,7 +118,7 @@ def key_request_text(request: KeyRequest) -> str:
 
 
 def key_text(key: str) -> str:
-    """A key without the slash that all keys begin with; the root has nothing else."""
+    """A key without its leading slash. The root is shown as `/`."""
     return key.lstrip("/") or "/"
 
 
@@ -129,7 +129,7 @@ def options_text(request: KeyRequest) -> str:
 
 
 def change_text(change: ConfigChange) -> str:
-    """A change of members: `+S4`, `+S4 learner`, `-S1`."""
+    """A membership change: `+S4`, `+S4 learner`, `-S1`."""
     if change.leaves_joint:
         return "leave joint"
     words = {
@@ -171,7 +171,7 @@ def node_text(node: Node) -> str:
 
 
 def answer_text(request: Request, answer: Answer) -> str:
-    """An answer: `done at etcd index 2`, `x=B at etcd index 2`, `refused, ...`."""
+    """A response: `done at etcd index 2`, `x=B at etcd index 2`, `refused, ...`."""
     if answer.event is None or answer.outcome is not Outcome.DONE:
         return str(answer)
     told = answer.outcome.value
@@ -197,7 +197,7 @@ def client_line(record: ClientRecord) -> str:
 
 
 def notices_text(notices: tuple[Event | WatchResponse, ...]) -> str:
-    """The events that a watcher got: `set x=1, expire x`."""
+    """The events that a watcher received: `set x=1, expire x`."""
     return ", ".join(event_text(event) for event in notices)
 
 
@@ -274,7 +274,7 @@ def message_text(message: Message) -> str:
 
 
 def log_text(entries: tuple[Entry, ...]) -> str:
-    """Entries in a row; when all are of one term in a message, the values are enough."""
+    """A row of entries showing only their payloads, as used within a message."""
     return f"[{' '.join(payload_text(entry.payload) for entry in entries)}]"
 
 

@@ -1,17 +1,18 @@
-"""The world of a simulated cluster: machines, a network, clients, and one clock.
+"""The state of a simulated cluster: its machines, network, clients and global clock.
 
-    machines     S1 to S3, each with its disk, its clock and what is under way
-    network      messages on their way, and cut links
-    clients      what they asked, and what they were answered
+    machines     S1 to S3, each with its disk, its clock and its pending tasks
+    network      messages in flight, and links that are cut
+    clients      their requests, and the responses they received
     now          640 ms
 
-Nothing happens without a decision. `choices` says what can happen, `next_decision` what is due
-first, and `decide` carries one decision out (`transitions`). A caller may choose a later one: the
-clock goes there, and the earlier ones are overdue until they are chosen. Time never goes back.
+Nothing happens without a decision. `choices` lists what can happen, `next_decision` returns what is
+due first, and `decide` executes one decision (see `transitions`). A caller may pick a later
+decision, in which case the clock jumps ahead and the earlier ones stay overdue until they are
+picked. Time never moves backward.
 
-A fork of a world costs next to nothing: both share all machines, and copy one before a change.
+Forking a world is cheap because machines are copy-on-write.
 
-Left out: which decision is a good one. `schedule`, a scene or a person chooses.
+Left out: choosing among decisions. That is up to `schedule`, a scene or the user.
 """
 
 from __future__ import annotations
@@ -63,15 +64,15 @@ __all__ = ["ClientRecord", "Due", "Impossible", "Observer", "World"]
 
 @fast_dataclass(frozen=True, slots=True)
 class Due:
-    """Something that can happen by itself, and when."""
+    """An event that can occur without outside intervention, and the time it is due."""
 
     at: int
-    """On the cluster's clock; may lie before `now`: then it is overdue."""
+    """The time on the cluster's clock. If it is earlier than `now`, the event is overdue."""
     decision: Decision
     asked_in: int
-    """The step from which it follows: its cause."""
+    """The step that caused this event."""
     in_order: bool = True
-    """Whether no older message waits on its link; else this one would overtake it."""
+    """False if this message would overtake an older one on the same link."""
 
 
 Observer = Callable[["World", int, Input, list[Effect]], None]
@@ -98,29 +99,31 @@ class World:
     def __init__(
         self, setup: Setup, *, tracer: Tracer = discard, judge: Judge | None = None
     ) -> None:
-        """Build the cluster of a setup, at time 0."""
+        """Build the cluster that `setup` describes, at time 0."""
         self.setup = setup
         self.now = 0
         """Milliseconds since the start."""
         self.step = 0
-        """How many decisions were carried out; inside `decide`, the number of this one."""
+        """The number of decisions executed so far. Inside `decide`, this includes the
+        current one.
+        """
         self.cause = 0
         """The step that caused the last decision; 0 if it came from outside."""
         self.network = Network(setup)
         self.clients = Clients()
         self.judge = None if setup.others_outside else judge
         self.observer: Observer | None = None
-        """Watches every input; a fork has none."""
+        """Called after every input. Forks do not inherit it."""
         self._tracer = tracer
         self._machines: dict[int, Machine] = {}  # sorted by member: replay must give the same order
-        self._shared: set[int] = set()  # machines that a fork shares
+        self._shared: set[int] = set()  # machines shared with a fork
         for member in sorted((*setup.members, *setup.learners)):
             self.add_machine(member, setup.stored(member))
             self.start(member)
         for member, ticks in setup.first_timers:
             self.feed(self.living(member), ElectionTimerSet(0, ticks))
 
-    # -- looking ------------------------------------------------------------------------------
+    # -- inspection ---------------------------------------------------------------------------
 
     @property
     def member_ids(self) -> tuple[int, ...]:
@@ -129,49 +132,49 @@ class World:
 
     @property
     def alive_ids(self) -> tuple[int, ...]:
-        """The members that run, paused ones among them."""
+        """The members that are running, including paused ones."""
         return tuple(m.id for m in self._machines.values() if m.member is not None)
 
     def alive(self, member: int) -> bool:
-        """Whether it runs (it may be paused)."""
+        """Whether the member is running (it may be paused)."""
         return member in self._machines and self._machines[member].member is not None
 
     def paused(self, member: int) -> bool:
-        """Whether its process is stopped for a while."""
+        """Whether the member's process is suspended."""
         return member in self._machines and self._machines[member].paused
 
     def hears_nothing(self, member: int) -> bool:
-        """Whether it gets no messages: it is paused, or its gate for messages is held."""
+        """Whether delivery to the member is suspended, by a pause or by a held gate."""
         machine = self._machines.get(member)
         return machine is not None and (machine.paused or "delivered" in machine.held)
 
     def machine(self, member: int) -> Machine:
-        """Its disk, its clock, and its running tasks. To look at, not to change."""
+        """The member's disk, clock and pending tasks. Treat the result as read-only."""
         if member not in self._machines:
             raise Impossible(f"There is no {member_name(member)}.")
         return self._machines[member]
 
     def member(self, member: int) -> Member:
-        """A living member. To look at, not to change."""
+        """A running member. Treat the result as read-only."""
         found = self.machine(member).member
         if found is None:
             raise Impossible(f"{member_name(member)} is dead: restart it first.")
         return found
 
     def disk(self, member: int) -> Disk:
-        """Its disk, also when it is dead."""
+        """The member's disk, even if the member is down."""
         return self.machine(member).disk
 
     def config(self, member: int) -> Config:
-        """Its knobs, also when it is dead."""
+        """The member's settings, even if the member is down."""
         return self.machine(member).config
 
     def clock(self, member: int) -> int:
-        """What its clock shows now."""
+        """The current reading of the member's clock."""
         return self.machine(member).clock(self.now)
 
     def clock_rate(self, member: int) -> int:
-        """How fast its clock runs, per mille of true time."""
+        """The speed of the member's clock, in thousandths of real time."""
         return self.machine(member).rate
 
     def timer_due(self, member: int) -> int | None:
@@ -181,15 +184,15 @@ class World:
 
     @property
     def cuts(self) -> frozenset[Link]:
-        """The links that are cut, each one way."""
+        """The links that are cut. Each link is unidirectional."""
         return self.network.cuts
 
     def packets(self) -> list[Packet]:
-        """All messages on their way, in the order in which they arrive."""
+        """All messages in flight, in order of arrival."""
         return sorted(self.network.packets.values(), key=lambda p: (p.arrives_at, p.order))
 
     def packet(self, key: PacketKey) -> Packet:
-        """One message on its way, or `Impossible`."""
+        """Return the in-flight message with this key, or raise `Impossible`."""
         found = self.network.packets.get(key)
         if found is None:
             raise Impossible(f"Message {packet_name(key)} is not on its way.")
@@ -203,7 +206,7 @@ class World:
         return None if due is None else due[1]
 
     def next_at(self) -> int | None:
-        """When that one is due; may lie before `now`: then it is overdue."""
+        """When the next decision is due. A time earlier than `now` means that it is overdue."""
         due = self._next_due()
         return None if due is None else due[0][0]
 
@@ -225,13 +228,13 @@ class World:
         return first
 
     def arrival(self, packet: Packet) -> Decision:
-        """The decision at the end of a packet's way: it arrives, is lost, or gets a copy."""
+        """The decision due when a packet's travel time is up: deliver, drop or duplicate it."""
         if packet.lost or not self.alive(packet.receiver) or self.network.blocked(packet):
             return Drop(*packet.key)
         return Duplicate(*packet.key) if packet.doubled else Deliver(*packet.key)
 
     def choices(self) -> list[Due]:
-        """All decisions that become due by themselves, earliest first."""
+        """All decisions that become due without outside intervention, earliest first."""
         found = [
             (key, Due(task.due, decision, task.asked_in))
             for machine in self._machines.values()
@@ -252,7 +255,7 @@ class World:
         return [due for _, due in found]
 
     def held_back(self) -> list[Due]:
-        """The decisions that wait at held gates, earliest first."""
+        """The decisions blocked at held gates, earliest first."""
         found = [
             (key, Due(task.due, decision, task.asked_in))
             for machine in self._machines.values()
@@ -271,27 +274,27 @@ class World:
     # -- deciding -----------------------------------------------------------------------------
 
     def decide(self, decision: Decision) -> None:
-        """Carry out one decision, or raise `Impossible` and change nothing."""
+        """Execute one decision, or raise `Impossible` and change nothing."""
         decide(self, decision)
 
-    # -- carrying out (for `transitions` and `interventions`) ---------------------------------
+    # -- execution (for `transitions` and `interventions`) ------------------------------------
 
     def happens(self, at: int, cause: int = 0) -> None:
-        """Begin to carry out a decision: move the clock, unless the decision is overdue."""
+        """Start executing a decision: advance the clock, unless the decision is overdue."""
         if at > self.now:
             self.now = at
         self.step += 1
         self.cause = cause
 
     def living(self, member: int) -> Machine:
-        """The machine of a member that is alive and not paused, to be changed."""
+        """Return a writable machine for a member that is running and not paused."""
         self.member(member)
         if self.paused(member):
             raise Impossible(f"{member_name(member)} is paused: resume it first.")
         return self.own(member)
 
     def own(self, member: int) -> Machine:
-        """A machine to be changed: a copy, if a fork of this world holds it too."""
+        """Return a writable machine, copying it first if it is shared with a fork."""
         machine = self.machine(member)
         if member in self._shared:
             machine = self._machines[member] = machine.fork(self._tracer)
@@ -299,7 +302,7 @@ class World:
         return machine
 
     def feed(self, machine: Machine, input: Input) -> None:
-        """Feed a member one input and carry out the effects."""
+        """Feed a member one input and execute the resulting effects."""
         member = machine.member
         assert member is not None, f"{member_name(machine.id)} is dead"
         try:
@@ -325,14 +328,14 @@ class World:
             self.observer(self, machine.id, input, effects)
 
     def panic(self, member: Member, found: str) -> None:
-        """A member's own assertion failed: it dies, and that counts as a violation."""
+        """Handle a failed assertion in a member: crash the member and record a violation."""
         self._tracer(member.id, MemberPanicked(found))
         self.crash(member.id, kept=0)
         if self.judge is not None:
             self.judge.after_panic(self.step, member.id, found)
 
     def cannot_start(self, member: int, found: str) -> None:
-        """A member can't read its disk at a start: a violation, like a panic."""
+        """Record a violation, as for a panic, when a member cannot read its disk at startup."""
         self._tracer(member, MemberPanicked(found))
         if self.judge is not None:
             self.judge.after_panic(self.step, member, found)
@@ -361,7 +364,7 @@ class World:
                 case NotifyV3Watcher(request_id, response, done):
                     self.clients.notify(request_id, response, done=done)
                 case LearnToken() | ForgetTokens():
-                    pass  # simulated clients say who they are
+                    pass  # simulated clients state their identity directly
                 case SaveSnapshot(snapshot, own=True):
                     machine.ask_snapshot(snapshot, now, step)
                 case SaveSnapshot(snapshot):
@@ -370,16 +373,16 @@ class World:
                     raise AssertionError(f"the simulator does not know the effect {effect}")
 
     def lose(self, key: PacketKey) -> None:
-        """Lose a message; the sender of a snapshot gets a report."""
+        """Drop a message. If it is a snapshot, report the loss to its sender."""
         self.report_on(self.network.take(key), delivered=False)
 
     def report_on(self, packet: Packet, delivered: bool) -> None:
-        """Report on a snapshot to its sender, if that is still alive."""
+        """Report a snapshot's outcome to its sender, if the sender is still running."""
         if self.alive(packet.sender):
             self.network.report(packet, delivered, self.now, self.step)
 
     def add_machine(self, member: int, begin: Stored) -> None:
-        """Add a machine with this on its disk, or give an existing one a new disk."""
+        """Add a machine whose disk holds `begin`, or replace an existing machine's disk."""
         machine = Machine(member, self.setup, self._new_disk(member, begin))
         if member in self._machines:
             machine.continue_life_of(self._machines[member])
@@ -405,7 +408,7 @@ class World:
         self.feed(machine, WallClockRead(clock, self.setup.wall_ms + clock))
 
     def crash(self, member: int, kept: int, torn: int = 0) -> None:
-        """Kill a member; the `kept` oldest unsynced records still reach its disk."""
+        """Kill a member. Its `kept` oldest unsynced records still reach the disk."""
         machine = self.own(member)
         machine.die(kept, torn)
         machine.look_ahead()
@@ -415,10 +418,10 @@ class World:
         if self.judge is not None:
             self.judge.after_crash(self.step, member)
 
-    # -- copies and names ---------------------------------------------------------------------
+    # -- forks and digests --------------------------------------------------------------------
 
     def fork(self, *, tracer: Tracer | None = None) -> World:
-        """Copy it for next to nothing; with a tracer, the copy's members report to that one."""
+        """Return a cheap copy. If `tracer` is given, the copy's members report to it."""
         copy = World.__new__(World)
         copy.setup, copy.now, copy.step, copy.cause = self.setup, self.now, self.step, self.cause
         copy.network = self.network.fork()
@@ -427,15 +430,15 @@ class World:
         copy.observer = None
         copy._tracer = self._tracer if tracer is None else tracer
         copy._machines = self._machines.copy()
-        # From now on, both must copy a machine before they change it.
+        # Both worlds must now copy a machine before modifying it.
         self._shared = set(self._machines)
         copy._shared = set(self._machines)
         return copy
 
     def digest(self) -> str:
-        """The digest of this state: equal states have equal digests, on every machine."""
+        """Hash this state. Equal states have equal digests on any computer."""
         return digest(self.now, self.step, self._machines, self.network, self.clients)
 
     def mark(self, *, whole: bool = True) -> str:
-        """The mark of the visible state; unless `whole`, it takes no longer in a long run."""
+        """Hash the visible state. Unless `whole` is set, the cost does not grow with the run."""
         return mark(self, None if whole else RECENT)

@@ -1,13 +1,13 @@
-"""A moment of a cluster: small questions about the present state of a world.
+"""Small queries about the current state of a simulated cluster.
 
     role_name(world, 2)     "leader"
     has_conflict(world)     True when two logs differ at one index
-    is_quiet(world)         True when nothing is on its way or to be done, heartbeats apart
+    is_quiet(world)         True when nothing but heartbeats is in flight or pending
 
-Conditions, grains, pictures and explanations all ask the same few questions about a world. This
-page answers them once, so that "quiet" means one thing everywhere.
+Conditions, step sizes, figures and explanations all need the same few facts about a world. Defining
+them once here ensures that "quiet" means the same thing everywhere.
 
-Left out: how the moment came about. A world knows no past.
+Left out: how the state was reached. A world does not keep its history.
 """
 
 from __future__ import annotations
@@ -40,14 +40,14 @@ from learnetcd.simulator.words import client_line
 from learnetcd.simulator.world import World
 
 LOCAL_WORK = (Sync, KeepSnapshot, ApplyCommitted)
-"""The work of a member's own disk and store: no other member takes part."""
+"""Work on a member's own disk and store, which involves no other member."""
 
 
 # --- members --------------------------------------------------------------------------------------
 
 
 def members(world: World) -> tuple[int, ...]:
-    """All members, dead ones too, in order."""
+    """All members in order, including those that are down."""
     return world.member_ids
 
 
@@ -67,23 +67,23 @@ def core(world: World, member: int) -> Raft:
 
 
 def role_name(world: World, member: int) -> str:
-    """What a member is: follower, pre-candidate, candidate, leader or down."""
+    """The member's role: follower, pre-candidate, candidate, leader or down."""
     if member not in world.member_ids or not world.alive(member):
         return "down"
     return world.member(member).raft.role.name
 
 
 def leader_of_latest_term(world: World) -> int:
-    """The living leader of the highest term; 0 when there is none.
+    """The running leader with the highest term, or 0 if there is none.
 
-    An old leader that was cut off may still believe that it leads: the newest one counts.
+    A partitioned former leader may still believe that it is the leader, so the newest one counts.
     """
     leaders = [m.raft for m in living(world) if isinstance(m.raft.role, Leader)]
     return max(leaders, key=lambda raft: raft.term).id if leaders else 0
 
 
 def has_leader(world: World) -> bool:
-    """Whether some member leads."""
+    """Whether any running member is a leader."""
     return leader_of_latest_term(world) != 0
 
 
@@ -93,7 +93,7 @@ def has_candidate(world: World) -> bool:
 
 
 def term(world: World, member: int) -> int:
-    """A member's term; of a member that is down, the one on its disk."""
+    """The member's term, read from its disk if it is down."""
     if world.alive(member):
         return world.member(member).raft.term
     return on_disk(world, member).hard_state.term
@@ -110,7 +110,7 @@ def applied_index(world: World, member: int) -> int:
 
 
 def last_index(world: World, member: int) -> int:
-    """The last index of a member's log; of a member that is down, the one on its disk."""
+    """The last index in the member's log, read from its disk if it is down."""
     if world.alive(member):
         return world.member(member).raft.log.last_index
     stored = on_disk(world, member)
@@ -118,14 +118,14 @@ def last_index(world: World, member: int) -> int:
 
 
 def last_forgotten(world: World, member: int) -> int:
-    """The entry before the first one of a member's log, for which a snapshot stands; 0 if none."""
+    """The index of the last entry compacted from the member's log, or 0 if there is none."""
     if world.alive(member):
         return world.member(member).raft.log.snapshot_index
     return on_disk(world, member).snapshot.index
 
 
 def with_ids(world: World, text: str) -> str:
-    """Replace the short names of real members in a typed act by their ids: `crash S8e9e`."""
+    """Replace real members' short names with their ids in a command such as `crash S8e9e`."""
     for member in world.member_ids:
         name = member_name(member)
         if name != f"S{member}":
@@ -134,7 +134,7 @@ def with_ids(world: World, text: str) -> str:
 
 
 def on_disk(world: World, member: int) -> Stored:
-    """The durable content of a member's disk, as far as it can be read."""
+    """The durable contents of the member's disk, to the extent that they are readable."""
     try:
         return world.disk(member).recovered()
     except DiskRefused as refused:
@@ -150,12 +150,12 @@ def value_at(world: World, member: int, key: str) -> str | None:
 
 
 def etcd_index(world: World, member: int) -> int:
-    """How many changes a member's v2 store has seen; 0 if the member is down."""
+    """The number of changes applied to the member's v2 store, or 0 if the member is down."""
     return world.member(member).store.etcd_index if world.alive(member) else 0
 
 
 def v3_value_at(world: World, member: int, key: bytes) -> bytes | None:
-    """The same for the v3 store."""
+    """Like `value_at`, but for the v3 store."""
     if not world.alive(member):
         return None
     kv = world.member(member).v3.store.keys.get(key)
@@ -163,10 +163,10 @@ def v3_value_at(world: World, member: int, key: bytes) -> bytes | None:
 
 
 def conflicts(one: Raft, other: Raft) -> bool:
-    """Whether two logs differ at some index that both have.
+    """Whether two logs differ at any index that both contain.
 
-    One look is enough: by the Log Matching property (Raft §5.3), logs with the same term at an
-    index are the same up to there. So they differ if they differ where the shorter one ends.
+    One comparison is enough. By the Log Matching property (Raft §5.3), logs with the same term at
+    an index are identical up to that index, so we only check where the shorter log ends.
     """
     index = min(one.log.last_index, other.log.last_index)
     terms = one.log.term_at(index), other.log.term_at(index)
@@ -174,7 +174,7 @@ def conflicts(one: Raft, other: Raft) -> bool:
 
 
 def has_conflict(world: World) -> bool:
-    """Whether the logs of two living members differ at one index."""
+    """Whether the logs of any two running members conflict."""
     cores = [member.raft for member in living(world)]
     return any(conflicts(a, b) for place, a in enumerate(cores) for b in cores[:place])
 
@@ -183,7 +183,7 @@ def has_conflict(world: World) -> bool:
 
 
 def reached(world: World, member: int) -> tuple[int, ...]:
-    """The voters that run and have a link to a member in both directions; it reaches itself."""
+    """The running, unpaused voters with a two-way link to the member, including itself."""
     if world.paused(member):
         return ()
     return tuple(
@@ -195,7 +195,7 @@ def reached(world: World, member: int) -> tuple[int, ...]:
 
 
 def reaches_a_quorum(world: World, member: int) -> bool:
-    """Whether a member can work with a majority of the voters."""
+    """Whether the member can communicate with a majority of the voters."""
     return len(reached(world, member)) >= majority(len(core(world, member).configuration.voters))
 
 
@@ -206,9 +206,9 @@ def can_commit(world: World) -> bool:
 
 
 def can_elect(world: World) -> bool:
-    """Whether some member can win an election: a majority is there, and its log is not behind.
+    """Whether any member could win an election among the voters it can reach.
 
-    Raft §5.4.1: a voter refuses a candidate whose log is behind its own.
+    Raft §5.4.1: a voter rejects a candidate whose log is less up to date than its own.
     """
     return any(_can_win(world, member.raft) for member in living(world))
 
@@ -221,7 +221,7 @@ def _can_win(world: World, raft: Raft) -> bool:
     return raft.id in voters and votes >= majority(len(voters))
 
 
-# --- what is under way ----------------------------------------------------------------------------
+# --- pending work ---------------------------------------------------------------------------------
 
 
 def is_heartbeat(packet: Packet) -> bool:
@@ -230,13 +230,13 @@ def is_heartbeat(packet: Packet) -> bool:
 
 
 def will_arrive(world: World, packet: Packet) -> bool:
-    """Whether a message reaches a living member if nothing else is done."""
+    """Whether a message will reach a running member if nobody intervenes."""
     is_stopped = packet.held or world.network.blocked(packet)
     return not is_stopped and not packet.lost and world.alive(packet.receiver)
 
 
 def local_work(world: World, members: Iterable[int]) -> Decision | None:
-    """The next work of the disks and stores of these members; None when there is none."""
+    """The next disk or store task among these members, or None if there is none."""
     tasks = [
         (key, decision)
         for member in members
@@ -247,36 +247,36 @@ def local_work(world: World, members: Iterable[int]) -> Decision | None:
 
 
 def is_quiet(world: World) -> bool:
-    """Whether nothing is on its way or to be done, heartbeats apart."""
+    """Whether no local work is pending and only heartbeats can still arrive."""
     on_its_way = any(will_arrive(world, p) and not is_heartbeat(p) for p in world.packets())
     return not on_its_way and local_work(world, world.member_ids) is None
 
 
 def is_answered(world: World, request_id: int) -> bool:
-    """Whether a client request got its answer."""
+    """Whether a client request has received a response."""
     record = world.clients.get(request_id)
     return record is not None and record.answer is not None
 
 
 def state_of_request(world: World, request_id: int) -> str:
-    """What became of a client request, as scenes say it: `c1 done x=1`; "" if there is none."""
+    """A request's status in scene syntax (`c1 done x=1`), or "" if it does not exist."""
     record = world.clients.get(request_id)
     return "" if record is None else client_line(record)
 
 
 def times_told(world: World, request_id: int) -> int:
-    """How many events a watching client got."""
+    """The number of events a watcher has received."""
     record = world.clients.get(request_id)
     return 0 if record is None else len(record.notices)
 
 
 def has_violation(world: World) -> bool:
-    """Whether an invariant was broken in this run."""
+    """Whether any invariant has been violated in this run."""
     return bool(violated(world))
 
 
 def violated(world: World) -> tuple[str, ...]:
-    """The invariants that were broken in this run, by name, in order."""
+    """The names of the invariants violated in this run, in order."""
     return () if world.judge is None else tuple(one.name for one in world.judge.violations)
 
 
@@ -292,9 +292,9 @@ def member_of(decision: Decision) -> int:
 
 
 def happens_by_itself(world: World, decision: Decision) -> bool:
-    """Whether a decision follows from the run, and is no act of a person.
+    """Whether a decision follows from the run itself rather than from a user action.
 
-    A lost or duplicated message can be either: it follows from the run if it would happen anyway.
+    A drop or duplication can be either. It follows from the run if it would have happened anyway.
     """
     if isinstance(decision, Drop | Duplicate):
         return any(due.decision == decision for due in world.choices())

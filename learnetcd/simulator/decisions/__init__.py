@@ -1,26 +1,26 @@
-"""Decisions: everything that can happen in a simulated cluster, one small value each.
+"""Decisions: small values that represent everything that can happen in a simulated cluster.
 
-The caller that runs a cluster decides, again and again, what happens next: this message arrives,
-that timer fires, the disk of S2 finishes, S3 loses its power. A list of decisions is a whole
-history: from the same start it gives the same run, byte for byte. So decisions are what a reader
-steps through, records, shrinks and shares. As text, one line each:
+The code that drives a cluster repeatedly decides what happens next: a message arrives, a timer
+fires, S2's disk finishes a sync, S3 loses power. A list of decisions is a complete history, because
+from the same initial state it reproduces the same run, byte for byte. Decisions are therefore what
+users step through, record, shrink and share. Each is written as one line:
 
-    campaign S1                  S1 stands for election without waiting for its timer
-    deliver S1>S2 1              message 1 of that link arrives
-    sync S2                      S2's disk has what was written: its vote may leave
+    campaign S1                  S1 starts an election without waiting for its timer
+    deliver S1>S2 1              message 1 on that link arrives
+    sync S2                      S2's writes become durable, so it can send its vote
     put S1 c4 /x 1               client request 4 asks S1 to set /x to 1
     put S1 c4 /x 2 prev_value:1  ... to set it to 2 if it is 1
-    cut S1>S3 S3>S1              S1 and S3 no longer hear each other
-    crash S2 keep 0              S2 dies, and nothing survives that was not synced
+    cut S1>S3 S3>S1              S1 and S3 are partitioned from each other
+    crash S2 keep 0              S2 crashes and loses all unsynced writes
 
-Time is not in the list. A decision happens when it is due: delivering moves the clock to the moment
-of arrival. That is why a shrinker may take lines out, and why there are no ticks in a recording.
-(The recording of a real server has its real times: lines such as `until 1203`.)
+Time is implicit. A decision happens when it is due, so delivering a message advances the clock to
+its arrival time. This is why a shrinker can remove lines and why recordings contain no ticks. (A
+recording of a real server does include actual times, in lines such as `until 1203`.)
 
-Left out: a decision does not know whether it is possible. If it is not, the `World` raises
-`Impossible` and changes nothing.
+Left out: checking whether a decision is possible. If it is not, the `World` raises `Impossible` and
+changes nothing.
 
-Pages, in reading order: `decision`, `due`, `asked`, `machines`, `network`, `parsing`.
+Modules, in reading order: `decision`, `due`, `asked`, `machines`, `network`, `parsing`.
 """
 
 from learnetcd.simulator.decisions.asked import (

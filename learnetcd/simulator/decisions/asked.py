@@ -1,4 +1,4 @@
-"""What clients ask of a member, and what a person does."""
+"""Decisions that come from outside the cluster: client requests and user commands."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from learnetcd.simulator.request_words import words_of
 
 @fast_dataclass(frozen=True, slots=True)
 class Submit(Decision):
-    """A client asks a member for something, and waits."""
+    """A client sends a request to a member and waits for the response."""
 
     form = "put S1 c4 /x 1"  # one form for each kind of request: see `request_words`
     member: int
@@ -19,14 +19,14 @@ class Submit(Decision):
     request: Request
 
     def text(self) -> str:
-        """Write it with the words of its request."""
+        """Format the decision using its request's syntax."""
         verb, *words = words_of(self.request)
         return " ".join([verb, f"S{self.member}", f"c{self.request_id}", *words])
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Cancel(Decision):
-    """A client goes away before it was answered, or stops watching."""
+    """A client disconnects before receiving a response, or cancels its watch."""
 
     form = "cancel S{member} c{request_id}"
     member: int
@@ -35,7 +35,7 @@ class Cancel(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Campaign(Decision):
-    """A member stands for election now."""
+    """A member starts an election immediately."""
 
     form = "campaign S{member}"
     member: int
@@ -52,7 +52,7 @@ class SetTimer(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Transfer(Decision):
-    """A member is asked to hand leadership to another (a follower passes the wish on)."""
+    """A member is asked to transfer leadership. A follower forwards the request."""
 
     form = "transfer S{member} S{target}"
     member: int
@@ -61,7 +61,7 @@ class Transfer(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class ForgetLeader(Decision):
-    """A member forgets who leads, so that it may vote."""
+    """A member forgets the current leader, which allows it to vote."""
 
     form = "forget-leader S{member}"
     member: int
@@ -69,7 +69,7 @@ class ForgetLeader(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class TellUnreachable(Decision):
-    """A member's transport tells it that it could not reach `peer`."""
+    """A member's transport reports that `peer` is unreachable."""
 
     form = "unreachable S{member} S{peer}"
     member: int
@@ -78,12 +78,12 @@ class TellUnreachable(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Receive(Decision):
-    """A member gets a message from one outside this run, in etcd's bytes (`live_recorder`)."""
+    """A member receives a message in etcd's wire format from outside the run (`live_recorder`)."""
 
     form = "receive S{member} {data}"
     member: int
     data: str
-    """In hexadecimal; behind a snapshot, `+` and the database with the v3 store."""
+    """Hex-encoded. A snapshot is followed by `+` and the v3 database."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -98,7 +98,7 @@ class TellDelivered(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class SetRule(Decision):
-    """A safety rule is switched off or on, by the name of its broken rule: at one member or all."""
+    """A safety rule, named as in `BROKEN_RULES`, is turned on or off for one member or all."""
 
     form = "rule {rule} {on}[ S{member}]"
     rule: str
@@ -108,7 +108,7 @@ class SetRule(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class SetProfile(Decision):
-    """Another profile, from the next start of one member, or of each: a rolling upgrade."""
+    """One member, or all, will use another profile after restarting, as in a rolling upgrade."""
 
     form = "profile {profile}[ S{member}]"
     profile: str

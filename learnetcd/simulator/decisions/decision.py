@@ -1,7 +1,7 @@
-"""A decision: one thing that happens, and its line of text.
+"""The base class for decisions, and their one-line text format.
 
-A `form` serves to write a line and to read it (`parsing`): `{name}` is a field, and a part in `[ ]`
-is left out while its field has the default.
+A `form` is the template for both writing and parsing a line (see `parsing`). `{name}` is a field,
+and a part in `[ ]` is omitted when its field has the default value.
 
     form = "crash S{member} keep {kept}[ torn {torn}]"        crash S2 keep 0
 """
@@ -18,27 +18,27 @@ from learnetcd.simulator.request_words import word_of
 
 
 class Impossible(UserError):
-    """The decision can't be carried out in this state; nothing was changed. It says why."""
+    """The decision is not possible in this state, and nothing changed. The message says why."""
 
 
 Link = tuple[int, int]
-"""The way from one member to another: (sender, receiver)."""
+"""A one-way connection between two members: (sender, receiver)."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Decision:
-    """One thing that happens."""
+    """One event in a simulated run."""
 
     form: ClassVar[str]
-    """How it is written: see the top of this page."""
+    """The text template, as described in the module docstring."""
 
     def text(self) -> str:
-        """Write it as one line; `parse` reads it back."""
+        """Format the decision as one line. This is the inverse of `parse`."""
         return _write(self)
 
 
 def _write(decision: Decision) -> str:
-    """Fill in the form; parts in brackets only where a field differs from its default."""
+    """Fill in the template, omitting bracketed parts whose field has its default value."""
     values = {field.name: word_of(getattr(decision, field.name)) for field in fields(decision)}
     defaults = {f.name: word_of(f.default) for f in fields(decision) if f.default is not MISSING}
 

@@ -1,4 +1,4 @@
-"""What happens by itself, when its time has come."""
+"""Decisions that become due as time passes, without outside intervention."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from learnetcd.simulator.decisions.decision import Decision
 
 @fast_dataclass(frozen=True, slots=True)
 class Deliver(Decision):
-    """A message arrives; at a cut link or at a dead member it is lost instead."""
+    """A message arrives, or is dropped if its link is cut or its receiver is down."""
 
     form = "deliver S{sender}>S{receiver} {number}[.{copy}]"
     sender: int
@@ -32,7 +32,7 @@ class Drop(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class FireTimer(Decision):
-    """A member's earliest deadline has come: election, heartbeat, or a request that waited long."""
+    """A member's earliest deadline expires: an election, heartbeat or request timeout."""
 
     form = "timer S{member}"
     member: int
@@ -40,12 +40,12 @@ class FireTimer(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Sync(Decision):
-    """The disk finishes the sync that is running: what was written before it began is durable."""
+    """The current sync completes, making everything written before it began durable."""
 
     form = "sync S{member}[ {batch}]"
     member: int
     batch: int = 0
-    """In a live run: up to which batch. 0: what the sync that is running covers."""
+    """In a live run, the last batch synced. 0 means whatever the current sync covers."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -58,17 +58,17 @@ class KeepSnapshot(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class ApplyCommitted(Decision):
-    """Committed entries reach the member's store, and clients are answered."""
+    """Committed entries are applied to the member's store, and clients get their responses."""
 
     form = "apply S{member}[ {through}]"
     member: int
     through: int = 0
-    """In a live run: up to which entry. 0: all that wait."""
+    """In a live run, the last entry to apply. 0 means all pending entries."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Report(Decision):
-    """A member's transport tells it what became of the oldest snapshot sent to `peer`."""
+    """A member's transport reports the outcome of the oldest snapshot sent to `peer`."""
 
     form = "report S{member} S{peer}"
     member: int
@@ -77,7 +77,7 @@ class Report(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class PassTime(Decision):
-    """Nothing happens until that moment of the cluster's clock."""
+    """The cluster's clock advances to `ms`, and nothing else happens."""
 
     form = "until {ms}"
     ms: int

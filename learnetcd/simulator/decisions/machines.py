@@ -1,4 +1,4 @@
-"""What breaks in a machine: power, disk, process, clock."""
+"""Machine faults, affecting power, disks, processes and clocks."""
 
 from __future__ import annotations
 
@@ -8,19 +8,19 @@ from learnetcd.simulator.decisions.decision import Decision
 
 @fast_dataclass(frozen=True, slots=True)
 class Crash(Decision):
-    """A member loses its power: memory is gone, and what was written but not synced."""
+    """A member loses power, and with it its memory and any unsynced writes."""
 
     form = "crash S{member} keep {kept}[ torn {torn}]"
     member: int
     kept: int = 0
-    """So many of the unsynced records reached the disk all the same: the oldest ones."""
+    """The number of unsynced records, oldest first, that reached the disk anyway."""
     torn: int = 0
-    """On files: those behind them were being written just then. The number chooses the outcome."""
+    """On file-backed disks, a nonzero value tears the remaining writes and selects how."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Restart(Decision):
-    """A dead member starts again from its disk."""
+    """A crashed member restarts from its disk."""
 
     form = "restart S{member}"
     member: int
@@ -28,7 +28,7 @@ class Restart(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class StartMember(Decision):
-    """A machine with an empty disk starts as that member: a newcomer, or one that lost its disk."""
+    """A member starts with an empty disk, either because it is new or because it lost its disk."""
 
     form = "start-member S{member}"
     member: int
@@ -36,7 +36,7 @@ class StartMember(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class FailDisk(Decision):
-    """A member's disk has a fault from now on, or none (`disk_faults`)."""
+    """A fault is injected into a member's disk, or cleared (see `disk_faults`)."""
 
     form = "disk S{member} {fault}"
     member: int
@@ -45,7 +45,7 @@ class FailDisk(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class SlowDisk(Decision):
-    """A member's syncs take from `low` to `high` milliseconds from now on."""
+    """A member's sync latency changes to between `low` and `high` milliseconds."""
 
     form = "slow-disk S{member} {low} {high}"
     member: int
@@ -65,7 +65,7 @@ class SlowApply(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Pause(Decision):
-    """A member's process stops for a while; its clock goes on, and what is due waits."""
+    """A member's process is suspended. Its clock keeps running, and due events wait."""
 
     form = "pause S{member}"
     member: int
@@ -73,7 +73,7 @@ class Pause(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Resume(Decision):
-    """A paused member goes on."""
+    """A paused member resumes."""
 
     form = "resume S{member}"
     member: int
@@ -81,7 +81,7 @@ class Resume(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class HoldGate(Decision):
-    """One kind of input to a member (see `machine.GATES`) waits from now on."""
+    """One kind of input to a member is blocked until the gate opens (see `machine.GATES`)."""
 
     form = "hold-gate S{member} {gate}"
     member: int
@@ -90,7 +90,7 @@ class HoldGate(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class OpenGate(Decision):
-    """The inputs that waited there may come in."""
+    """A gate opens, admitting the inputs that were blocked at it."""
 
     form = "open-gate S{member} {gate}"
     member: int
@@ -99,7 +99,7 @@ class OpenGate(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class SetWallClock(Decision):
-    """A member is told what a wall clock shows: times to live count from it."""
+    """A member reads the wall clock, from which TTLs are measured."""
 
     form = "wall-clock S{member} {wall_ms}"
     member: int
@@ -109,7 +109,7 @@ class SetWallClock(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class MeasureDatabase(Decision):
-    """A member is told how large the database of its v3 store is."""
+    """A member learns the size of its v3 database."""
 
     form = "database S{member} {size}"
     member: int
@@ -119,12 +119,12 @@ class MeasureDatabase(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Skew(Decision):
-    """A member's clock runs fast or slow from now on."""
+    """A member's clock starts running fast or slow."""
 
     form = "skew S{member} {rate}"
     member: int
     rate: int
-    """Per mille of true time: 1000 is exact, 1200 a fifth too fast."""
+    """In thousandths of real time: 1000 is accurate, and 1200 is 20% fast."""
 
 
 MACHINES: tuple[type[Decision], ...] = (

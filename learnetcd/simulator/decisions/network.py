@@ -1,4 +1,4 @@
-"""What breaks in the network: messages and links."""
+"""Network faults, affecting individual messages or whole links."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from learnetcd.simulator.decisions.decision import Decision, Link
 
 @fast_dataclass(frozen=True, slots=True)
 class Hold(Decision):
-    """A message is stopped where it is; those behind it overtake it."""
+    """A message is held in flight, and later messages overtake it."""
 
     form = "hold S{sender}>S{receiver} {number}[.{copy}]"
     sender: int
@@ -23,17 +23,17 @@ class LoseNext(Decision):
 
     form = "lose-next S{sender}>S{receiver} {count} {kind}"
     sender: int
-    """0: from any member."""
+    """The sending member, or 0 for any."""
     receiver: int
-    """0: to any member."""
+    """The receiving member, or 0 for any."""
     count: int
     kind: str
-    """As in `words.KINDS`, with hyphens: `vote-request`; `message` stands for all."""
+    """A hyphenated name from `words.KINDS`, such as `vote-request`, or `message` for any kind."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Release(Decision):
-    """A held message goes on its way."""
+    """A held message is released."""
 
     form = "release S{sender}>S{receiver} {number}[.{copy}]"
     sender: int
@@ -44,7 +44,7 @@ class Release(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Duplicate(Decision):
-    """A message in flight gets a copy, which travels on its own."""
+    """A message in flight is duplicated, and the copy travels independently."""
 
     form = "duplicate S{sender}>S{receiver} {number}[.{copy}]"
     sender: int
@@ -55,26 +55,26 @@ class Duplicate(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class Cut(Decision):
-    """These links are cut from now on, each one way, and no others."""
+    """Exactly these one-way links are cut, replacing any previous partition."""
 
     form = "cut S1>S2 S2>S1"  # any number of links: `parsing` reads them
     links: tuple[Link, ...]
 
     def text(self) -> str:
-        """Write the links one after the other."""
+        """Format the decision as a list of links."""
         return " ".join(["cut", *(f"S{sender}>S{receiver}" for sender, receiver in self.links)])
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Heal(Decision):
-    """All links are whole again."""
+    """All cut links are restored."""
 
     form = "heal"
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Delay(Decision):
-    """A link takes from `low` to `high` milliseconds from now on."""
+    """A link's latency changes to between `low` and `high` milliseconds."""
 
     form = "delay S{sender}>S{receiver} {low} {high}"
     sender: int
@@ -85,7 +85,7 @@ class Delay(Decision):
 
 @fast_dataclass(frozen=True, slots=True)
 class SetWeather(Decision):
-    """How many in a thousand messages are lost, duplicated, or overtake others from now on."""
+    """The rates of loss, duplication and reordering change. Each is per thousand messages."""
 
     form = "weather {loss} {duplicates} {overtaking}"
     loss: int

@@ -1,4 +1,4 @@
-"""Parsing: a decision from its line of text. The form of its kind says how the line is written."""
+"""Parse a decision from a line of text, using the `form` template of its class."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ KINDS = (*DUE, *ASKED, *MACHINES, *NETWORK)
 
 
 def parse(line: str) -> Decision:
-    """Read a line that `text` wrote; any other line is a `UserError`."""
+    """Parse a line produced by `Decision.text`. Any other line raises `UserError`."""
     verb, _, rest = line.partition(" ")
     if verb in VERBS:
         return _parse_submit(line)
@@ -43,7 +43,7 @@ def _kinds_by_verb() -> dict[str, type[Decision]]:
     return {kind.form.split(" ")[0]: kind for kind in KINDS}
 
 
-_NUMBER = "0|[1-9][0-9]*"  # no leading zeros: one decision has one text
+_NUMBER = "0|[1-9][0-9]*"  # no leading zeros, so each decision has exactly one spelling
 _WORDS = {"int": _NUMBER, "bool": "on|off", "str": "[^ ]+"}
 _READ: dict[str, Callable[[str], object]] = {
     "int": int,
@@ -54,13 +54,13 @@ _READ: dict[str, Callable[[str], object]] = {
 
 @cache
 def _readers(verb: str) -> list[Callable[[str], object]]:
-    """For each field of the decision with that verb: what makes its value of a word."""
+    """The functions that convert words to field values for the decision with this verb."""
     return [_READ[str(field.type)] for field in fields(_kinds_by_verb()[verb])]
 
 
 @cache
 def _pattern(verb: str) -> re.Pattern[str]:
-    """Turn the form with that verb into the pattern that reads it."""
+    """Compile this verb's template into a regular expression."""
     kind = _kinds_by_verb()[verb]
     types = {field.name: str(field.type) for field in fields(kind)}
     pattern = re.escape(kind.form).replace(r"\[", "(?:").replace(r"\]", ")?")

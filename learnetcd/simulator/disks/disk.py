@@ -1,23 +1,24 @@
-"""The simulated disk of one member: what was written, and how much of it survives a power cut.
+"""One member's simulated disk: what has been written, and how much of it survives a power failure.
 
     number       1          2          3          4           5          6
     record    entry 1@1  entry 2@1  term 1..   entry 2@2  entry 3@2  term 2..
                                            ^ synced = 3                     ^ written = 6
 
-A write-ahead log is a sequence of records that only grows. A written record is not yet durable:
-until a sync is done, the operating system may hold it in memory, and a power cut loses it. A crash
-here keeps the synced records. It may also keep some of the others, always the oldest: a record that
-reached the disk only in part has a wrong checksum and is thrown away.
+A write-ahead log is an append-only sequence of records. A written record is not durable until a
+sync completes, because the operating system may still hold it in memory, where a power failure
+destroys it. A simulated crash keeps all synced records and may also keep a prefix of the unsynced
+ones. A partially written record fails its checksum and is discarded.
 
-The reader of the real disk (`learnetcd.etcd.disk.replay`) says what the records mean: an entry
-replaces the one of its index and removes all entries after it. In the drawing, all six records
-together mean the log `1@1 2@2 3@2`, and a crash now leaves `1@1 2@1`. A snapshot counts as soon as
-the commit index has reached it. Records that no member can have written are refused.
+Records are interpreted by the same code that reads a real disk (`learnetcd.etcd.disk.replay`): an
+entry replaces any existing entry at its index and removes all later ones. In the diagram, the six
+records together yield the log `1@1 2@2 3@2`, while a crash now would leave `1@1 2@1`. A snapshot
+takes effect once the commit index has reached it. Records that no correct member could have written
+are rejected.
 
-A disk comes in two forms. On this page its records are values, and the synced ones are read as soon
-as they are safe instead of after the crash; so a fork costs next to nothing. The other form
-(`file_disk`) keeps bytes in files, where a crash can tear them. (The log of a learner's own code
-has a disk of its own: `learnetcd.session.student_code.disk`.)
+There are two implementations. The one in this module stores records as values and replays them as
+they are synced rather than after a crash, which makes forking cheap. The other, `file_disk`, stores
+bytes in files, where a crash can cause a torn write. (A student's own WAL uses a third:
+`learnetcd.session.student_code.disk`.)
 
 Source: etcd 3.3 wal/wal.go, ReadAll.
 """
@@ -33,17 +34,17 @@ from learnetcd.core.raft.rules import Rules
 from learnetcd.etcd.disk.replay import NoHistory, Replay
 
 Record = Entry | HardState | Snapshot
-"""One record of the write-ahead log; a snapshot stands for its file and the marker naming it."""
+"""One WAL record. A `Snapshot` represents both the snapshot file and its marker in the WAL."""
 
 SHOWN = 256
-"""So many safe records are kept for display."""
+"""The number of synced records kept for display."""
 
 
 class DiskRefused(Exception):
-    """No member can have written the records of this disk; the message says why."""
+    """The disk holds records that no correct member could have written. The message says why."""
 
     def __init__(self, reason: str, stored: Stored) -> None:
-        """Keep the part before the damage, for display."""
+        """Keep the data that precedes the corruption, for display."""
         super().__init__(reason)
         self.stored = stored
 
@@ -53,39 +54,39 @@ class DiskFailed(Exception):
 
 
 class Disk(Protocol):
-    """What a simulated member needs of a disk."""
+    """The disk interface that a simulated member requires."""
 
     @property
     def written(self) -> int:
-        """How many records were written in the life of the disk."""
+        """The total number of records written to this disk."""
         ...
 
     @property
     def synced(self) -> int:
-        """How many of them, the oldest, survive a power cut."""
+        """The number of records, oldest first, that would survive a power failure."""
         ...
 
     def write(self, records: Iterable[Record]) -> None:
-        """Add records at the end; they are not safe yet. `DiskFailed` if that can't be."""
+        """Append records without syncing them. Raises `DiskFailed` if the write fails."""
         ...
 
     def sync(self, written: int) -> None:
-        """Make the first `written` records safe."""
+        """Make the first `written` records durable."""
         ...
 
     def crash(self, kept: int, torn: int = 0) -> None:
-        """Lose what was not synced, but for its `kept` oldest records.
+        """Discard all unsynced records except the oldest `kept`.
 
-        With `torn`, what comes behind those was being written just then: see `file_disk`.
+        If `torn` is set, the remaining records were being written at the time (see `file_disk`).
         """
         ...
 
     def recovered(self) -> Stored:
-        """Read all that is safe, as a member does when it starts; or raise `DiskRefused`."""
+        """Read the durable state, as a member does at startup, or raise `DiskRefused`."""
         ...
 
     def after_crash(self, kept: int = 0) -> Stored:
-        """What `recovered` would say after a crash now; nothing is lost by asking."""
+        """Predict what `recovered` would return after a crash, without changing the disk."""
         ...
 
     def last_records(self, count: int) -> list[tuple[int, Record]]:
@@ -93,7 +94,7 @@ class Disk(Protocol):
         ...
 
     def set_rules(self, rules: Rules) -> None:
-        """Read by these rules from now on: for lessons."""
+        """Use these rules for recovery, so that a lesson can disable one."""
         ...
 
     def live_by(self, rules: Rules) -> None:
@@ -101,17 +102,17 @@ class Disk(Protocol):
         ...
 
     def fork(self) -> Disk:
-        """Copy it for next to nothing."""
+        """Return a cheap copy."""
         ...
 
 
 class Reading:
-    """The records read so far, from the first one on, and what they mean."""
+    """An incremental WAL replay: the state implied by the records read so far."""
 
     __slots__ = ("_ahead", "_replay", "_trouble")
 
     def __init__(self, begin: Stored) -> None:
-        """Begin with what was there before the first record."""
+        """Start from the state that precedes the first record."""
         self._replay = Replay(begin.snapshot)
         self._ahead: tuple[Snapshot, ...] = ()  # snapshots that the commit index has not reached
         self._trouble = ""
@@ -121,7 +122,7 @@ class Reading:
         self.read(begin.hard_state)
 
     def read(self, record: Record) -> None:
-        """Take in the next record; after one that can't be, nothing more."""
+        """Replay the next record. Everything after an invalid record is ignored."""
         if self._trouble:
             return
         try:
@@ -138,11 +139,11 @@ class Reading:
             self._trouble = str(trouble)
 
     def refuse(self, reason: str) -> None:
-        """There is something that can't be read: it says what."""
+        """Mark the log as unreadable, keeping the first reason given."""
         self._trouble = self._trouble or reason
 
     def _begin_after_the_newest(self) -> None:
-        """Let the newest snapshot that counts stand for what it covers."""
+        """Replace the entries covered by the newest committed snapshot with that snapshot."""
         commit_index = self._replay.hard_state.commit_index
         reached = [snapshot for snapshot in self._ahead if snapshot.index <= commit_index]
         self._ahead = tuple(one for one in self._ahead if one.index > commit_index)
@@ -151,7 +152,7 @@ class Reading:
             self._replay = self._replay.onto(newest)
 
     def stored(self) -> Stored:
-        """What the member begins with; or `DiskRefused`."""
+        """Return the state that the member starts with, or raise `DiskRefused`."""
         try:
             stored = self._replay.stored()
         except NoHistory as trouble:
@@ -161,7 +162,7 @@ class Reading:
         return stored
 
     def fork(self) -> Reading:
-        """Copy it for next to nothing."""
+        """Return a cheap copy."""
         copy = Reading.__new__(Reading)
         copy._replay = self._replay.fork()
         copy._ahead = self._ahead
@@ -170,7 +171,7 @@ class Reading:
 
 
 class Row:
-    """The records of a disk by their numbers: what both forms have.
+    """A numbered sequence of records, the base class of both disk implementations.
 
     Invariant: synced <= written.
     """
@@ -178,17 +179,17 @@ class Row:
     __slots__ = ("_records", "synced")
 
     def __init__(self) -> None:
-        """Begin without records."""
+        """Create a disk with no records."""
         self.synced = 0
         self._records: Chunks[Record] = Chunks(start=1)
 
     @property
     def written(self) -> int:
-        """How many records were written in the life of the disk."""
+        """The total number of records written to this disk."""
         return self._records.end - 1
 
     def write(self, records: Iterable[Record]) -> None:
-        """Add records at the end; they are not safe yet."""
+        """Append records without syncing them."""
         self._records.extend(records)
 
     def last_records(self, count: int) -> list[tuple[int, Record]]:
@@ -197,14 +198,14 @@ class Row:
         return list(enumerate(self._records.slice(low, self._records.end), low))
 
     def set_rules(self, rules: Rules) -> None:
-        """Recover by these rules from now on. A disk that no rule applies to ignores them."""
+        """Use these rules for recovery. This default implementation ignores them."""
 
     def live_by(self, rules: Rules) -> None:
         """The old name of `set_rules`."""
         self.set_rules(rules)
 
     def _become_safe(self, written: int) -> list[Record]:
-        """The first `written` records are safe from now on; give those that were not before."""
+        """Mark the first `written` records as durable, and return the newly durable ones."""
         assert written <= self.written, (
             f"record {written} can't be safe: {self.written} are written"
         )
@@ -223,28 +224,28 @@ class ValueDisk(Row):
     __slots__ = ("_safe",)
 
     def __init__(self, begin: Stored) -> None:
-        """Begin with a log without records, that stands for what is given."""
+        """Create a disk with the initial state `begin` and no records."""
         super().__init__()
         self._safe = Reading(begin)
 
     def sync(self, written: int) -> None:
-        """Make the first `written` records safe."""
+        """Make the first `written` records durable."""
         for record in self._become_safe(written):
             self._safe.read(record)
 
     def crash(self, kept: int, torn: int = 0) -> None:
-        """Lose what was not synced, but for its `kept` oldest records."""
+        """Discard all unsynced records except the oldest `kept`."""
         assert not torn, "a value can't be torn"
         left = min(self.synced + kept, self.written)
         self._records.truncate(left + 1)
-        self.sync(left)  # what is found after a crash has reached the disk: it stays
+        self.sync(left)  # records that survive a crash are on the disk, and so are durable
 
     def recovered(self) -> Stored:
-        """Read all that is safe, as a member does when it starts; or raise `DiskRefused`."""
+        """Read the durable state, as a member does at startup, or raise `DiskRefused`."""
         return self._safe.stored()
 
     def after_crash(self, kept: int = 0) -> Stored:
-        """What `recovered` would say after a crash now; nothing is lost by asking."""
+        """Predict what `recovered` would return after a crash, without changing the disk."""
         found = self._safe.fork()
         left = min(self.synced + kept, self.written)
         for record in self._records.slice(self.synced + 1, left + 1):
@@ -252,7 +253,7 @@ class ValueDisk(Row):
         return found.stored()
 
     def fork(self) -> ValueDisk:
-        """Copy it for next to nothing."""
+        """Return a cheap copy."""
         copy = ValueDisk.__new__(ValueDisk)
         copy._safe = self._safe.fork()
         copy._records = self._records.fork()

@@ -1,16 +1,16 @@
-"""Disk faults: what can go wrong with a member's disk, and what that breaks or keeps.
+"""Disk faults, and how each one affects Raft's safety guarantees.
 
-    disk S2 full       S2 stops at its next write                 keeps all promises
-    disk S2 torn       the power fails in the middle of a write   keeps all promises
-    disk S2 flipped    S2 can't start from its disk any more      keeps them at the others
-    disk S2 lying      syncs report success and keep nothing      breaks them: votes, entries
-    disk S2 sound      it works again
+    disk S2 full       S2 stops at its next write                 safe
+    disk S2 torn       the power fails in the middle of a write   safe
+    disk S2 flipped    S2 can no longer start from its disk       safe on the other members
+    disk S2 lying      syncs succeed but persist nothing          unsafe: loses votes and entries
+    disk S2 sound      the disk works again
 
-A member sends a promise (a vote, an acknowledgement) only after its disk has reported the sync. So
-a disk that fails openly costs a member, and no more. A disk that lies about a sync breaks the rule
-on which all of Raft's safety rests.
+A member sends a vote or an acknowledgement only after its disk has confirmed the sync. A disk that
+fails visibly therefore costs the cluster one member and nothing more. A disk that falsely confirms
+a sync, however, breaks the assumption on which all of Raft's safety depends.
 
-A fault waits for its moment: the next write, the next crash, or the next start.
+A fault stays latent until the next write, crash or restart.
 """
 
 from __future__ import annotations
@@ -36,33 +36,33 @@ DISK_FAULTS = {
     "refuses to start from this disk. The others keep all that is committed.",
     SOUND: "{me}'s disk is sound again.",
 }
-"""By name: what happens, and what that breaks or keeps."""
+"""For each fault, a description of what happens and which guarantees survive."""
 
 NO_START = {
     FULL: "its disk is full: make room first (disk {me} sound)",
     FLIPPED: "the checksum of a record in its log is wrong. It can only start with an empty disk "
     "(start {me}), and must not vote before it has the log again",
 }
-"""By fault: why a member can't start from such a disk."""
+"""The faults that prevent a member from starting, with the reason for each."""
 
 
 def fault_sentence(member: int, fault: str) -> str:
-    """What a fault of this member's disk means."""
+    """Describe a fault in this member's disk."""
     return DISK_FAULTS[fault].format(me=member_name(member))
 
 
 class WriteFailed(Exception):
-    """The disk could not take a write: the member stops at once, and that is no violation."""
+    """A write failed, so the member stops immediately. This is not an invariant violation."""
 
     def __init__(self, reason: str, kept: int = 0) -> None:
-        """`kept`: how many of the unsynced records reached the disk all the same."""
+        """`kept` is the number of unsynced records that reached the disk anyway."""
         super().__init__(reason)
         self.kept = kept
 
 
 @fast_dataclass(slots=True)
 class MemberStopped(TraceEvent):
-    """A member stopped because of its machine, not by a mistake of its own."""
+    """A member stopped because of a machine fault rather than a bug."""
 
     source: ClassVar[str] = "learnetcd.simulator.world:World.feed"
     citation: ClassVar[str] = "etcd stops when its log can't be written"
@@ -70,5 +70,5 @@ class MemberStopped(TraceEvent):
     reason: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        """As in: S2 stops: its disk is full."""
+        """Describe the event, as in `S2 stops: its disk is full`."""
         return f"{me} stops: {self.reason}."

@@ -1,25 +1,26 @@
-"""The file disk: a simulated disk that keeps etcd's own bytes, in files in memory.
+"""A simulated disk that stores etcd's on-disk format in an in-memory file system.
 
-    write     entry 4@2   entry 5@2   term 2..        values, in the memory of the machine
+    write     entry 4@2   entry 5@2   term 2..        values, in the machine's memory
     sync      S1.etcd/member/wal/0000...0-0000...0.wal   ... | entry 4@2 | entry 5@2 | term 2.. |
     crash     ... | entry 4@2 | entry 5@2 | ent                                        torn 7
 
-Below this page everything is what a real member does: `learnetcd.etcd.disk.storage` writes the log
-and the snapshot files, and `learnetcd.etcd.disk.recovery` reads them. Only the file system is
-simulated. The files of the log are short here, so that every few dozen entries a new one begins and
-old ones are deleted.
+This module calls the same code as a real member: `learnetcd.etcd.disk.storage` writes the WAL and
+snapshot files, and `learnetcd.etcd.disk.recovery` reads them. Only the file system is simulated.
+WAL segments are small here, so every few dozen entries a new one is started and old ones are
+deleted.
 
-A run on files is the same run as on values, step by step: a test compares their digests. So a
-random run on files also tests the file format, and how the log is cut, purged and read.
+A run on files matches a run on values step for step, which a test verifies by comparing digests. A
+randomized run on files therefore also tests the file format and WAL rotation, purging and recovery.
 
-Only files can be torn. In a `torn` crash the power fails while the member writes unsynced records,
-and each sector of 512 bytes either reaches the disk or does not. The number after `torn` picks the
-outcome: each number gives another one, and always the same one.
+Only files can have torn writes. In a `torn` crash, the power fails while the member is writing
+unsynced records, and each 512-byte sector either reaches the disk or does not. The number after
+`torn` is the seed that deterministically selects the outcome.
 
-The log does not name the first members, because it begins after them. A real member writes them
-there first of all (`learnetcd.core.member.bootstrap`); here each start takes them from the setup.
+The simulated WAL does not include the initial membership. A real member writes that first
+(`learnetcd.core.member.bootstrap`), but here it is taken from the setup on every start.
 
-Left out: changed bytes, a full disk, a lost sync. `disk_faults` has those, for both forms of disks.
+Left out: flipped bytes, a full disk and lost syncs. `disk_faults` provides these for both kinds of
+disk.
 """
 
 from __future__ import annotations
@@ -50,38 +51,38 @@ CLUSTER_ID = 0x51A71A7ED
 """The id of all simulated clusters."""
 
 SEGMENT_BYTES = 8192
-"""A log file that has reached this length gets no more records."""
+"""The size at which a WAL segment is closed."""
 
 KEPT_FILES = 2
-"""A purge leaves so many log files, and so many snapshots."""
+"""The number of WAL segments, and of snapshots, that a purge keeps."""
 
 TEARING = 700
 """The stream of random numbers for torn crashes."""
 
 MOST_ANSWERS = 100
-"""So many results of reading or tearing are kept for the forks of a disk."""
+"""The size limit of the cache of recovery and torn-write results that forks share."""
 
 Answer = TypeVar("Answer")
 
 
 class FileDisk(Row):
-    """A disk whose records are bytes.
+    """A disk that stores records as bytes.
 
-    Invariants: the files hold exactly the first `synced` records; all in them is safe. Files that
-    are not open never change, so forks share them.
+    Invariants: the files hold exactly the first `synced` records, all of them durable. Closed files
+    never change, so forks share them.
     """
 
     __slots__ = ("_answers", "_directory", "_files", "_first", "_found", "_rules", "_storage")
 
     def __init__(self, member_id: int, begin: Stored) -> None:
-        """Begin with a log that stands for what is given."""
+        """Create a disk whose files hold the initial state `begin`."""
         super().__init__()
         self._files = MemoryFiles()
         self._directory = Directory(f"S{member_id}.etcd")
         self._first = begin.snapshot
         self._rules = SOUND
         self._found: Stored | None = None
-        """The last result of reading, as long as nothing has changed since."""
+        """The cached result of `recovered`, cleared whenever the disk changes."""
         self._answers: dict[object, object] = {}
         """See `_once`; shared with all forks."""
         metadata = Metadata(member_id, CLUSTER_ID)
@@ -93,11 +94,11 @@ class FileDisk(Row):
         self._carry_out([*begin.entries, begin.hard_state])
 
     def sync(self, written: int) -> None:
-        """Make the first `written` records safe."""
+        """Make the first `written` records durable."""
         self._carry_out(self._become_safe(written))
 
     def _carry_out(self, records: Iterable[Record]) -> None:
-        """What a driver does with the effects of a member, and then a sync."""
+        """Write the records as a driver would, then sync."""
         self._found = None
         storage = self._opened()
         entries: list[Entry] = []
@@ -119,7 +120,7 @@ class FileDisk(Row):
             storage.purge(KEPT_FILES, KEPT_FILES)
 
     def _opened(self) -> Storage:
-        """The directory in use; a restarted member opens it when it first writes."""
+        """The open storage. After a restart, it is reopened on the first write."""
         if self._storage is None:
             self._files = self._copied()
             self._storage, _ = open_storage(
@@ -130,7 +131,7 @@ class FileDisk(Row):
     # -- crashes ------------------------------------------------------------------------------
 
     def crash(self, kept: int, torn: int = 0) -> None:
-        """Lose what was not synced, but for its `kept` oldest records; tear those behind."""
+        """Keep the oldest `kept` unsynced records, and discard or tear the rest."""
         if kept and self.written > self.synced:
             self.sync(min(self.synced + kept, self.written))
         rest = self._records.slice(self.synced + 1, self.written + 1)
@@ -141,14 +142,14 @@ class FileDisk(Row):
             self.write(found)
             self._become_safe(self.written)
         elif self._storage is not None:
-            # What was written and not synced is lost: nothing, unless the storage is broken.
+            # Drop unsynced data. There should be none, unless the storage code has a bug.
             self._files = self._files.after_power_cut(lambda: False)
             self._storage = self._found = None
 
     def _once(self, question: object, answer: Callable[[], Answer]) -> Answer:
-        """Answer a question about the files, unless a fork has answered it for the same bytes.
+        """Compute a result from the files, unless a fork has cached it for the same bytes.
 
-        A search meets the same few disks in thousands of states.
+        A state-space search encounters the same few disks in thousands of states.
         """
         asked = (question, self._storage is None, self._files.content())
         if asked not in self._answers:
@@ -158,27 +159,27 @@ class FileDisk(Row):
         return cast("Answer", self._answers[asked])
 
     def _torn(self, rest: list[Record], torn: int) -> tuple[MemoryFiles, list[Record]]:
-        """Let the power fail while records are written: the files, and the records in them."""
+        """Cut the power while writing `rest`. Return the files and the records that survived."""
         before, calls = len(self._log()), self._calls_for(rest)
         numbers = count(1)
 
         def chance(below: int) -> int:
             return draw(torn, TEARING, next(numbers), below)
 
-        self._opened()  # opening repairs the damage of an earlier crash
+        self._opened()  # opening repairs corruption from an earlier crash
         self._files.faults[len(self._files.calls) + chance(calls)] = Fault.POWER
         with suppress(PowerFailed):
             self._carry_out(rest)
         self._files = self._files.after_power_cut(lambda: chance(2) == 0)
         markers = {(one.index, one.term): one for one in rest if isinstance(one, Snapshot)}
         found: list[Record] = []
-        with suppress(Malformed):  # a torn record that a broken rule let through: see `recovered`
+        with suppress(Malformed):  # a disabled rule let a torn record through: see `recovered`
             for placed in self._log()[before:]:
                 found.append(value_of(placed.type, placed.data, markers.__getitem__))
         return self._files, found
 
     def _calls_for(self, records: list[Record]) -> int:
-        """How many calls of the file system it takes to write records down."""
+        """Count the file system calls needed to write these records."""
         copy = self.fork()
         copy._opened()
         before = len(copy._files.calls)
@@ -186,11 +187,11 @@ class FileDisk(Row):
         return len(copy._files.calls) - before
 
     def _log(self) -> list[Placed]:
-        """The records of the log, but for those that each of its files repeats in its head."""
+        """The WAL's records, excluding those repeated at the head of each segment."""
         try:
             found = scan(self._files, self._directory, SEGMENT_BYTES, self._rules).records
         except DataRefused:
-            return []  # and `recovered` says why
+            return []  # `recovered` reports the reason
         return [
             placed
             for before, placed in pairwise(found)
@@ -200,7 +201,7 @@ class FileDisk(Row):
     # -- reading ------------------------------------------------------------------------------
 
     def recovered(self) -> Stored:
-        """Read all that is safe, as a member does when it starts; or raise `DiskRefused`."""
+        """Read the durable state, as a member does at startup, or raise `DiskRefused`."""
         if self._found is None:
             self._found = self._once("recovered", self._read)
         return self._found
@@ -216,7 +217,7 @@ class FileDisk(Row):
         return Stored(self._first, stored.hard_state, stored.entries)
 
     def set_rules(self, rules: Rules) -> None:
-        """Read by these rules from now on: one of them is about torn records."""
+        """Use these rules for recovery. One of them governs torn records."""
         self._rules, self._found, self._answers = rules, None, {}
 
     def after_crash(self, kept: int = 0) -> Stored:
@@ -226,7 +227,7 @@ class FileDisk(Row):
         return copy.recovered()
 
     def fork(self) -> FileDisk:
-        """Copy it."""
+        """Return an independent copy."""
         copy = FileDisk.__new__(FileDisk)
         copy._directory, copy._first, copy._rules = self._directory, self._first, self._rules
         copy._found, copy._answers = self._found, self._answers
@@ -240,7 +241,7 @@ class FileDisk(Row):
 
 
 def bytes_of(record: Record) -> tuple[RecordType, bytes]:
-    """What a record of the log says, in etcd's bytes."""
+    """Encode a WAL record in etcd's format."""
     match record:
         case Entry():
             return RecordType.ENTRY, mapping.to_entry(record).encode()
@@ -253,7 +254,7 @@ def bytes_of(record: Record) -> tuple[RecordType, bytes]:
 def value_of(
     kind: RecordType, data: bytes, snapshot: Callable[[tuple[int, int]], Snapshot]
 ) -> Record:
-    """A record of the log as a value; `snapshot` knows those that have a marker."""
+    """Decode a WAL record. `snapshot` looks up the snapshot that a marker refers to."""
     match kind:
         case RecordType.ENTRY:
             return mapping.from_entry(raftpb.Entry.decode(data))

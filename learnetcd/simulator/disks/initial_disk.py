@@ -1,14 +1,15 @@
-"""The initial disk: what a real member found on its disk when its recording began.
+"""The contents of a real member's disk when its recording began.
 
     begin S10276657743932975437
     snapshot 0ad3017b22526f6f74223a...      the snapshot and the members, as etcd writes them
     database 0000000000000000040000...      the v3 store, if it was ever used
-    entry 1@1 08011001...                   the log after it, each entry as etcd writes it
+    entry 1@1 08011001...                   the entries after the snapshot, in etcd's encoding
     state 2 10276657743932975437 7          term, vote, commit index
 
-A simulated run begins with empty disks, so its recording holds all of its past. A server may have
-run before its recording began; then the recording begins with the content of its disk, which is
-all that a member knows after a start. It is kept as bytes, as they come from `learnetcd.etcd.disk`.
+A simulated run starts with empty disks, so its recording holds its entire history. A server may
+have been running before recording started. In that case the recording begins with the disk's
+contents, which are all that a member knows after a restart. They are stored as the bytes that
+`learnetcd.etcd.disk` produces.
 """
 
 from __future__ import annotations
@@ -26,25 +27,25 @@ from learnetcd.etcd.disk import backend, mapping
 from learnetcd.fast_dataclass import fast_dataclass
 
 WORDS = ("begin", "snapshot", "database", "entry", "state")
-"""The first words of its lines."""
+"""The keywords that start these lines in a recording."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class InitialDisk:
-    """The start of one member that was not simulated."""
+    """The initial state of one real member."""
 
     member: int
-    """Its id: a big number, as etcd makes them."""
+    """The member's id, a large number like those that etcd generates."""
     hard_state: HardState
     entries: tuple[Entry, ...]
     snapshot: bytes = b""
-    """etcd's bytes; none for a member that has no snapshot yet."""
+    """The snapshot in etcd's encoding, or empty if the member has none yet."""
     database: bytes = b""
-    """The same for the v3 store."""
+    """The encoded v3 store, or empty if there is none."""
 
     @staticmethod
     def of(member: int, stored: Stored) -> InitialDisk:
-        """Keep what a member is started with."""
+        """Capture the state that a member starts with."""
         has_snapshot = stored.snapshot.index > 0
         snapshot = mapping.to_snapshot(stored.snapshot).encode() if has_snapshot else b""
         v3 = stored.snapshot.v3
@@ -52,7 +53,7 @@ class InitialDisk:
         return InitialDisk(member, stored.hard_state, stored.entries, snapshot, database)
 
     def stored(self) -> Stored:
-        """The state that the member starts with; a `UserError` if the snapshot can't be read."""
+        """The state that the member starts with. Raises `UserError` if the snapshot is invalid."""
         snapshot = Snapshot(0, 0, Configuration(()))
         if self.snapshot:
             try:
@@ -64,7 +65,7 @@ class InitialDisk:
         return Stored(snapshot, self.hard_state, self.entries)
 
     def lines(self) -> list[str]:
-        """Write it down; `parse` reads it back."""
+        """Serialize the disk. This is the inverse of `parse`."""
         state = self.hard_state
         lines = [f"begin S{self.member}"]
         if self.snapshot:
@@ -77,7 +78,7 @@ class InitialDisk:
 
 
 def parse(lines: Sequence[Sequence[str]]) -> tuple[InitialDisk, ...]:
-    """Read all lines that begin with one of `WORDS`; a `ValueError` if one is wrong."""
+    """Parse lines that start with one of `WORDS`, raising `ValueError` for an invalid one."""
     found: list[InitialDisk] = []
     entries: list[Entry] = []
     member, snapshot, database = 0, b"", b""

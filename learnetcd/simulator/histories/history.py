@@ -1,30 +1,31 @@
-"""A history: the requests about one key and their answers, with their times.
+"""Client histories: the requests and responses for one key, with their times.
 
     c1   |---- put 1 ----|
     c2          |------- get: 1 ----|
-    c3                        |--- put 2 - - - - - - -      no answer: unknown
+    c3                        |--- put 2 - - - - - - -      no response: outcome unknown
     c4                                    |- get: 1 -|
          time ---->
 
-An operation takes time. It took effect at an unknown moment between its call and its return. One
-without a return may take effect at any time after its call, or never: its line is open.
+An operation takes effect at some unknown instant between its call and its return. If it never
+returned, it may take effect at any time after its call, or not at all, so its interval is open.
 
-Each key has a history of its own. If each of them is linearizable, all keys together are
-(linearizability is *local*), and the time of the search grows fast with the number of operations.
+Each key has its own history, because search time grows quickly with the number of operations. This
+is sound because linearizability is *local*: if each key's history is linearizable, so is the
+combined history.
 
-A time to live is an operation, too. It has no client and an open end, and removes the key if the
-key still has that value. It may come at any time, because clocks may be wrong.
+TTL expiry is also modeled as an operation. It has no client and an open interval, and it deletes
+the key if the value is unchanged. It may occur at any time, since clocks can be wrong.
 
 Source: Herlihy and Wing, Linearizability: A Correctness Condition for Concurrent Objects, 1990.
 
-**What a simulator knows.** Operations without an answer make a search long: each may come anywhere.
-But the simulator sees all stores and knows more than the clients: a command that no store has
-applied was never done; an applied one was done by then. A `Witness` notes that. It also sees a
-command that was done twice, because the network duplicated the message that passed it on to the
-leader: that counts as two requests (Raft §8 says how to prevent it).
+**What a simulator knows.** Operations without a response slow the search down, because each could
+go anywhere in the order. The simulator, however, sees every store: a command that no store applied
+never took effect, and an applied one had taken effect by that time. A `Witness` records this. It
+also detects a command that was applied twice because the network duplicated the message forwarding
+it to the leader. That counts as two requests (Raft §8 explains how to prevent it).
 
-Left out: conditions on the index, directories, in-order keys and refreshes. They tie keys to each
-other; keys with such requests are not judged here.
+Left out: conditions on the index, directories, in-order keys and refreshes. These create
+dependencies between keys, so the keys involved are not checked here.
 """
 
 from __future__ import annotations
@@ -52,11 +53,11 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 
 Value = str | None
-"""What a key holds; None if it is not there."""
+"""A key's value, or None if the key does not exist."""
 
 
 class Present(Enum):
-    """Some refusals say only that the key exists."""
+    """Some error responses reveal only that the key exists."""
 
     SOME_VALUE = "some value"
 
@@ -66,35 +67,35 @@ SOME_VALUE = Present.SOME_VALUE
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """The answer that a client got."""
+    """The response that a client received."""
 
     done: bool
-    """Whether the request was carried out."""
+    """Whether the request succeeded."""
     found: Value | Present
     """The value of the key before the request; of a read, the value that was read."""
 
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """One request of a client, and its answer."""
+    """One client request and its response."""
 
     client: str
-    """The name of the client, for people."""
+    """The client's name, for display."""
     called: float
     returned: float | None
-    """None if it is unknown whether it was done: it may still be."""
+    """None if the outcome is unknown, in which case it may still take effect."""
     asked: KeyRequest
     told: Reply | None
-    """None if the client got no answer: a witness may still know that it was done by then."""
+    """None if there was no response. A witness may still know when it took effect."""
 
 
 # --- what a key does ------------------------------------------------------------------------------
 
 
 def after(value: Value, operation: Operation) -> Value | Impossible:
-    """The value of a key after an operation; `IMPOSSIBLE` if this answer would be wrong here.
+    """The key's value after an operation, or `IMPOSSIBLE` if the response contradicts `value`.
 
-    This is the model of one key, for `linearizability.check`. A write, and a read after it that
+    This is the single-key model for `linearizability.check`. Here, a read that follows a write
     finds nothing:
 
     >>> put, get = KeyRequest(Method.PUT, "/x", "1"), KeyRequest(Method.GET, "/x")
@@ -103,13 +104,13 @@ def after(value: Value, operation: Operation) -> Value | Impossible:
     >>> check([write, read], after, None).finding.value
     'not linearizable'
 
-    Had the write no answer yet, it may come after the read:
+    If the write has no response yet, it may be ordered after the read:
 
     >>> waiting = Operation("c1", called=0, returned=None, asked=put, told=None)
     >>> check([waiting, read], after, None).finding.value
     'linearizable'
 
-    A compare-and-swap is a PUT with a `prev_value`; here it was refused:
+    A compare-and-swap is a PUT with a `prev_value`. This one was rejected:
 
     >>> swap = KeyRequest(Method.PUT, "/x", "2", prev_value="7")
     >>> refused = Operation("c3", called=6, returned=9, asked=swap, told=Reply(False, SOME_VALUE))
@@ -141,7 +142,7 @@ def left_by(value: Value, request: KeyRequest) -> Value:
 
 
 def fits(value: Value, found: Value | Present) -> bool:
-    """Whether the answer fits a key with this value."""
+    """Whether the response is consistent with the key having this value."""
     return value is not None if found is SOME_VALUE else value == found
 
 
@@ -149,12 +150,12 @@ def fits(value: Value, found: Value | Present) -> bool:
 
 
 class Witness:
-    """Notes when the first store applies each command; it observes a `World`."""
+    """A `World` observer that records when each command is first applied by any store."""
 
     def __init__(self) -> None:
-        """Begin without notes."""
+        """Start with no observations."""
         self.applied_at: dict[int, list[int]] = {}
-        """By request id: the times on the cluster's clock; two, if it is in the log twice."""
+        """The cluster times at which each request was applied, once per copy in the log."""
         self._applied = 0
 
     def __call__(self, world: World, member_id: int, input: Input, effects: list[Effect]) -> None:
@@ -172,7 +173,7 @@ class Witness:
 
 
 def witnessed(setup: Setup, decisions: Iterable[Decision]) -> tuple[World, Witness]:
-    """Play a run once more, with a witness."""
+    """Replay a run with a witness attached."""
     world, witness = World(setup), Witness()
     world.observer = witness
     for decision in decisions:
@@ -183,10 +184,10 @@ def witnessed(setup: Setup, decisions: Iterable[Decision]) -> tuple[World, Witne
 def histories(
     world: World, witness: Witness, *, plain_reads: bool = False
 ) -> dict[str, list[Operation]]:
-    """The operations of a simulated run, by key, for the keys that can be judged alone.
+    """The operations of a simulated run, for each key that can be checked independently.
 
-    A plain read is left out, unless the caller wants it: one member answers it alone, and that
-    member may be behind.
+    Local reads are omitted unless `plain_reads` is set, because a single member serves them and may
+    return stale data.
     """
     found: dict[str, list[Operation]] = {}
     entangled: set[str] = set()
@@ -212,17 +213,17 @@ def stands_alone(request: KeyRequest) -> bool:
 
 
 def same_branch(key: str, other: str) -> bool:
-    """Whether two keys are equal, or one of them lies below the other."""
+    """Whether two keys are equal, or one is an ancestor of the other."""
     return f"{key}/".startswith(f"{other}/") or f"{other}/".startswith(f"{key}/")
 
 
 def operations_of(
     record: ClientRecord, request: KeyRequest, witness: Witness
 ) -> Iterator[Operation]:
-    """The client's operation; and the expiry that may follow, if the key got a deadline."""
+    """Yield the client's operation, plus a possible expiry if it set a TTL."""
     client, answer = f"c{record.request_id}", record.answer
     if answer is not None and answer.outcome is Outcome.REFUSED and answer.error is None:
-        return  # refused without an answer about the key: nothing was done, and nothing learned
+        return  # rejected before reaching the key, so it changed and revealed nothing
     done_at = witness.applied_at.get(record.request_id, [])
     if answer is not None and answer.outcome is not Outcome.UNKNOWN:
         done_at = done_at[1:]
@@ -233,12 +234,12 @@ def operations_of(
             yield Operation(client, record.asked_at, moment, request, None)
     if request.ttl is not None:
         expiry = KeyRequest(Method.DELETE, request.path, prev_value=request.value)
-        # Clocks may run fast, so the time may be over any time.
+        # Clocks may run fast, so the TTL can expire at any time.
         yield Operation("expiry", record.asked_at, None, expiry, None)
 
 
 def told_by(answer: Answer) -> Reply:
-    """What an answer says about the key."""
+    """What a response reveals about the key."""
     if answer.error is not None:
         absent = answer.error.code == KEY_NOT_FOUND
         return Reply(False, None if absent else SOME_VALUE)
@@ -251,7 +252,7 @@ def told_by(answer: Answer) -> Reply:
 # --- verdicts -------------------------------------------------------------------------------------
 
 ENOUGH_STEPS = 100_000
-"""The search gives up after so many steps: most histories take some hundreds."""
+"""The search's step limit. Most histories need only a few hundred steps."""
 
 
 class Judged(NamedTuple):
@@ -265,6 +266,6 @@ class Judged(NamedTuple):
 def judged(
     histories: Mapping[str, Sequence[Operation]], steps: int = ENOUGH_STEPS
 ) -> Iterator[Judged]:
-    """Judge each key by itself: if each is linearizable, all together are."""
+    """Check each key separately. If all are linearizable, so is the combined history."""
     for key, operations in histories.items():
         yield Judged(key, tuple(operations), check(operations, after, None, steps))

@@ -1,35 +1,36 @@
-r"""Linearizability: could one machine, one request after the other, have given these answers?
+r"""Linearizability: could a single server, handling one request at a time, have responded this way?
 
-    c1   |---- put 1 ----|                      an order that explains all answers:
+    c1   |---- put 1 ----|                      an order that explains all responses:
     c2          |---- get: 2 ----|                  put 1, put 2, get: 2, get: 2
     c3              |------ put 2 -----|        a dot in each line, where it took effect:
     c4                             |- get: 2 -|     |--.-|  |-----.-|  |--.----|   |-.-|
 
-An operation may take effect at any one moment between its call and its return. If these moments can
-be chosen such that every answer is right, the history is *linearizable*, and no client can tell the
-cluster from a single machine. If they can't, some answer was wrong: old, lost, or made up.
+An operation may take effect at any instant between its call and its return. If these instants can
+be chosen so that every response is correct, the history is *linearizable*, and no client can
+distinguish the cluster from a single machine. Otherwise, some response was wrong: it was stale,
+lost a write, or contained a value that was never written.
 
-**The search.** Walk along the calls and returns in the order of time. At a call, try to let the
-operation take effect now; at a return whose operation has not taken effect yet, something was
-wrong: take back the last choice and try the next one.
+**The search.** Walk through the calls and returns in time order. At a call, try letting the
+operation take effect now. On reaching the return of an operation that has not taken effect,
+backtrack: undo the last choice and try the next one.
 
     events     call a   call b   return b   return a
-    choose     a              now b's answer is wrong in the state after a: it can't be chosen
-                                   return b: stuck. Take a back.
+    choose     a              b's response is wrong in the state after a, so b can't be chosen
+                                   return b: stuck. Undo a.
     choose              b     then a. Both returns pass: found.
 
-The set of finished operations and the state after them decide everything that follows, so the
-search never tries such a pair twice. This memory makes the search usable: the problem is
-NP-complete, but the histories of a correct system are easy.
+The set of completed operations and the resulting state determine everything that follows, so the
+search never visits the same pair twice. This memoization makes it practical: the problem is
+NP-complete, but histories from a correct system are easy.
 
-An operation without an answer has no deadline, so it may come late in the order, or last of all:
-then no client saw an effect of it. Twenty such operations would make a million choices. So the
-search keeps one of them only if the next operation depends on it.
+An operation without a response has no deadline, so it may come late in the order, or even last, in
+which case no client saw its effect. Twenty such operations would yield a million combinations, so
+the search places one only if the next operation depends on it.
 
-The search counts its steps. When it gives up, its verdict is "unknown", never a wrong one.
+The search has a step limit. If it gives up, the verdict is "unknown", never an incorrect one.
 
 Source: Wing and Gong, Testing and Verifying Concurrent Objects, 1993; Lowe, Testing for
-Linearizability, 2017, for the memory and the list that can be undone.
+Linearizability, 2017, for the memoization and the list with undo.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ from typing import Generic, Protocol, TypeVar
 from learnetcd.errors import UserError
 
 STEPS = 5_000_000
-"""The search gives up after so many steps: ten or twenty seconds, and 300 MB."""
+"""The default step limit, which corresponds to ten or twenty seconds and 300 MB."""
 
 
 class Timed(Protocol):
@@ -60,7 +61,7 @@ class Timed(Protocol):
 
 
 class Impossible(Enum):
-    """The result of a model if the operation can't have this answer in this state."""
+    """What a model returns if the operation cannot have this response in this state."""
 
     IMPOSSIBLE = "impossible"
 
@@ -71,7 +72,7 @@ State = TypeVar("State", bound=Hashable)
 Operation = TypeVar("Operation", bound=Timed)
 
 Model = Callable[[State, Operation], State | Impossible]
-"""Gives the state after an operation; an operation without an answer is always possible."""
+"""Returns the state after an operation. An operation without a response is always possible."""
 
 
 class Linearizable(Enum):
@@ -88,9 +89,9 @@ class LinearizabilityResult(Generic[Operation]):
 
     finding: Linearizable
     order: tuple[Operation, ...]
-    """The longest order that explains its own answers; all of them, if it is linearizable."""
+    """The longest valid order found. It includes every completed operation if linearizable."""
     stuck: Operation | None
-    """The operation that can't be placed behind that order, if it is not."""
+    """If the history is not linearizable, the operation that cannot follow that order."""
     steps: int
     """How many steps the search took."""
 
@@ -101,10 +102,10 @@ def check(
     initial: State,
     steps: int = STEPS,
 ) -> LinearizabilityResult[Operation]:
-    """Say whether a history is linearizable, given a model of the object.
+    """Check whether a history is linearizable with respect to a model of the object.
 
-    An operation says when it was called and when it returned (None: unknown). A model is a
-    function from a state and an operation to the next state, or to `IMPOSSIBLE`. A register:
+    Each operation has a call time and a return time (None if unknown). A model maps a state and an
+    operation to the next state, or to `IMPOSSIBLE`. For example, with a register:
 
     >>> from typing import NamedTuple
     >>> class Operation(NamedTuple):
@@ -124,7 +125,7 @@ def check(
     >>> verdict.finding, verdict.stuck == late
     (<Linearizable.NOT_LINEARIZABLE: 'not linearizable'>, True)
 
-    With too few steps the verdict is "unknown", never a wrong one:
+    With too few steps, the verdict is "unknown", never an incorrect one:
 
     >>> check([write, early, late], register, 0, steps=2).finding
     <Linearizable.UNKNOWN: 'unknown'>
@@ -140,32 +141,32 @@ class Search(Generic[State, Operation]):
     def __init__(
         self, operations: Sequence[Operation], model: Model[State, Operation], initial: State
     ) -> None:
-        """Begin with nothing done."""
+        """Start with no operations placed."""
         for one in operations:
-            # Written so that it also refuses a time that is not a number.
+            # The negated comparison also rejects NaN.
             if not one.called <= (one.called if one.returned is None else one.returned):
                 raise UserError(f"An operation can't return before it is called: {one}.")
         self.operations = sorted(operations, key=lambda one: one.called)
-        """In the order of their calls: of a long history, most of those at the front are done."""
+        """Sorted by call time, so in a long history the completed ones mostly form a prefix."""
         self.model = model
         self.line = Line(self.operations)
         self.state: State = initial
         self.done = 0
         """A bit for each operation that has taken effect."""
         self.chosen: list[tuple[int, State]] = []
-        """Which have, in their order, each with the state before it."""
+        """The operations placed so far, in order, each with the state before it."""
         self.met: set[tuple[int, int, State]] = set()
         self.longest: tuple[Operation, ...] = ()
         self.stuck: Operation | None = None
 
     def run(self, steps: int) -> LinearizabilityResult[Operation]:
-        """Walk along the line until no return is left on it, or no choice is."""
+        """Search until no returns remain (success) or no choices remain (failure)."""
         line = self.line
         place = line.after[START]
         for taken in range(steps):
             number, is_call = line.events[place]
             if number == NOBODY:
-                # The rest has no answers: it may come last, or never.
+                # The remaining operations have no response, so they may come last or never.
                 return LinearizabilityResult(Linearizable.LINEARIZABLE, self.order(), None, taken)
             if is_call:
                 place = line.after[START if self.choose(number) else place]
@@ -179,7 +180,7 @@ class Search(Generic[State, Operation]):
         return LinearizabilityResult(Linearizable.UNKNOWN, self.longest, None, steps)
 
     def choose(self, number: int) -> bool:
-        """Let an operation take effect now, if it can and if that leads to something new."""
+        """Let an operation take effect now, if that is valid and reaches an unvisited state."""
         state = self.model(self.state, self.operations[number])
         if isinstance(state, Impossible) or self.is_detour(number, state):
             return False
@@ -195,9 +196,9 @@ class Search(Generic[State, Operation]):
         return True
 
     def is_detour(self, number: int, state: State) -> bool:
-        """Whether `state` is also reached without an operation that has no answer.
+        """Whether `state` can also be reached by skipping an operation that has no response.
 
-        That may be this operation, or the one before it. The search tries the shorter order, too.
+        That may be this operation or the previous one. The search tries the shorter order as well.
         """
         operation = self.operations[number]
         if operation.returned is None and state == self.state:
@@ -208,12 +209,12 @@ class Search(Generic[State, Operation]):
         return self.operations[last].returned is None and self.model(before, operation) == state
 
     def note_stuck(self, due: int) -> None:
-        """The operation `due` must have been done by now: remember how far we got."""
+        """Record the longest order so far, on getting stuck at the return of operation `due`."""
         if self.stuck is None or len(self.chosen) > len(self.longest):
             self.longest, self.stuck = self.order(), self.operations[due]
 
     def take_back(self) -> int:
-        """Take back the last choice; gives the place of its call."""
+        """Undo the last choice, and return the position of its call."""
         number, self.state = self.chosen.pop()
         self.done &= ~(1 << number)
         return self.line.put_back(number)
@@ -225,20 +226,20 @@ class Search(Generic[State, Operation]):
 
 START = 0
 NOBODY = -1
-"""The number of the events at both ends of the line, which belong to no operation."""
+"""The operation number of the sentinel events at both ends of the list."""
 
 
 class Line:
-    """Calls and returns in the order of time, from which they can be taken out and put back.
+    """A doubly linked list of calls and returns in time order, with reversible removal.
 
-    A removed event still knows its neighbours, so all events can be put back in the reverse order
+    A removed event keeps its links to its neighbors, so events can be restored in reverse order
     (Knuth, Dancing Links).
     """
 
     __slots__ = ("after", "before", "events", "places")
 
     def __init__(self, operations: Sequence[Timed]) -> None:
-        """Put the events in order; a call goes before a return of the same moment: they overlap."""
+        """Sort the events. On a tie, calls precede returns, so those operations overlap."""
         timed = [(one.called, False, number) for number, one in enumerate(operations)]
         timed += [
             (one.returned, True, number)
@@ -251,19 +252,19 @@ class Line:
         self.after = [*range(1, len(self.events)), START]
         self.before = [START, *range(len(self.events) - 1)]
         self.places: list[list[int]] = [[] for _ in operations]
-        """Where the events of each operation stand: its call, and its return if it has one."""
+        """The positions of each operation's call and, if it has one, its return."""
         for place, (number, _) in enumerate(self.events):
             if number != NOBODY:
                 self.places[number].append(place)
 
     def take_out(self, number: int) -> None:
-        """Let the line go past the events of an operation."""
+        """Unlink an operation's events."""
         for place in self.places[number]:
             self.after[self.before[place]] = self.after[place]
             self.before[self.after[place]] = self.before[place]
 
     def put_back(self, number: int) -> int:
-        """Let the line lead to them again; gives the place of the call."""
+        """Relink an operation's events, and return the position of its call."""
         for place in reversed(self.places[number]):
             self.after[self.before[place]] = place
             self.before[self.after[place]] = place

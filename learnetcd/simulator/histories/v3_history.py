@@ -1,11 +1,12 @@
-"""Histories of the v3 interface, for the same judge as those of the v2 interface.
+"""Histories of v3 requests, translated so that the v2 checker can verify them.
 
     v3 put a=1                                         put a 1
     v3 get a                                           get a
     v3 txn if value(a)=1 then put a=2 else get a       put a 2, if it is 1 (compare and swap)
 
-So one model of a key (`history.after`) serves both. Only requests about a single key can be told
-so. A key that other requests write, too, is not judged: one with a lease, or in a range of keys.
+This lets one model of a key (`history.after`) serve both APIs. Only single-key requests can be
+translated, so a key is not checked if other requests also write it, for example through a lease or
+a key range.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ from learnetcd.text import bytes_to_text
 
 
 def v3_histories(world: World, witness: Witness) -> dict[str, list[Operation]]:
-    """The operations of a simulated run on keys of the v3 store that can be judged alone."""
+    """The v3 operations of a simulated run, for each key that can be checked independently."""
     found: dict[bytes, list[Operation]] = {}
     entangled: list[KeyRange] = []
     for record in world.clients.values():
@@ -56,7 +57,7 @@ def v3_histories(world: World, witness: Witness) -> dict[str, list[Operation]]:
 
 
 def as_of_v2(message: Message) -> tuple[bytes, KeyRequest] | None:
-    """The key of a request, and the same request of the v2 interface; None if there is none."""
+    """A request's key and its v2 equivalent, or None if it has no equivalent."""
     match message:
         case RangeRequest(key=key, range_end=b"", revision=0, serializable=False):
             return key, KeyRequest(Method.GET, bytes_to_text(key), read=ReadKind.INDEX)
@@ -71,7 +72,7 @@ def as_of_v2(message: Message) -> tuple[bytes, KeyRequest] | None:
 
 
 def compare_and_swap(request: TxnRequest) -> tuple[bytes, KeyRequest] | None:
-    """A transaction that writes a key if it has a value, and else reads it."""
+    """Translate a transaction that writes a key if it has a given value and otherwise reads it."""
     if [len(part) for part in (request.compare, request.success, request.failure)] != [1, 1, 1]:
         return None
     compare, put, read = request.compare[0], request.success[0].request_put, request.failure[0]
@@ -103,13 +104,13 @@ def written_by(message: Message) -> Iterator[KeyRange]:
                         yield from written_by(part)
 
 
-# --- answers --------------------------------------------------------------------------------------
+# --- responses ------------------------------------------------------------------------------------
 
 
 def operations_of(
     record: ClientRecord, request: KeyRequest, witness: Witness
 ) -> Iterator[Operation]:
-    """The client's operation; once more for each time that its command was applied again."""
+    """Yield the client's operation, plus one for each time its command was applied again."""
     client, answer = f"c{record.request_id}", record.answer
     if answer is not None and answer.outcome is Outcome.REFUSED:
         return  # nothing was done
@@ -124,7 +125,7 @@ def operations_of(
 
 
 def told_by(request: KeyRequest, response: Message) -> Reply | None:
-    """What an answer says of the key before the request; None if it says nothing."""
+    """What a response reveals about the key's prior value, or None if it reveals nothing."""
     match response:
         case RangeResponse():
             return Reply(bool(response.kvs), value_in(response.kvs))

@@ -1,37 +1,40 @@
-"""The invariants: sentences that must be true in every state, as data.
+"""Invariants: the properties that must hold in every state, represented as data.
 
-An *invariant* is a sentence that is true after every step of every run, whatever is lost, delayed,
-repeated or crashed:
+An *invariant* is a statement that is true after every step of every run, regardless of crashes and
+of lost, delayed or duplicated messages:
 
     A term has at most one leader, ever.
 
-Tests show that some runs end well. An invariant covers all states in between, and it fails at the
-step that does the harm, not when a client notices. The simulator can reach any state, so that is
-nearly a proof, and it shows a learner the very step: *here*, S2 forgot its vote.
+A test shows that particular runs end well. An invariant also covers all the intermediate states,
+and it fails at the step that does the harm instead of when a client notices. Because the simulator
+can reach any state, this comes close to a proof, and it shows a student the exact step: *here*, S2
+forgot its vote.
 
-**Safety and liveness.** "Nothing bad ever happens" is safety: a run breaks it in one step, and no
-later step mends it. "Something good happens at last" is liveness: a leader is elected, a write is
-answered. No single step breaks that, because there is always a later one; so it is no invariant.
-Raft promises safety always, and liveness only while a majority can communicate in time (Raft
-§5.6). A checker gives a healthy cluster some time and looks whether it made progress.
+**Safety and liveness.** Safety means that nothing bad ever happens: a run violates it in a single
+step, and no later step can undo that. Liveness means that something good eventually happens, such
+as a leader being elected or a write being acknowledged. No single step can violate liveness, so it
+is not an invariant. Raft always guarantees safety, but guarantees liveness only while a majority
+can communicate in a timely manner (Raft §5.6). To check liveness, a checker gives a healthy cluster
+some time and verifies that it made progress.
 
-**Ghosts.** Most of these sentences say *ever*, *first* or *before*, so the present state is not
-enough to check them. The memory of an invariant is called its ghost: no member can see it, and the
-run would be the same without it.
+**Ghost state.** Most of these properties involve *ever*, *first* or *before*, so they cannot be
+checked from the current state alone. The history that an invariant keeps is called ghost state: no
+member can see it, and the run would be the same without it.
 
-**Global and local.** Users depend on G1 to G9. These break late: a forgotten vote does harm only if
-two candidates, a crash and a majority fall together. L1 to L11 are the rules that make G1 to G9
-true, checked in the member that must keep them; they break at once.
+**Global and local.** Users depend on the global invariants, G1 to G9. These fail late, since a
+forgotten vote does harm only when two candidates, a crash and a majority coincide. The local
+invariants, L1 to L11, are the rules that make G1 to G9 true. They are checked on the member that
+must follow them, so they fail immediately.
 
-    sync before reply forgotten    L2, L3 at the first vote      G1 after a crash at the right time
-    old term committed by count    L1 at once                    G4 in Figure 8 alone
+    no sync before replying        L2, L3 at the first vote      G1 after a well-timed crash
+    old term committed by count    L1 immediately                G4 only in Figure 8
 
-Every broken rule in `learnetcd.core.raft.rules` names the invariant that a run can break with it.
+Each broken rule in `learnetcd.core.raft.rules` names the invariant that it can cause to fail.
 
-Source: Raft Figure 3; the sentences L1 to L10 are its rules, seen from outside. Lamport 1977 for
+Source: Raft Figure 3; L1 to L10 are Raft's rules as seen by an outside observer. Lamport 1977 for
 safety and liveness.
 
-Pages, in reading order: `invariant`, `step`, `disk`, `history`, `elections`, `logs`, `commits`,
+Modules, in reading order: `invariant`, `step`, `disk`, `history`, `elections`, `logs`, `commits`,
 `promises`, `membership`, `reads`, `v3`, `stores`, `judge`.
 """
 

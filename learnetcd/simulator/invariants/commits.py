@@ -1,15 +1,16 @@
-"""Commits: a committed entry stays committed, at all members.
+"""Commit invariants: a committed entry stays committed on every member.
 
-    S1   1@1  2@2  3@2  4@4      4@4 is on two of three disks: committed, and 1 to 3 with it
+    S1   1@1  2@2  3@2  4@4      4@4 is on two of three disks, so entries 1 to 4 are committed
     S2   1@1  2@2  3@2  4@4
-    S3   1@1  2@2  3@3           can't be elected any more
+    S3   1@1  2@2  3@3           can no longer be elected
 
-"Committed" is a promise about the future: this entry will be at this index in the log of every
-leader to come, and in every store. It is kept by a majority of disks that hold the entry when it is
-first called committed (G6), by the rule of the leader's own term (L1; without it the promise is
-Figure 8), and by voters that refuse candidates which lack it (G5). Then no two members can apply
-different things (G4), and that is what users see. A follower moves its commit index only as far as
-it has checked that its log is the leader's (L9).
+"Committed" is a guarantee about the future: the entry will be at this index in every future
+leader's log, and every store will apply it. Three things uphold the guarantee. A majority of disks
+hold the entry when it is first committed (G6). A leader directly commits only entries from its own
+term (L1; Figure 8 shows what happens otherwise). And voters reject candidates that lack the entry
+(G5). As a result, no two members apply different entries at one index (G4), which is the property
+that users observe. A follower advances its commit index only as far as it has verified that its log
+matches the leader's (L9).
 
 Source: Raft §5.3, §5.4, Figures 3 and 8.
 """
@@ -26,7 +27,7 @@ from learnetcd.simulator.invariants.step import ACKNOWLEDGED, APPLIED, COMMIT, R
 
 
 class StateMachineSafety(Invariant):
-    """Ghost: the entry that was committed first at each index (shared)."""
+    """Ghost state (shared): the first entry committed at each index."""
 
     id = "G4"
     name = "state machine safety"
@@ -38,7 +39,7 @@ class StateMachineSafety(Invariant):
     wakes = COMMIT | APPLIED | STARTED
 
     def check(self, step: Step) -> str:
-        """Compare what this member calls committed now with what the cluster committed."""
+        """Compare this member's newly committed entries with the cluster's history."""
         before, after = step.before, step.after
         if after.commit_index != before.commit_index and (found := self._committed(step)):
             return found
@@ -66,7 +67,7 @@ class StateMachineSafety(Invariant):
         first = max(step.before.commit_index + 1, log.snapshot_index, committed.start)
         last = min(step.after.commit_index, step.committed_before)
         if step.aspects & STARTED:
-            first = max(first, last)  # those before it match by its name
+            first = max(first, last)  # earlier entries match by Log Matching
         for index in range(first, last + 1):
             self.checked += 1
             theirs = committed[index]
@@ -81,7 +82,7 @@ class StateMachineSafety(Invariant):
 
 
 class LeaderCompleteness(Invariant):
-    """Ghost: what was committed, and in which term (shared)."""
+    """Ghost state (shared): the committed entries, and the term in which each was committed."""
 
     id = "G5"
     name = "leader completeness"
@@ -90,10 +91,10 @@ class LeaderCompleteness(Invariant):
     wakes = ROLE
 
     def check(self, step: Step) -> str:
-        """Look at a new leader's entry at the last index committed before its term.
+        """Check a new leader's entry at the last index committed before its term.
 
-        It has all entries before that by Log Matching. It may lack those that were committed in a
-        *later* term: a candidate that wins an old term by late votes has no followers.
+        By Log Matching, it then has all earlier entries too. It may lack entries committed in a
+        *later* term, but a candidate that wins an old term through delayed votes has no followers.
         """
         if not step.was_elected:
             return ""
@@ -110,7 +111,7 @@ class LeaderCompleteness(Invariant):
 
 
 class CommittedIsDurable(Invariant):
-    """Ghost: what is durable at each member (shared)."""
+    """Ghost state (shared): each member's durable data."""
 
     id = "G6"
     name = "committed is durable"
@@ -140,7 +141,7 @@ class CommittedIsDurable(Invariant):
 
 
 class OwnTermCommit(Invariant):
-    """No ghost: the picture of the step says it all."""
+    """Needs no ghost state, because the step itself has all the information."""
 
     id = "L1"
     name = "own-term commit"
@@ -149,7 +150,7 @@ class OwnTermCommit(Invariant):
     wakes = COMMIT
 
     def check(self, step: Step) -> str:
-        """Look at the last entry that a leader has just committed."""
+        """Check the term of the last entry that a leader has just committed."""
         if step.after.role is not Leader:
             return ""
         self.checked += 1
@@ -160,7 +161,7 @@ class OwnTermCommit(Invariant):
 
 
 class VerifiedCommit(Invariant):
-    """Ghost: how far each member has acknowledged the log of the leader of its term."""
+    """Ghost state: how much of the current leader's log each member has acknowledged."""
 
     id = "L9"
     name = "verified commit"
@@ -172,10 +173,10 @@ class VerifiedCommit(Invariant):
     wakes = COMMIT | ACKNOWLEDGED
 
     def __init__(self) -> None:
-        """Begin without acknowledgements."""
+        """Start with no acknowledgements."""
         super().__init__()
         self.verified: dict[int, tuple[int, int]] = {}
-        """By member: (term, index) of its furthest acknowledgement in its last term."""
+        """For each member, (term, index) of its highest acknowledgement in its latest term."""
 
     def check(self, step: Step) -> str:
         """Compare the new commit index with the part of the log that the input verified."""
@@ -201,7 +202,7 @@ class VerifiedCommit(Invariant):
             case InstallSnapshot():
                 return message.snapshot.index
             case Heartbeat():
-                # It has no previous-entry check; it must not say more than was acknowledged.
+                # A heartbeat has no consistency check, so only acknowledged entries count.
                 term, index = self.verified.get(step.id, (0, 0))
                 return index if term == message.term else 0
             case _:

@@ -1,14 +1,14 @@
-"""The disk as the judge knows it: the part that a member would find after a power cut.
+"""The judge's model of a disk: the data that a member is sure to find after a power failure.
 
     effects     WriteWal(8@3 9@3)  SyncWal(4)       WriteWal(10@3)  SyncWal(5)
     input                                                                         WalSynced(4)
     durable     ... 7@2 | waiting: 8@3 9@3, 10@3                      becomes     ... 9@3 | 10@3
 
-The judge reads no disk. Drivers carry effects out in order and report `WalSynced` when a sync is
-done; these two tell what is durable, on a simulated disk as on a real one. Unsynced records may
-survive a power cut as well, but no promise can rest on that.
+The judge never reads a disk. Drivers execute effects in order and report `WalSynced` when a sync
+completes, which is enough to determine what is durable on both simulated and real disks. Unsynced
+records may also survive a power failure, but no guarantee can rely on that.
 
-Of each entry only the term is kept. It is enough: index and term name the entry (Log Matching).
+Only each entry's term is stored, because index and term identify an entry (Log Matching).
 """
 
 from __future__ import annotations
@@ -31,54 +31,54 @@ def vote_text(vote: int) -> str:
 
 
 class KnownDisk:
-    """The durable part of one disk, and the records that wait for a sync."""
+    """The durable part of one disk, and the records awaiting a sync."""
 
     __slots__ = ("begins", "term", "terms", "vote", "waiting")
 
     def __init__(self, raft: Raft) -> None:
-        """A member that has just started holds in memory what its disk holds, and nothing else."""
+        """Initialize from a member that has just started, whose memory mirrors its disk."""
         log = raft.log
         self.term = raft.term
         self.vote = raft.vote
         self.terms: Chunks[int] = Chunks((log.snapshot_term,), start=log.snapshot_index)
-        """The term of each durable entry, from the snapshot's last one on."""
+        """The term of each durable entry, starting with the last entry in the snapshot."""
         self.terms.extend(entry.term for entry in log.entries(log.first_index, log.last_index))
         self.waiting: list[Write] = []
-        """Written and not confirmed, oldest first; a `SyncWal` ends each batch."""
+        """Writes that are not yet confirmed, oldest first. A `SyncWal` ends each batch."""
         self.begins = log.snapshot_index
         """No entry below this will ever be read from this member again."""
 
     @property
     def last_index(self) -> int:
-        """The last entry that is durable."""
+        """The index of the last durable entry."""
         return self.terms.end - 1
 
     def term_at(self, index: int) -> int | None:
-        """The term of a durable entry; None if there is none, or a snapshot stands for it."""
+        """The term of a durable entry, or None if it is missing or has been compacted."""
         terms = self.terms
         return terms[index] if terms.start <= index < terms.end else None
 
     def holds(self, index: int, term: int | None) -> bool:
-        """Whether the entry of this name is durable here, itself or in a snapshot."""
+        """Whether the entry with this index and term is durable, in the log or in a snapshot."""
         terms = self.terms
-        # A snapshot covers only committed and applied entries: no other entry can be meant.
+        # A snapshot covers only committed entries, so the term needs no check there.
         return index < terms.start or (index < terms.end and terms[index] == term)
 
     def entry_text(self, index: int) -> str:
-        """Say what it holds at an index."""
+        """Describe the entry at an index."""
         term = self.term_at(index)
         return "nothing" if term is None else f"{index}@{term}"
 
     def vote_text(self) -> str:
-        """Say which term and vote it holds."""
+        """Describe the durable term and vote."""
         return f"term {self.term}, {vote_text(self.vote)}"
 
     def write(self, effect: Write) -> None:
-        """Note what waits for the disk."""
+        """Record a write that is awaiting a sync."""
         self.waiting.append(effect)
 
     def sync(self, batch: int) -> Sequence[str]:
-        """Make a batch and all before it durable. Gives the entries that were wrongly removed."""
+        """Make all batches through `batch` durable, and describe any entries wrongly removed."""
         ready = 0
         for position, effect in enumerate(self.waiting, 1):
             if isinstance(effect, SyncWal):
@@ -103,8 +103,8 @@ class KnownDisk:
             lost = f"entries from {first} on were written over or behind a log of {self._extent()}"
             self.terms = terms = Chunks(start=first)
         elif first < terms.end:
-            # Raft Figure 2, AppendEntries step 3: only a conflict removes. Had the logs agreed at
-            # the last entry written, they would have agreed before it, too (Log Matching).
+            # Raft Figure 2, AppendEntries step 3: only a conflict may remove entries. If the logs
+            # agree at the last entry written, they also agree before it (Log Matching).
             if last.index < self.last_index and terms[last.index] == last.term:
                 lost = (
                     f"writing {last}, which was there already, removed "
@@ -116,7 +116,7 @@ class KnownDisk:
 
     def _keep_snapshot(self, snapshot: Snapshot) -> str:
         lost = ""
-        # Raft Figure 13, step 6: what follows the snapshot's last entry may be acknowledged.
+        # Raft Figure 13, step 6: entries after the snapshot may already have been acknowledged.
         if snapshot.index < self.last_index and self.term_at(snapshot.index) == snapshot.term:
             lost = (
                 f"a snapshot of the same log at {snapshot.index}@{snapshot.term} removed "
@@ -135,9 +135,9 @@ class KnownDisk:
         self.begins = raft.log.snapshot_index
 
     def may_have_lost(self, index: int) -> bool:
-        """Whether a record that was not confirmed could have removed the entry at `index`.
+        """Whether an unconfirmed record could have removed the entry at `index`.
 
-        A crash may keep any number of the unsynced records, always the oldest.
+        A crash may preserve any prefix of the unsynced records.
         """
         for effect in self.waiting:
             if isinstance(effect, SaveSnapshot):
@@ -147,7 +147,7 @@ class KnownDisk:
         return False
 
     def fork(self) -> KnownDisk:
-        """A copy that goes its own way from here."""
+        """Return an independent copy."""
         copy = KnownDisk.__new__(KnownDisk)
         copy.term, copy.vote, copy.begins = self.term, self.vote, self.begins
         copy.terms = self.terms.fork()

@@ -1,18 +1,18 @@
-"""Elections: terms, votes, and at most one leader.
+"""Election invariants: terms, votes, and at most one leader per term.
 
     term 4     S1 S2 S3  vote for S2         S2 leads term 4
     term 5     S3        votes for S3        term 5 has no leader
     term 6     S1 S3     vote for S3         S3 leads term 6
 
-Each election has a term of its own. The argument has three steps, and each is an invariant that can
-break by itself, in this order: a member gives its vote once in a term and keeps to it (L5, G7), a
-member never goes back to an old term (G2), so two leaders of one term would need two majorities
-that share no member (G1).
+Each election has its own term. The safety argument has three steps, each of which is a separate
+invariant, and they fail in this order. A member votes once per term and never changes that vote
+(L5, G7). A member never returns to an earlier term (G2). Two leaders in one term would therefore
+need two disjoint majorities, which is impossible (G1).
 
 Source: Raft §5.1, §5.2, Figure 3.
 
-Left out: that there is a leader at all. No single step can break "sooner or later", so it is no
-invariant; see the package's essay.
+Left out: that a leader is eventually elected. That is a liveness property, not an invariant; see
+the package docstring.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from learnetcd.simulator.invariants.step import COMMIT, ROLE, STARTED, TERM, VOT
 
 
 class ElectionSafety(Invariant):
-    """Ghost: the leader of each term."""
+    """Ghost state: the leader of each term."""
 
     id = "G1"
     name = "election safety"
@@ -38,19 +38,19 @@ class ElectionSafety(Invariant):
     wakes = ROLE
 
     def __init__(self) -> None:
-        """Begin without leaders."""
+        """Start with no leaders."""
         super().__init__()
         self.leaders: Chunks[int] = Chunks()
-        """By term: its leader, or 0."""
+        """The leader of each term, or 0."""
 
     def check(self, step: Step) -> str:
-        """Look at a member that has just been elected."""
+        """Check a member that has just been elected."""
         if not step.was_elected:
             return ""
         self.checked += 1
         leaders, term = self.leaders, step.after.term
         if not len(leaders):
-            # Votes may be late, so an older term may still get its leader; one this old can't.
+            # Delayed votes may still elect a leader for an older term, so leave room for some.
             self.leaders = leaders = Chunks(start=max(0, term - 64))
         while leaders.end <= term:
             leaders.append(NO_MEMBER)
@@ -64,7 +64,7 @@ class ElectionSafety(Invariant):
 
 
 class MonotonicTerms(Invariant):
-    """Ghost: what its disk held before a crash (shared)."""
+    """Ghost state (shared): the contents of each disk before a crash."""
 
     id = "G2"
     name = "monotonic terms"
@@ -75,11 +75,11 @@ class MonotonicTerms(Invariant):
     wakes = TERM | COMMIT | STARTED
 
     def check(self, step: Step) -> str:
-        """Compare with the state before the step; at a start, with the disk."""
+        """Compare with the state before the step, or with the disk after a restart."""
         self.checked += 1
         before, after = step.before, step.after
         if step.aspects & STARTED:
-            # A term that was only in memory may be lost: nothing was promised in it.
+            # A term that was only in memory may be lost, because nothing was promised in it.
             disk = step.disk_before
             if disk is not None and after.term < disk.term:
                 return f"it restarted in term {after.term}, and its disk held term {disk.term}"
@@ -91,7 +91,7 @@ class MonotonicTerms(Invariant):
 
 
 class OneVote(Invariant):
-    """Ghost: the last vote that each member sent, also of dead members."""
+    """Ghost state: the last vote that each member sent, including crashed members."""
 
     id = "G7"
     name = "one vote a term"
@@ -100,13 +100,13 @@ class OneVote(Invariant):
     wakes = VOTED | ROLE
 
     def __init__(self) -> None:
-        """Begin without votes."""
+        """Start with no votes."""
         super().__init__()
         self.votes: dict[int, tuple[int, int]] = {}
-        """By member: (term, candidate). Older terms are closed: terms don't fall (G2)."""
+        """Each member's (term, candidate). Older terms don't matter, as terms never fall (G2)."""
 
     def check(self, step: Step) -> str:
-        """Look at sent votes, and at the votes that candidates counted for themselves."""
+        """Check the votes sent in this step, and a candidate's vote for itself."""
         for vote in step.votes:
             if found := self._vote(step.id, vote.term, vote.receiver):
                 return found
@@ -132,7 +132,7 @@ def counts_own_vote(step: Step) -> bool:
 
 
 class SteadyVote(Invariant):
-    """Ghost: what its disk held before a crash (shared)."""
+    """Ghost state (shared): the contents of each disk before a crash."""
 
     id = "L5"
     name = "steady vote"
@@ -144,7 +144,7 @@ class SteadyVote(Invariant):
     wakes = TERM | STARTED
 
     def check(self, step: Step) -> str:
-        """Compare with the state before the step; at a start, with the disk."""
+        """Compare with the state before the step, or with the disk after a restart."""
         self.checked += 1
         after = step.after
         if step.aspects & STARTED:
@@ -170,7 +170,7 @@ class SteadyVote(Invariant):
 
 
 def was_asked_for_vote(step: Step) -> bool:
-    """Whether this step brought the request that the vote answers. A pre-vote asks for none."""
+    """Whether this step delivered the RequestVote for the member's vote. Pre-votes don't count."""
     if not isinstance(step.input, MessageReceived):
         return False
     message = step.input.message

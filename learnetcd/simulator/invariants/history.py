@@ -1,18 +1,18 @@
-"""The history of the cluster: all that its members have written and committed.
+"""The cluster's history: every entry that its members have written or committed.
 
     index        1     2     3     4     5
-    ever seen   1@1   2@1   3@1   4@3         every entry that any log ever held,
-                            3@2               each with the term of the one before it
-    committed   1@1   2@1   3@2               the one history: it only grows
+    ever seen   1@1   2@1   3@1   4@3         every entry that any log has held,
+                            3@2               each with the term of its predecessor
+    committed   1@1   2@1   3@2               the single, append-only committed log
                                               ^ end = 3
 
-A member knows its own log and its own commit index. "Two members never commit different entries" is
-a sentence about both together, and about members that are dead by now; so this ghost notes which
-entry was committed *first* at each index. It lets a checker find in the very step what users would
-find a week later.
+A member knows only its own log and commit index. "Two members never commit different entries" is a
+statement about several members, including ones that have since crashed, so this ghost state records
+which entry was committed *first* at each index. It lets a checker catch immediately what users
+might only notice a week later.
 
-This history only grows, in `Chunks`, so that a frame of a long run costs next to nothing. Entries
-that no member can bring back any more are dropped from the front.
+The history is stored in append-only `Chunks`, which keeps frames cheap even in a long run. Entries
+that no member can reintroduce are dropped from the front.
 """
 
 from __future__ import annotations
@@ -34,25 +34,25 @@ Named = tuple[Entry, int]
 
 
 class History:
-    """The log of the cluster, seen from outside."""
+    """The cluster's log, as seen by an outside observer."""
 
     __slots__ = ("_configurations", "_terms", "committed", "end", "seen")
 
     def __init__(self, base: int, configuration: Configuration) -> None:
-        """Begin after the entry `base`: the entries before it were committed earlier."""
+        """Start after index `base`. Entries up to that index are already committed."""
         self.committed: Chunks[Entry] = Chunks(start=base + 1)
-        """By index: the entry that was committed there first."""
+        """The first entry committed at each index."""
         self.end = base
         """The last committed index."""
         self.seen: Chunks[tuple[Named, ...]] = Chunks(start=base + 1)
-        """By index: every entry that some log held there, one of each term."""
+        """Every entry that any log has held at each index, one per term."""
         self._terms: Chunks[tuple[int, int]] = Chunks(((0, base + 1),))
-        """(term, first index): from that index on, entries were committed in that term."""
+        """(term, first index) pairs: entries starting at that index were committed in that term."""
         self._configurations: Chunks[tuple[int, Configuration]] = Chunks(((base, configuration),))
-        """(index, configuration): the configuration from that committed change on."""
+        """(index, configuration) pairs: the result of each committed membership change."""
 
     def see(self, entry: Entry, previous_term: int) -> Named | None:
-        """Note an entry of some log; gives the other entry of the same name if there is one."""
+        """Record an entry. Return any different entry seen with the same index and term."""
         seen, index = self.seen, entry.index
         if index < seen.start:
             return None
@@ -70,7 +70,7 @@ class History:
         return None
 
     def commit(self, log: RaftLog) -> None:
-        """Note the entries that a member calls committed, beyond the known ones."""
+        """Record any entries that this log has committed beyond the known ones."""
         commit_index = log.commit_index
         if commit_index <= self.end:
             return
@@ -80,20 +80,20 @@ class History:
             self.committed.append(entry)
             if isinstance(entry.payload, ConfigChange):
                 self._change(entry.index, entry.payload)
-        # The last entry of what a leader commits at a time is of the term that it leads (L1).
+        # The last entry that a leader commits in one step is from its own term (L1).
         last_term = self.committed[self.committed.end - 1].term if len(self.committed) else 0
         if last_term > self._terms[self._terms.end - 1][0]:
             self._terms.append((last_term, self.end + 1))
         self.end = commit_index
 
     def _leap(self, index: int) -> None:
-        # Entries that we never saw: their places stay unknown.
+        # We never saw the skipped entries, so they remain unknown.
         self.committed = Chunks(start=index + 1)
         self.end = index
 
     def _change(self, index: int, change: ConfigChange) -> None:
         before = self._configurations[self._configurations.end - 1][1]
-        # Members skip an illegal change, too: it changes nothing.
+        # Members also treat an invalid change as a no-op.
         with suppress(ConfigChangeRefused):
             self._configurations.append((index, changed(before, change)))
 
@@ -105,7 +105,7 @@ class History:
     def committed_before(self, term: int) -> int:
         """The last index that was committed in a term before `term`."""
         end, terms = self.end, self._terms
-        # Nearly always the first look suffices: candidates win newer terms than those of commits.
+        # The first iteration almost always returns, as a new leader's term is usually the highest.
         for position in range(terms.end - 1, terms.start - 1, -1):
             committed_in, first = terms[position]
             if committed_in < term:
@@ -123,12 +123,12 @@ class History:
         return None
 
     def forget_before(self, index: int) -> None:
-        """Let go of entries before `index`: no member can bring them back."""
+        """Discard entries before `index`, which no member can reintroduce."""
         self.committed.drop_before(min(index, self.end + 1))
         self.seen.drop_before(min(index, self.seen.end))
 
     def fork(self) -> History:
-        """A copy that goes its own way from here."""
+        """Return an independent copy."""
         copy = History.__new__(History)
         copy.end = self.end
         copy.committed = self.committed.fork()

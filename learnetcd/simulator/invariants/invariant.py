@@ -1,24 +1,24 @@
-"""An invariant: a sentence about the cluster that must be true after every step.
+"""The base class for invariants: properties of the cluster that must hold after every step.
 
     class ElectionSafety(Invariant):
         id, name = "G1", "election safety"
         sentence = "A term has at most one leader, ever."
         citation = "Raft §5.2, Figure 3"
-        wakes = ROLE                      # look only when some member's role changed
+        wakes = ROLE                      # check only when a member's role changes
 
-        leaders: Chunks[int]              # its ghost: the leader of each term so far
+        leaders: Chunks[int]              # ghost state: the leader of each term so far
 
-        def check(self, step) -> str:     # "" while it holds, else what was found
+        def check(self, step) -> str:     # "" if it holds, otherwise a description
 
-A predicate over one state is not enough: "at most one leader a term, *ever*" needs the earlier
-leaders. The memory of an invariant is its *ghost*: it exists for the judge alone, no member reads
-it, and without it the run would be the same.
+A predicate over a single state is not enough, because checking "at most one leader per term,
+*ever*" requires the earlier leaders. An invariant keeps such history as *ghost state*, which exists
+only for the judge. No member reads it, and the run would be the same without it.
 
-A step changes little, so an invariant says what wakes it: a set of aspects of a step. One that
-sleeps costs nothing, however many there are.
+Each step changes very little, so an invariant declares which aspects of a step trigger it.
+Invariants that are not triggered cost nothing, however many there are.
 
-Source: Raft Figure 3 for five of the sentences; the ghosts are the history variables of its TLA+
-specification (`elections`, `allLogs`).
+Source: Raft Figure 3 for five of the properties. Ghost state corresponds to the history variables
+in Raft's TLA+ specification (`elections`, `allLogs`).
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 @fast_dataclass(frozen=True, slots=True)
 class Violation:
-    """An invariant that did not hold: what was found, where and when."""
+    """An invariant violation: what was found, where and when."""
 
     invariant: str
     """Its id, such as "G1"."""
@@ -61,10 +61,10 @@ class Violation:
 
 
 class Invariant(ABC):
-    """One sentence, the code that checks it, and the ghost that the check needs.
+    """One property, the code that checks it, and the ghost state that the check needs.
 
-    The attributes of an instance are its ghost: numbers, immutable values, dicts of those, or
-    `Chunks` where it grows with the run. `fork` rests on that.
+    Instance attributes are the ghost state. `fork` requires them to be numbers, immutable values,
+    dicts of those, or `Chunks` for state that grows with the run.
     """
 
     id: ClassVar[str]
@@ -76,22 +76,22 @@ class Invariant(ABC):
     citation: ClassVar[str]
     """Where it comes from."""
     wakes: ClassVar[int]
-    """The aspects of a step (page `step`) that can break it, or that its ghost must hear of."""
+    """The aspects of a step (see `step`) that can violate it or affect its ghost state."""
 
     def __init__(self) -> None:
-        """Start with an empty memory."""
+        """Start with empty ghost state."""
         self.checked = 0
         """How often it was checked."""
 
     @abstractmethod
     def check(self, step: Step) -> str:
-        """Check the sentence: what was found if it does not hold, else an empty text."""
+        """Return a description of the violation, or "" if the invariant holds."""
 
     def crashed(self, member: int) -> None:  # noqa: B027  # most have nothing to forget
-        """Drop the memory about a member that died."""
+        """Discard the ghost state for a member that crashed."""
 
     def fork(self) -> Self:
-        """A copy that shares no ghost with this one: what a frame of a run keeps."""
+        """Return a copy with independent ghost state, suitable for storing in a frame."""
         copy = self.__class__.__new__(self.__class__)
         for name, ghost in self.__dict__.items():
             setattr(copy, name, forked(ghost))
@@ -99,7 +99,7 @@ class Invariant(ABC):
 
 
 def forked(ghost: Any) -> Any:  # noqa: ANN401  # what comes in goes out
-    """A ghost for a fork: a copy, unless it never changes."""
+    """Copy a piece of ghost state for a fork, unless it is immutable."""
     if isinstance(ghost, Chunks):
         return ghost.fork()
     return ghost.copy() if isinstance(ghost, dict) else ghost

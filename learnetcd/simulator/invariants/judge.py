@@ -1,20 +1,20 @@
-"""The judge: it watches a run, step by step, and says which invariants still hold.
+"""The judge, which observes each step of a run and tracks which invariants still hold.
 
     judge = Judge()
     judge.after_start(0, member)                   # for each member, also after a restart
-    judge.after_step(17, member, input, effects)   # -> the violations that this step brought
+    judge.after_step(17, member, input, effects)   # -> the violations caused by this step
     judge.after_crash(18, 2)
     judge.violations                               # () while all is well
 
-Drivers call it after each input to a member. It only watches: it raises nothing, changes nothing,
-and costs the same in the first step and in the millionth. A violation is a value, so that a reader
-can look at the broken state, step back from it, and see how it came about.
+Drivers call the judge after each input to a member. It is a pure observer: it raises no exceptions,
+modifies no member, and costs the same at the millionth step as at the first. A violation is a
+value, so users can inspect the faulty state and step backward to see how it arose.
 
-An invariant that was broken once is not checked again: after two leaders in one term all the rest
-breaks as well, and the first sentence is the one to learn from.
+Once an invariant has been violated, it is not checked again. After two leaders in one term,
+everything else fails too, and the first violation is the instructive one.
 
-Left out: what only a whole run can show (stores equal at the end, answers linearizable, a leader
-within so many timeouts). See the package's essay.
+Left out: properties of a whole run, such as equal stores at the end, linearizable responses, or a
+leader within a given number of timeouts. See the package docstring.
 """
 
 from __future__ import annotations
@@ -88,7 +88,7 @@ LOCAL: tuple[type[Invariant], ...] = (
     ConfigurationFollowsLog,
     CompleteWatches,
 )
-"""The rules for each member, L1 to L11: they break at once, long before a client notices."""
+"""The per-member invariants, L1 to L11. They fail immediately, long before a client notices."""
 
 ALL = GLOBAL + LOCAL
 
@@ -98,7 +98,7 @@ PANIC = "P1"
 
 @fast_dataclass(frozen=True, slots=True)
 class Described:
-    """An invariant in words, for display."""
+    """A description of an invariant, for display."""
 
     id: str
     name: str
@@ -107,19 +107,19 @@ class Described:
 
 
 def catalogue() -> tuple[Described, ...]:
-    """All invariants in words, G1 to L11."""
+    """Descriptions of all invariants, G1 to L11."""
     return tuple(Described(kind.id, kind.name, kind.sentence, kind.citation) for kind in ALL)
 
 
 class Judge:
-    """All invariants with their ghosts, for one run."""
+    """All invariants and their ghost state, for one run."""
 
     def __init__(self, *, local: bool = True) -> None:
         """With `local=False`, check only the invariants of the whole cluster."""
         kinds = ALL if local else GLOBAL
         self.invariants: list[Invariant] = [kind() for kind in kinds]
         self._own = set(range(len(kinds)))
-        """The places of the invariants that no fork of this judge shares."""
+        """The positions of the invariants that are not shared with a fork."""
         self.violations: tuple[Violation, ...] = ()
         """The first violation of each invariant that was broken, in order."""
         self.history: History | None = None
@@ -129,14 +129,14 @@ class Judge:
         self._own_disks: set[int] = set()
         """The members whose known disks no fork of this judge shares."""
         self._pictures: dict[int, Picture] = {}
-        """The living members after their last step."""
+        """The state of each running member after its latest step."""
         self._woken_by: dict[int, list[int]] = {}
-        """By aspects: the places of the invariants to wake. Filled on demand, also by forks."""
+        """A cache from aspects to the positions of the triggered invariants. Forks share it."""
 
     # -- what drivers report -------------------------------------------------------------------
 
     def after_start(self, at: int, member: Member) -> tuple[Violation, ...]:
-        """A member was made from what its disk holds, for the first time or after a crash."""
+        """Report that a member started from its disk, for the first time or after a crash."""
         raft = member.raft
         disk_before = self.disks.get(member.id)
         self.disks[member.id] = KnownDisk(raft)
@@ -153,10 +153,10 @@ class Judge:
     def after_step(
         self, at: int, member: Member, input: Input, effects: Sequence[Effect]
     ) -> tuple[Violation, ...]:
-        """A member was fed an input and gave these effects: the violations that this step brought.
+        """Report a member's input and effects, and return the violations that the step caused.
 
-        `at` is the driver's number for the step. The judge needs no disk: the effects and
-        `WalSynced` tell what each disk holds for sure.
+        `at` is the driver's step number. The judge does not need access to the disks, because the
+        effects and `WalSynced` determine what is durable.
         """
         raft = member.raft
         if member.id not in self._own_disks:
@@ -175,14 +175,14 @@ class Judge:
         return self._judge(at, step)
 
     def after_crash(self, at: int, member: int) -> None:
-        """A member lost everything but its disk."""
+        """Report that a member crashed, losing everything except its disk."""
         self._pictures.pop(member, None)
         for place, one in enumerate(self.invariants):
             if type(one).crashed is not Invariant.crashed:  # the others need no copy
                 self._owned(place).crashed(member)
 
     def after_panic(self, at: int, member: int, found: str) -> None:
-        """A member's own assertion failed: that counts as a violation, too."""
+        """Record a member's failed assertion as a violation."""
         if self.violation(PANIC) is None:
             self.violations += (Violation(PANIC, "possible states", found, member, at),)
 
@@ -212,13 +212,13 @@ class Judge:
         return woken
 
     def _owned(self, place: int) -> Invariant:
-        """An invariant that may be asked: a copy, if a fork of this judge holds it, too."""
+        """Return a writable invariant, copying it first if it is shared with a fork."""
         if place not in self._own:
             self.invariants[place] = self.invariants[place].fork()
             self._own.add(place)
         return self.invariants[place]
 
-    # -- looking -------------------------------------------------------------------------------
+    # -- inspection ----------------------------------------------------------------------------
 
     @property
     def safe(self) -> int:
@@ -226,7 +226,7 @@ class Judge:
         return sum(self.violation(one.id) is None for one in self.invariants)
 
     def violation(self, invariant: str) -> Violation | None:
-        """How the invariant of that id was broken, if it was."""
+        """The first violation of the invariant with this id, or None."""
         return next((one for one in self.violations if one.invariant == invariant), None)
 
     def checked(self, invariant: str) -> int:
@@ -234,9 +234,9 @@ class Judge:
         return next((one.checked for one in self.invariants if one.id == invariant), 0)
 
     def fork(self) -> Judge:
-        """A judge that remembers the same run and goes its own way from here."""
+        """Return an independent judge with the same history."""
         copy = Judge.__new__(Judge)
-        # Most steps wake few of them, so an invariant is copied only before its next check.
+        # Most steps trigger few invariants, so each is copied lazily, before its next check.
         copy.invariants = self.invariants.copy()
         self._own, copy._own = set(), set()
         copy._woken_by = self._woken_by

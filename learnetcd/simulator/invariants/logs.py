@@ -1,13 +1,14 @@
-"""Logs: index and term name an entry; leaders only append; disks keep what is durable.
+"""Log invariants: index and term identify an entry, leaders only append, and disks keep entries.
 
-    S1   1@1  2@1  3@2            3@2 is the same entry in both logs, and so is all before it
+    S1   1@1  2@1  3@2            3@2 is the same entry in both logs, as is everything before it
     S2   1@1  2@1  3@2  4@2
-    S3   1@1  2@1  3@1  4@1       may differ: 3@1 is another name
+    S3   1@1  2@1  3@1  4@1       may differ: 3@1 is a different entry
 
-Everything that Raft says about logs rests on the names of entries: if index and term are equal, the
-entries are equal and everything before them is (G3). The name is safe because only the leader of a
-term makes entries of it, and only by appending (L6). A follower's log is cut only where a name
-contradicts the leader's (L4), because the entries after that may be acknowledged.
+Raft's reasoning about logs depends on the Log Matching property: if two entries have the same index
+and term, they are identical, and so are all preceding entries (G3). This holds because only a
+term's leader creates entries in that term, and only by appending (L6). A follower truncates its log
+only where it conflicts with the leader's (L4), since it may already have acknowledged later
+entries.
 
 Source: Raft §5.3, §7, Figure 3.
 """
@@ -21,7 +22,7 @@ from learnetcd.simulator.invariants.step import DURABLE, LEADS, STARTED, WRITTEN
 
 
 class LogMatching(Invariant):
-    """Ghost: every entry that any log ever held (shared)."""
+    """Ghost state (shared): every entry that any log has held."""
 
     id = "G3"
     name = "log matching"
@@ -30,17 +31,17 @@ class LogMatching(Invariant):
     wakes = WRITTEN | STARTED
 
     def check(self, step: Step) -> str:
-        """Look at the new entries of the log. The earlier ones were checked before."""
+        """Check the log's new entries. Earlier ones have already been checked."""
         log = step.log
         if step.aspects & STARTED:
             if step.disk_before is None:
                 return self._look(step, log.first_index, log.last_index)
-            # The ends of a log that was read back: its names have not changed on the disk.
+            # For a recovered log, check only that its first and last entries are unchanged.
             ends = (log.first_index, log.last_index)
             return next(filter(None, (self._look(step, end, end) for end in ends)), "")
         if not step.entries:
             return ""
-        # Up to the end of the log, not of what was written: a tail that should be gone shows here.
+        # Check to the end of the log, to catch a stale tail that should have been truncated.
         return self._look(step, step.entries[0].index, log.last_index)
 
     def _look(self, step: Step, first: int, last: int) -> str:
@@ -63,7 +64,7 @@ class LogMatching(Invariant):
 
 
 class DurableLog(Invariant):
-    """Ghost: what is durable (shared)."""
+    """Ghost state (shared): each member's durable data."""
 
     id = "L4"
     name = "durable log"
@@ -75,7 +76,7 @@ class DurableLog(Invariant):
     wakes = DURABLE | WRITTEN | STARTED
 
     def check(self, step: Step) -> str:
-        """Look at the entries that the disk removed, and at those that a restart found."""
+        """Check the entries removed from the disk, and those recovered after a restart."""
         self.checked += 1
         if step.lost:
             return step.lost[0]
@@ -89,7 +90,7 @@ class DurableLog(Invariant):
 
 
 def came_back_short(step: Step) -> str:
-    """Whether a member started again without an entry that was durable when it died."""
+    """Describe the loss if a member restarted without an entry that had been durable."""
     disk, log = step.disk_before, step.log
     if disk is None:
         return ""
@@ -97,12 +98,12 @@ def came_back_short(step: Step) -> str:
     if last <= log.snapshot_index or log.term_at(last) == disk.term_at(last):
         return ""
     if disk.may_have_lost(last):
-        return ""  # a record that was not confirmed, and that survived, had removed it
+        return ""  # an unconfirmed record survived the crash and truncated it
     return f"entry {disk.entry_text(last)} was durable, and is gone after the restart"
 
 
 class LeaderAppendOnly(Invariant):
-    """Ghost: each leader's match indexes."""
+    """Ghost state: each leader's match indexes."""
 
     id = "L6"
     name = "leader append-only"
@@ -114,13 +115,13 @@ class LeaderAppendOnly(Invariant):
     wakes = LEADS
 
     def __init__(self) -> None:
-        """Begin without leaders."""
+        """Start with no leaders."""
         super().__init__()
         self.matches: dict[int, dict[int, int]] = {}
-        """By leader: the match_index of each member. The inner ones are never changed in place."""
+        """Each leader's match_index per member. The inner dicts are never modified in place."""
 
     def check(self, step: Step) -> str:
-        """Compare a leader with what it was before."""
+        """Compare a leader's state with its state before the step."""
         role = step.raft.role
         if not isinstance(role, Leader):
             return ""
@@ -140,8 +141,8 @@ class LeaderAppendOnly(Invariant):
         return self._compare(step, known or {}, matches)
 
     def _compare(self, step: Step, known: dict[int, int], matches: dict[int, int]) -> str:
-        # A member that was removed and added again is a new one to the leader. Both may have been
-        # applied in this very step: then the configuration is equal, and yet another one.
+        # The leader treats a member that was removed and re-added as new. If both changes were
+        # applied in this step, the configurations are equal but not identical, hence `is`.
         is_same = step.before.configuration is step.after.configuration
         for member, match in matches.items():
             last = known.get(member, 0)
@@ -153,13 +154,13 @@ class LeaderAppendOnly(Invariant):
 
     def _is_held(self, step: Step, member: int, match: int) -> str:
         disk = step.disks.get(member)
-        # A member of a newer term may have lost what this leader, deposed by now, still counts: a
-        # later acknowledgement than the vote that deposed it. It can't commit with it any more.
+        # A member in a newer term may have lost entries that this deposed leader still counts,
+        # because of a delayed acknowledgement. The leader can no longer commit with them.
         if disk is None or disk.term > step.after.term:
             return ""
         term = step.log.term_at(match)
         if match < step.log.snapshot_index:
-            term = step.history.term_at(match)  # a leader forgets only what is committed
+            term = step.history.term_at(match)  # a leader compacts only committed entries
         if term is None and match <= disk.last_index:
             return ""
         if disk.holds(match, term):

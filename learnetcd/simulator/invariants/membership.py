@@ -1,15 +1,17 @@
-"""Membership: the cluster changes its members through its own log, one change at a time.
+"""Membership invariants: the cluster is reconfigured through its log, one change at a time.
 
     index           5        6        7        8
     entry         x=1      +S4      y=2      +S5          +S5 may not enter before +S4 is applied
     members       123      1234     1234     12345        a function of the applied index alone
 
-Two majorities overlap when the configurations differ by one voter, or are joint. Two changes at
-once differ by two: {S1 S2} of the old and {S3 S4 S5} of the new share no member (L7). And a
-majority only means something if all members count the same voters at the same place in the log
-(L10): so a configuration changes only when the log is applied.
+Majorities of two configurations overlap if the configurations differ by one voter, or if joint
+consensus is used. Two concurrent changes differ by two voters, so {S1 S2} in the old configuration
+and {S3 S4 S5} in the new one are disjoint majorities (L7). A majority is also meaningful only if
+all members agree on the voters at each log index (L10), so the configuration changes only as the
+log is applied.
 
-Source: Raft §6; Thesis §4.1, §4.3; etcd applies changes when they are applied, not when stored.
+Source: Raft §6; Thesis §4.1, §4.3. In etcd, a change takes effect when it is applied, not when it
+is stored.
 """
 
 from __future__ import annotations
@@ -21,7 +23,7 @@ from learnetcd.simulator.invariants.step import APPLIED, STARTED, WRITTEN, Step
 
 
 class OneChangeAtATime(Invariant):
-    """Ghost: the changes in each log that are not applied there."""
+    """Ghost state: the unapplied membership changes in each member's log."""
 
     id = "L7"
     name = "one change at a time"
@@ -33,13 +35,13 @@ class OneChangeAtATime(Invariant):
     wakes = WRITTEN | APPLIED | STARTED
 
     def __init__(self) -> None:
-        """Begin without changes."""
+        """Start with no changes."""
         super().__init__()
         self.unapplied: dict[int, tuple[int, ...]] = {}
-        """By member: the indexes of such changes; nearly always none, and then no item."""
+        """The indexes of each member's unapplied changes. Members with none are omitted."""
 
     def check(self, step: Step) -> str:
-        """Look at the changes that entered the log, and forget those that were applied."""
+        """Check newly appended changes, and discard those that have been applied."""
         unapplied = self.unapplied.pop(step.id, ())
         entries = step.entries
         if step.aspects & STARTED:
@@ -66,7 +68,7 @@ class OneChangeAtATime(Invariant):
 
 
 class ConfigurationFollowsLog(Invariant):
-    """Ghost: the configuration after each committed change (shared)."""
+    """Ghost state (shared): the configuration after each committed change."""
 
     id = "L10"
     name = "configuration follows the log"
@@ -79,7 +81,7 @@ class ConfigurationFollowsLog(Invariant):
     def check(self, step: Step) -> str:
         """Compare with the changes as the cluster committed them."""
         log = step.log
-        # A snapshot of the leader brings its configuration at once; the store follows the disk.
+        # A snapshot from the leader updates the configuration at once, and the store once saved.
         pending = log.pending_snapshot
         index = step.after.applied_index if pending is None else pending.index
         expected = step.history.configuration_at(index)

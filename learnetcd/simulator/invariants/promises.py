@@ -1,13 +1,13 @@
-"""Promises: a member sends a vote or an acknowledgement only after a sync of what it rests on.
+"""Durability invariants: a member syncs its state before sending a vote or an acknowledgement.
 
     S2   vote S1, term 5 --> disk ...... done --> "yes" to S1          kept
     S2   vote S1, term 5 --> "yes" to S1 --> power cut                 broken: it may vote again
 
-The argument of Raft needs members that remember. A member that votes and then forgets it is worse
-than a dead one: its "yes" is counted, and it says "yes" to another candidate. So each message is
-compared with the disk at the moment of sending (L2, L3). A checker that waits for two leaders needs
-a crash at the right instant, and finds it in one run of many. And a member must not be wrong about
-its own disk (L8).
+Raft's safety argument requires members to remember what they promised. A member that votes and then
+forgets is worse than one that is down, because its vote is counted and it may then vote for another
+candidate. Each message is therefore compared with the disk when it is sent (L2, L3). A checker that
+waited for two leaders would need a crash at just the right moment, which few runs have. A member
+must also have an accurate view of its own disk (L8).
 
 Source: Raft Figure 2: "updated on stable storage before responding to RPCs".
 """
@@ -20,7 +20,7 @@ from learnetcd.simulator.invariants.step import ACKNOWLEDGED, DURABLE, VOTED, St
 
 
 class VotesAreDurable(Invariant):
-    """Ghost: what is durable (shared)."""
+    """Ghost state (shared): each member's durable data."""
 
     id = "L2"
     name = "votes are durable"
@@ -29,7 +29,7 @@ class VotesAreDurable(Invariant):
     wakes = VOTED
 
     def check(self, step: Step) -> str:
-        """Compare each vote with the disk. In a newer term than the vote's there is no way back."""
+        """Compare each vote with the disk. A newer durable term also prevents a second vote."""
         disk = step.disk
         for vote in step.votes:
             self.checked += 1
@@ -42,7 +42,7 @@ class VotesAreDurable(Invariant):
 
 
 class AcknowledgementsAreDurable(Invariant):
-    """Ghost: what is durable (shared)."""
+    """Ghost state (shared): each member's durable data."""
 
     id = "L3"
     name = "acknowledgements are durable"
@@ -57,7 +57,7 @@ class AcknowledgementsAreDurable(Invariant):
         disk, log = step.disk, step.log
         for reply in step.acknowledgements:
             index = reply.index
-            # One of an older term says what was true then; a later leader may have removed it.
+            # An acknowledgement from an older term may cover entries that have since been replaced.
             if disk.term > reply.term:
                 continue
             self.checked += 1
@@ -67,7 +67,7 @@ class AcknowledgementsAreDurable(Invariant):
                 )
             if index > disk.last_index:
                 return f"it acknowledged {index}; its disk ends at {disk.last_index}"
-            # Its own log is the leader's up to there, as long as the term lasts.
+            # Within the same term, the member's log matches the leader's up to this index.
             term = log.term_at(index)
             is_same_term = step.after.term == reply.term and term is not None
             if is_same_term and not disk.holds(index, term):
@@ -76,7 +76,7 @@ class AcknowledgementsAreDurable(Invariant):
 
 
 class MemoryMatchesDisk(Invariant):
-    """Ghost: what is durable (shared)."""
+    """Ghost state (shared): each member's durable data."""
 
     id = "L8"
     name = "memory matches disk"
@@ -85,7 +85,7 @@ class MemoryMatchesDisk(Invariant):
     wakes = DURABLE
 
     def check(self, step: Step) -> str:
-        """Compare the last entry that it takes for durable; those before match by their names."""
+        """Check the last entry that the member considers durable. Log Matching covers the rest."""
         disk, log = step.disk, step.log
         index = step.after.durable_index
         term = log.term_at(index)

@@ -1,18 +1,18 @@
-"""Reads: no answer is older than an earlier answer.
+"""The read invariant: a linearizable read never returns stale data.
 
     S1   put x=2 ... done, at index 8
     S2                               get x (quorum) ... x=1, at index 7      stale
 
-A client with the answer "done" may tell others. Each read after that, at any member, must see the
-write: users call that consistent, and checkers linearizable. A full check searches for an order
-that explains all answers. But a log gives every answer a number: the index that the answering store
-had reached. A read must not be below the highest number of the answers before it, and that is one
-comparison.
+A client whose write has been acknowledged may tell other clients about it, so every later read, on
+any member, must see that write. Users call this consistency; its formal name is linearizability. A
+full check searches for an order of operations that explains all responses. With a log, however,
+every response has a number: the index that the responding store had reached. One comparison then
+suffices, because a read's index must be at least that of every response that preceded the read.
 
-Source: Raft §8; Thesis §6.4. Local reads promise nothing of the kind and are not looked at.
+Source: Raft §8; Thesis §6.4. Local reads make no such guarantee and are not checked.
 
-Left out: the values themselves. That equal indexes mean equal stores is G9; `linearizability`
-searches over values.
+Left out: the values themselves. G9 checks that equal indexes imply equal stores, and
+`linearizability` searches over values.
 """
 
 from __future__ import annotations
@@ -23,11 +23,11 @@ from learnetcd.simulator.invariants.invariant import Invariant
 from learnetcd.simulator.invariants.step import ASKED, Step
 
 NO_READ = -1
-"""Stands for the floor of a request that is no read."""
+"""The placeholder lower bound for a request that is not a read."""
 
 
 class FreshReads(Invariant):
-    """Ghost: the highest answered index, now and at the time of each open read."""
+    """Ghost state: the highest response index, both now and when each pending read began."""
 
     id = "G8"
     name = "fresh reads"
@@ -36,15 +36,15 @@ class FreshReads(Invariant):
     wakes = ASKED
 
     def __init__(self) -> None:
-        """Begin without answers."""
+        """Start with no responses."""
         super().__init__()
         self.answered = 0
-        """The highest index of an answer."""
+        """The highest index in any response."""
         self.asked: dict[int, tuple[int, int]] = {}
-        """By request id: (member, floor), for the open reads."""
+        """(member, lower bound) for each pending request, by request id."""
 
     def check(self, step: Step) -> str:
-        """Note the reads, compare the answers."""
+        """Record new requests, and check responses against their lower bounds."""
         if isinstance(step.input, RequestSubmitted) and is_consistent(step.input.request):
             floor = self.answered if is_read(step.input.request) else NO_READ
             self.asked[step.input.request_id] = (step.id, floor)
@@ -65,7 +65,7 @@ class FreshReads(Invariant):
         return ""
 
     def crashed(self, member: int) -> None:
-        """The open reads at this member get no answer."""
+        """Discard the member's pending requests, which will never get a response."""
         self.asked = {
             request: (where, floor)
             for request, (where, floor) in self.asked.items()
@@ -79,7 +79,7 @@ def is_read(request: Request) -> bool:
 
 
 def is_consistent(request: Request) -> bool:
-    """Whether the answer has to be fresh: of all but local reads."""
+    """Whether the request must be linearizable, which is true of all but local reads."""
     return not (isinstance(request, KeyRequest) and is_read(request)) or (
         request.read is not ReadKind.LOCAL
     )

@@ -1,16 +1,16 @@
-"""A step of one member, with the state before and after: the input of each invariant.
+"""One step of one member, with its state before and after. This is what invariants check.
 
     before   term 4   vote S2   follower   commit 7   last 9
     input    MessageReceived(AppendEntries term 5 from S3 ...)
     after    term 5   vote -    follower   commit 7   last 10
     effects  WriteWal(10@5), SyncWal(12)
 
-Most steps change next to nothing: a heartbeat comes and is answered. So the judge first compares
-two small pictures of the member, sorts the effects, and notes the *aspects* of the step; they wake
-only the invariants that named them.
+Most steps, such as replying to a heartbeat, change almost nothing. The judge therefore starts by
+comparing two small summaries of the member (`Picture`) and classifying the effects. This yields the
+step's *aspects*, which trigger only the invariants that declared them.
 
-All invariants share two ghosts: `disk` has the durable records of each member, and `history` all
-that the cluster has written and committed.
+All invariants share two pieces of ghost state: `disk` tracks each member's durable records, and
+`history` tracks everything the cluster has written and committed.
 """
 
 from __future__ import annotations
@@ -42,30 +42,30 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.invariants.disk import KnownDisk
 from learnetcd.simulator.invariants.history import History
 
-# The aspects of a step, one bit each. Plain numbers: they are combined at every step, and an
-# `enum.Flag` would take longer for that than most invariants take for their work.
+# The aspects of a step, one bit each. These are plain integers because they are combined at every
+# step, and `enum.Flag` operations would take longer than most of the checks.
 STARTED = 1
-"""The member was started, for the first time or after a crash: there is no before."""
+"""The member started, for the first time or after a crash, so there is no previous state."""
 TERM = 2
 """Its term or its vote changed."""
 ROLE = 4
 """It changed its role, or is a candidate."""
 LEADS = 8
-"""It leads, now or before the step."""
+"""It is the leader after the step."""
 COMMIT = 16
 """Its commit index moved."""
 APPLIED = 32
 """Its applied index or its configuration changed."""
 WRITTEN = 64
-"""Entries or a snapshot of the leader entered its log."""
+"""Entries, or a snapshot from the leader, were added to its log."""
 DURABLE = 128
-"""It heard from its disk, or has another opinion of what is durable."""
+"""A sync completed, or its durable index changed."""
 VOTED = 256
-"""It sent a vote that it granted."""
+"""It sent a response granting a vote."""
 ACKNOWLEDGED = 512
 """It sent an acknowledgement."""
 ASKED = 1024
-"""A client asked it something, or was answered."""
+"""It received a client request or sent a response."""
 WATCHED = 2048
 """A client began to watch keys of the v3 store."""
 
@@ -85,7 +85,7 @@ class Picture:
 
 
 def picture(raft: Raft) -> Picture:
-    """Look at a member."""
+    """Summarize a member's Raft state."""
     log = raft.log
     return Picture(
         raft.term,
@@ -104,7 +104,7 @@ BEFORE_THE_START = Picture(0, NO_MEMBER, Follower, 0, 0, 0, 0, Configuration(())
 
 
 class Step:
-    """One input to one member and what came of it."""
+    """One input to one member, and its results."""
 
     __slots__ = (
         "acknowledgements",
@@ -138,39 +138,39 @@ class Step:
         disks: Mapping[int, KnownDisk],
         history: History,
     ) -> None:
-        """Begin with what is known before the effects are sorted."""
+        """Initialize the fields that are known before the effects are classified."""
         self.id = member.id
         self.member = member
-        """With its store and its watchers. To look at, not to change."""
+        """The member, including its store and watchers. Treat it as read-only."""
         self.raft = member.raft
         self.input = input
-        """None at a start."""
+        """None when the member has just started."""
         self.before = before
         self.after = after
         self.disks = disks
-        """What is durable at each member, as far as it was told; the member's own included."""
+        """The data confirmed as durable on each member, including this one."""
         self.disk = disks[member.id]
         self.disk_before: KnownDisk | None = None
-        """At a start: what its disk was known to hold when it died; None for a first start."""
+        """After a restart, the known disk contents at the time of the crash. Otherwise None."""
         self.history = history
         self.committed_before = history.end
         """How far the cluster's log was committed before this step."""
         self.aspects = 0
 
         self.votes: Sequence[RequestVoteReply] = ()
-        """The votes that it granted, and that are on their way now."""
+        """The granted votes that it sent."""
         self.acknowledgements: Sequence[AppendEntriesReply] = ()
         """The acknowledgements that it sent."""
         self.answers: Sequence[Reply] = ()
-        """Answers to clients."""
+        """Responses to clients."""
         self.notices: tuple[NotifyWatcher, ...] = ()
         """Events for watchers."""
         self.v3_notices: tuple[NotifyV3Watcher, ...] = ()
         """Events for watchers of the v3 store."""
         self.entries: Sequence[Entry] = ()
-        """What entered its log, in order; written, not yet durable."""
+        """The entries appended to its log, in order. They are written but not yet durable."""
         self.snapshot: Snapshot | None = None
-        """A snapshot from the leader that took the place of its log."""
+        """A snapshot from the leader that replaced its log."""
         self.lost: Sequence[str] = ()
         """The entries that its disk removed wrongly in this step."""
 
@@ -198,8 +198,8 @@ class Step:
 
 
 def aspects_of(step: Step, effects: Iterable[Effect]) -> int:
-    """The aspects of a step; sorts its effects into the fields above."""
-    # First what the disk has done: what this step writes waits for a later sync.
+    """Compute a step's aspects, and sort its effects into the fields of `step`."""
+    # Handle a completed sync first, because this step's writes need a later one.
     aspects = aspects_of_input(step)
     if effects:
         aspects |= sort_effects(step, effects)
@@ -223,7 +223,7 @@ def aspects_of(step: Step, effects: Iterable[Effect]) -> int:
 
 
 def aspects_of_input(step: Step) -> int:
-    """Pass the driver's report of a sync to the ghosts, and note requests of clients."""
+    """Update the ghost state after a sync or a snapshot, and detect client requests."""
     input = step.input
     if isinstance(input, WalSynced):
         step.lost = step.disk.sync(input.batch)
@@ -242,9 +242,9 @@ def is_v3_watch(request: Request) -> bool:
 
 
 def sort_effects(step: Step, effects: Iterable[Effect]) -> int:
-    """Sort the effects into the fields of the step; give their aspects.
+    """Sort the effects into the fields of `step`, and return their aspects.
 
-    The ghosts' disk is written to on the way, as the real one is when they are carried out.
+    Writes also go to the judge's disk model, just as the driver sends them to the real disk.
     """
     aspects = 0
     for effect in effects:
@@ -274,7 +274,7 @@ def sort_effects(step: Step, effects: Iterable[Effect]) -> int:
 
 
 def sort_message(step: Step, message: Message) -> int:
-    """Sort out the messages that are promises: votes and acknowledgements."""
+    """Pick out the messages that promise durability: votes and acknowledgements."""
     if isinstance(message, AppendEntriesReply):
         if not message.rejected:
             step.acknowledgements = (*step.acknowledgements, message)

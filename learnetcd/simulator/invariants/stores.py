@@ -1,22 +1,22 @@
-"""Stores: equal content at equal indexes, and no watcher that misses an event.
+"""Store invariants: stores are identical at the same index, and no watcher misses an event.
 
     S1   applied 7   etcd index 4   /x=1
     S2   applied 7   etcd index 3   (empty)           /x expired here by S2's own clock: different
 
-All members apply the same entries (G4). That makes their stores equal only if the effect of an
-entry depends on the content and the entry alone: on no clock, no order of a set, nothing that a
-snapshot left out. So the digests of the contents are compared each time an entry was applied or a
-snapshot replaced a store. The same goes for the v3 store (`v3`), which is looked at after its own
-entries alone.
+All members apply the same entries (G4), but that makes their stores identical only if applying is
+deterministic. An entry's effect must depend only on the store and the entry, not on a clock, a
+set's iteration order, or state that a snapshot omits. Store digests are therefore compared whenever
+an entry is applied or a snapshot is installed. The v3 store is checked in the same way (see `v3`),
+but only after v3 entries.
 
-Watchers are no part of the content. But each of them waits for the next event, and must get it in
-the step that applies it.
+Watchers are not part of the store's contents, but each must receive the next event in the step that
+applies it.
 
-Source: Raft Figure 3, State Machine Safety; etcd #2802 for keys that expired by a member's own
-clock.
+Source: Raft Figure 3, State Machine Safety; etcd #2802, on keys that expired according to each
+member's own clock.
 
-Left out: a member that is more than 200 applied entries behind all others, because the end of a run
-compares all stores; recursive watches of the v2 store, and those for events of its past.
+Left out: members that lag more than 200 applied entries behind the others (all stores are compared
+at the end of a run), and v2 watches that are recursive or start at a past index.
 """
 
 from __future__ import annotations
@@ -37,12 +37,12 @@ from learnetcd.simulator.invariants.v3 import (
 )
 
 KEPT = 200
-"""How many of the last contents are kept."""
+"""The number of recent digests to keep."""
 
 
 class SameContent(Invariant):
-    """Ghost: by index, the digest of the first store that reached it, and its member; the same by
-    revision for the v3 store; and how far that store was at each member.
+    """Ghost state: the first digest seen at each index and v3 revision, with the member that
+    produced it, and the progress of each member's v3 store.
     """
 
     id = "G9"
@@ -55,7 +55,7 @@ class SameContent(Invariant):
     wakes = APPLIED | STARTED
 
     def __init__(self) -> None:
-        """Begin without stores."""
+        """Start with no digests."""
         super().__init__()
         self.contents: dict[int, tuple[str, int]] = {}
         self.revisions: dict[int, tuple[str, int]] = {}
@@ -82,14 +82,14 @@ class SameContent(Invariant):
         return key_without_its_lease(store)
 
     def crashed(self, member: int) -> None:
-        """It begins again, from its disk."""
+        """Reset the member's progress, since it will restart from its disk."""
         self.seen.pop(member, None)
 
 
 def first_with_another(
     contents: dict[int, tuple[str, int]], number: int, content: str, member: int
 ) -> str:
-    """The member that had another content there before, in words; empty if there is none."""
+    """Describe the member that previously had different contents at `number`, or return ""."""
     expected, other = contents.setdefault(number, (content, member))
     if len(contents) > KEPT:
         del contents[next(iter(contents))]
@@ -99,8 +99,8 @@ def first_with_another(
 
 
 class CompleteWatches(Invariant):
-    """Ghost: up to which etcd index the watchers of each member were looked at; and the next
-    revision that each watcher of the v3 store wants.
+    """Ghost state: the last etcd index checked for each member's watchers, and the next revision
+    that each v3 watcher expects.
     """
 
     id = "L11"
@@ -111,14 +111,14 @@ class CompleteWatches(Invariant):
     )
     citation = "etcd v2: wait=true; etcd v3: Watch"
     wakes = APPLIED | STARTED | DURABLE | WATCHED
-    """A store also moves on when a snapshot has got to the disk and takes its place."""
+    """Includes DURABLE because a store also advances when a saved snapshot replaces it."""
 
     def __init__(self) -> None:
-        """Begin without watchers."""
+        """Start with no watchers."""
         super().__init__()
         self.seen: dict[int, int] = {}
         self.wanted: dict[int, dict[int, int]] = {}
-        """By member and request. The inner ones are never changed in place."""
+        """Keyed by member, then by request. The inner dicts are never modified in place."""
 
     def check(self, step: Step) -> str:
         """Look for watchers that missed an event of this step."""
@@ -153,7 +153,7 @@ class CompleteWatches(Invariant):
         return ""
 
     def crashed(self, member: int) -> None:
-        """Its watchers are gone."""
+        """Discard the crashed member's watchers."""
         self.seen.pop(member, None)
         self.wanted.pop(member, None)
 

@@ -1,18 +1,18 @@
-"""The v3 store: one content for each revision, no key without its lease, and complete watches.
+"""v3 invariants: revisions are immutable, no key outlives its lease, and watches are complete.
 
     S1   revision 5   put a=1
-    S2   revision 5   put a=1, put b=1       a transaction was done otherwise there: different
-    S3   revision 6   put a=1                done twice after a restart: different
+    S2   revision 5   put a=1, put b=1       diverged: a transaction had a different result
+    S3   revision 6   put a=1                diverged: applied twice after a restart
 
-A client that reads a revision may read it again, at any member and at any time until it is
-compacted. So what a revision changed is compared with what it changed at the first member that had
-it. That also notices an entry that a member does again after a restart.
+A client can reread a revision on any member, at any time, until it is compacted. Each revision's
+changes are therefore compared with those on the first member that reached it, which also detects an
+entry that is applied again after a restart.
 
-Both are part of G9, "same content" (`stores`).
+The revision and lease checks are part of G9, "same content" (see `stores`).
 
-A watcher names the first revision that it wants. After each step it must have been told of each
-change of its keys from there on, once and in order, up to the revision of its member. That is a
-part of L11, "complete watches".
+A watcher specifies a start revision. After each step, it must have been notified of every change to
+its keys between that revision and its member's current one, exactly once and in order. This check
+is part of L11, "complete watches".
 
 Source: etcd 3.4 mvcc/kvstore.go; lease/lessor.go; mvcc/watchable_store.go.
 """
@@ -33,14 +33,14 @@ from learnetcd.simulator.invariants.step import Step
 
 
 def revisions_since(store: Mvcc, seen: int) -> Iterator[tuple[int, str]]:
-    """Each revision after `seen`, and what it changed; without those that are compacted."""
+    """Yield each uncompacted revision after `seen`, together with its changes."""
     keys = store.keys
     for revision in range(max(seen, keys.compact_revision, 1) + 1, keys.revision + 1):
         yield revision, str([(one.revision, one.kv) for one in keys.changes(revision, revision)])
 
 
 def key_without_its_lease(store: Mvcc) -> str:
-    """What is wrong with the first key that should have gone with its lease; empty if none is."""
+    """Describe the first key that outlived its lease, or return "" if there is none."""
     for key, record in store.keys.newest:
         lease = record.kv.lease
         if lease and (lease not in store.leases or not store.leases.attached.get((lease, key))):
@@ -52,7 +52,7 @@ def key_without_its_lease(store: Mvcc) -> str:
 
 
 def first_wanted(step: Step, keys: KeySpace) -> int:
-    """The first revision that a new watcher wants: its request, if this step has brought it."""
+    """A new watcher's start revision, taken from its request if that arrived in this step."""
     if isinstance(step.input, RequestSubmitted) and isinstance(step.input.request, V3Request):
         message = step.input.request.message
         if isinstance(message, WatchCreateRequest) and message.start_revision:
@@ -61,7 +61,7 @@ def first_wanted(step: Step, keys: KeySpace) -> int:
 
 
 def wrongly_told(step: Step, watcher: Watcher, first: int, keys: KeySpace, last: int) -> str:
-    """What is wrong with the events of this step for a watcher that wants `first` to `last`."""
+    """Describe any mismatch between this step's notifications and revisions `first` to `last`."""
     told = [
         (event.type, event.kv)
         for notice in step.v3_notices
@@ -80,6 +80,6 @@ def wrongly_told(step: Step, watcher: Watcher, first: int, keys: KeySpace, last:
 
 
 def revisions_in(events: list[tuple[EventType, KeyValue | None]]) -> str:
-    """The revisions of some events, in words."""
+    """Format the revisions of some events."""
     numbers = [str(kv.mod_revision) for _, kv in events if kv is not None]
     return f"revision {', '.join(numbers)}" if numbers else "nothing"

@@ -2,6 +2,5 @@
 
 Modules, in reading order: `conditions`, `form`; the commands in `client_acts`, `v3_acts`,
 `account_acts`, `network_acts`, `member_acts` and `time_acts`; `acts`, `scene_file`, `scene_runner`,
-`library`, `scene_index`. What a user may get wrong: `limits`, `free_text`, `corrections`,
-`setup_lines`.
+`library`, `scene_index`. Input validation: `limits`, `free_text`, `corrections`, `setup_lines`.
 """

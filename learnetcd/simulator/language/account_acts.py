@@ -1,11 +1,11 @@
-"""What a person types about users and roles of the v3 interface, after its verb and its member.
+"""The arguments of the v3 commands for users, roles and authentication.
 
     v3 user S1 add alice                               AuthUserAddRequest
     v3 role S1 grant-permission clerk write a to c     AuthRoleGrantPermissionRequest
     v3 auth S1 enable                                  AuthEnableRequest
-    v3 put S1 a=1 as:alice                             a put, asked by alice
+    v3 put S1 a=1 as:alice                             a put, sent by alice
 
-Users have no passwords here: a simulated client gives its name, and is believed.
+Simulated users have no passwords. A client states its name, and the member trusts it.
 """
 
 from __future__ import annotations

@@ -1,20 +1,21 @@
-"""Acts: the commands that a person types, and the decisions that they stand for.
+"""Commands (`Act`): what a user types, and how it translates into decisions.
 
     put S1 x=1             a client asks S1 to set x
-    deliver S1>S2 append   the oldest append on that way arrives
-    cut 1|23               a wall between S1 and the others
-    next                   on to the next change worth a stop
-    run until S2 leads     on until that holds
+    deliver S1>S2 append   the oldest AppendEntries on that link arrives
+    cut 1|23               partition S1 from the others
+    next                   advance to the next significant change
+    run until S2 leads     advance until the condition holds
 
-A decision names everything: `deliver S1>S2 17`. A person names what is visible: the oldest append
-from S1 to S2. So each act is planned first: `Act.plan` tries it on a fork of the world and returns
-the list of decisions to carry out. Planning changes nothing, and a recording holds only decisions.
+A decision is fully specified (`deliver S1>S2 17`), whereas a user refers to what is visible, such
+as the oldest AppendEntries from S1 to S2. Each command is therefore planned first: `Act.plan` tries
+it on a fork of the world and returns the decisions to execute. Planning has no side effects, and a
+recording contains only decisions.
 
-After an act on a member, that member's own work follows at once: its disk syncs, its store applies.
-So a reader steps only messages, timers and clients. A scene about disks says `grain: effect`; then
-nothing follows by itself.
+After a command that affects a member, the member's local work completes immediately: its disk syncs
+and its store applies entries. Users thus step only through messages, timers and clients. A scene
+about disks can turn this off with `grain: effect`.
 
-Left out: undoing. A timeline can go back.
+Left out: undo. Use a timeline to go back.
 """
 
 from __future__ import annotations
@@ -34,21 +35,21 @@ from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.world import World
 
 FORMS = (*client_acts.FORMS, *network_acts.FORMS, *member_acts.FORMS, *time_acts.FORMS)
-"""Every kind of act, and the help text."""
+"""Every kind of command, with its help text."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Act:
-    """One command of a person."""
+    """One parsed command."""
 
     text: str
     """As it was typed, with single spaces."""
     makes: Plan
     goes_on: bool
-    """Whether it only lets time pass: then the members' own work is part of it already."""
+    """Whether the command only advances time, in which case it already includes local work."""
 
     def plan(self, world: World, grain: Grain = Grain.MESSAGE) -> list[Decision]:
-        """List the decisions that it stands for in this world; `UserError` if it is impossible."""
+        """List the command's decisions in this world, or raise `UserError` if it is impossible."""
         decisions = self.makes(world)
         if self.goes_on:
             return decisions
@@ -62,7 +63,7 @@ class Act:
 
 
 def parse(text: str) -> Act:
-    """Read an act; anything else is a `UserError` that names the wrong word."""
+    """Parse a command. Invalid input raises a `UserError` that identifies the wrong word."""
     line = without_comment(" ".join(text.split()))
     for words in (line, line.partition(" #")[0]):  # `#first` is a comment unless it can be a key
         if matched := _match(words):

@@ -99,7 +99,7 @@ def _change(found: re.Match[str]) -> Plan:
 
 
 def read_change(words: str) -> ConfigChange:
-    """Read a change of members: `+S4 learner -S1 joint`, or `leave` to end a joint one."""
+    """Parse a membership change: `+S4 learner -S1 joint`, or `leave` to exit joint consensus."""
     if words == "leave":
         return ConfigChange(())
     transition = Transition.JOINT_EXPLICIT if words.endswith(" joint") else Transition.AUTO

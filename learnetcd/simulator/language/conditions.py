@@ -1,15 +1,15 @@
-"""Conditions: when a run should stop, typed in a few words.
+"""Conditions: short expressions that specify when a run should stop.
 
-    leader                            some member leads
-    S2 leads and not conflict         words join with `and`, `or`, `not` and brackets
+    leader                            some member is the leader
+    S2 leads and not conflict         combine with `and`, `or`, `not` and parentheses
     committed 5 or time 3 s           whichever comes first
 
-A condition is a question about one moment of a cluster: `parse` turns the words into a function of
-the world, and *run until* asks it after each step. The grammar is small on purpose: a table of
-forms (`FORMS` below), each with its meaning, which is the help text too.
+A condition is a predicate on a single cluster state. `parse` turns the text into a function of the
+world, which `run until` evaluates after each step. The grammar is deliberately small: a table of
+forms (`FORMS` below), whose descriptions double as the help text.
 
-Left out: conditions about a whole run ("always", "never again"). What must hold always is an
-invariant, and `violation` asks for those.
+Left out: conditions on a whole run ("always", "never again"). A property that must always hold is
+an invariant, and the `violation` condition tests for those.
 """
 
 from __future__ import annotations
@@ -27,12 +27,12 @@ from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.world import World
 
 Test = Callable[[World], bool]
-"""A question about one moment."""
+"""A predicate on a single state."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Condition:
-    """A question about one moment of a cluster, and the words that it was typed in."""
+    """A predicate on a cluster state, together with its source text."""
 
     text: str
     holds: Test
@@ -40,15 +40,15 @@ class Condition:
 
 @fast_dataclass(frozen=True, slots=True)
 class Form:
-    """One thing that can be asked."""
+    """One kind of condition."""
 
     example: str
     """How it is typed: `S3 committed 2`."""
     meaning: str
     pattern: str
-    """What is typed, as a pattern; `member` stands for S1, S2, ..."""
+    """A regular expression for the syntax. The `member` group matches S1, S2 and so on."""
     test: Callable[[re.Match[str]], Test]
-    """The question, with the words filled in."""
+    """Builds the predicate from a match."""
 
 
 def _role(found: re.Match[str]) -> Test:
@@ -57,7 +57,7 @@ def _role(found: re.Match[str]) -> Test:
 
 
 def _of_member(found: re.Match[str], measure: Callable[[World, int], int]) -> Test:
-    """`S2 term 4` asks one member; `term 4` asks whether any member has got so far."""
+    """`S2 term 4` tests one member, while `term 4` tests whether any member has reached it."""
     wanted = limits.NUMBER.read(found["number"])
     if found["member"]:
         member = _member(found)
@@ -163,9 +163,9 @@ def _member(found: re.Match[str]) -> int:
 
 
 def parse(text: str, members: tuple[int, ...] = ()) -> Condition:
-    """Read a condition; anything else is a `UserError` with examples.
+    """Parse a condition. Invalid input raises a `UserError` with examples.
 
-    Only `members` may be named in it; without any, all names are accepted.
+    If `members` is given, the condition may refer only to those members.
     """
     text = without_comment(text)
     words = re.findall(r"[()]|[^\s()]+", text)
@@ -179,7 +179,7 @@ def parse(text: str, members: tuple[int, ...] = ()) -> Condition:
 
 
 class _Reader:
-    """Reads `either` over `both` over `one`: `or` binds less than `and`, `and` less than `not`."""
+    """A recursive descent parser. `not` binds more tightly than `and`, and `and` than `or`."""
 
     def __init__(self, text: str, words: list[str], members: tuple[int, ...]) -> None:
         self.text = text
@@ -211,7 +211,7 @@ class _Reader:
         return self.form()
 
     def form(self) -> Test:
-        """Read the words up to the next joining word, and find their form."""
+        """Consume the words up to the next operator or parenthesis, and match them to a form."""
         words: list[str] = []
         while self.next_word is not None and self.next_word.lower() not in ("and", "or", ")", "("):
             words.append(self.next_word)
@@ -229,7 +229,7 @@ class _Reader:
         raise UserError(f"{phrase!r} is no condition{': ' if fault else ''}{fault}. {examples()}")
 
     def check_member(self, found: re.Match[str]) -> None:
-        """A condition about a member that does not exist would never come true."""
+        """Reject a condition on a nonexistent member, which could never become true."""
         name = found.groupdict().get("member")
         if name and self.members and int(name[1:]) not in self.members:
             known = ", ".join(member_name(member) for member in self.members)

@@ -10,12 +10,12 @@ from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.world import World
 
 Plan = Callable[[World], list[Decision]]
-"""From the present world to a list of decisions."""
+"""Maps the current world to a list of decisions."""
 
 Reader = Callable[[re.Match[str]], Plan]
-"""From the typed words to a plan."""
+"""Maps a matched command to a plan."""
 
-ID = r"[1-7]|\d{5,20}"  # of a live run the ids are etcd's: numbers of 64 bits
+ID = r"[1-7]|\d{5,20}"  # a live run uses etcd's 64-bit member ids
 MEMBER = rf"S(?P<member>{ID})"
 LINK = rf"S(?P<sender>{ID})>S(?P<receiver>{ID})"
 NUMBER = r"(?P<number>\d+)"
@@ -23,7 +23,7 @@ NUMBER = r"(?P<number>\d+)"
 
 @fast_dataclass(frozen=True, slots=True)
 class Form:
-    """One kind of act: how it is typed, and what it does."""
+    """One kind of command: its syntax and its effect."""
 
     example: str
     meaning: str

@@ -1,8 +1,8 @@
-"""The library: the scenes that come with learnetcd, and the reader's own.
+"""The scene library: the built-in scenes, and loading of the user's own.
 
-    load_scene("cut-leader")         by name, from the folder `scenes`
-    load_scene("my/scene.txt")       the reader's own file
-    scenes()                         name, claim and topic of each scene of the library
+    load_scene("cut-leader")         by name, from the `scenes` folder
+    load_scene("my/scene.txt")       from the user's file
+    scenes()                         the name, claim and topic of each built-in scene
 
 `docs/scenes.md` describes the language of these files.
 """
@@ -26,13 +26,13 @@ SUFFIX = ".txt"
 
 @fast_dataclass(frozen=True, slots=True)
 class SceneInfo:
-    """A scene in a list."""
+    """A summary of a scene, for listings."""
 
     name: str
     claim: str
     topic: str
     keywords: tuple[str, ...] = ()
-    """Its citation, and the terms of the field that lead to it."""
+    """Search keywords: related technical terms, and the scene's citation."""
 
 
 @cache
@@ -64,7 +64,7 @@ def load_scene(name: str) -> Scene:
 
 @cache
 def scenes() -> tuple[SceneInfo, ...]:
-    """All scenes of the library, by topic and name. Only their heads are read: a key waits."""
+    """All built-in scenes, sorted by topic and name. For speed, only their headers are parsed."""
     heads = {name: head_of(scene_text(name)) for name in scene_names()}
     listed = [
         SceneInfo(name, head["claim"], head["topic"], (*keywords_of(name, TERMS), head["cites"]))

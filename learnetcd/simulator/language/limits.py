@@ -1,6 +1,6 @@
-"""Limits: the range of each number that a user types.
+"""The valid range of each number that a user can type.
 
-They apply to typed commands only. A recording holds decisions, and replays whatever they say.
+These limits apply only to typed commands. The decisions in a recording are replayed as they are.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ CLOCK_RATE = Range("The rate of a clock", 1, 100_000, " (1,000 is exact)")
 
 
 def milliseconds(amount: str, unit: str, limit: Range) -> int:
-    """`1.5` and `s` are 1500. The limit is in seconds."""
+    """Convert an amount to milliseconds: `1.5` and `s` give 1500. `limit` is in seconds."""
     if unit.lower() == "ms":
         limit._replace(high=1000 * limit.high, unit=" ms").check(Decimal(amount))
         return round(float(amount))

@@ -69,7 +69,7 @@ def _torn(found: re.Match[str]) -> Plan:
 
 
 def _disk(found: re.Match[str]) -> Plan:
-    """Give a disk a fault."""
+    """Inject a disk fault."""
     fault = FailDisk(member_in(found), found["fault"])
     return lambda world: [fault]
 

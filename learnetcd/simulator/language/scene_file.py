@@ -1,4 +1,4 @@
-"""The scenario language: a claim about a cluster, the acts that show it, and the expected results.
+"""Scene files: a claim about a cluster, the commands that demonstrate it, and the expected results.
 
     claim: A leader needs two votes of three; it does not wait for the third.
     cites: Raft §5.2
@@ -13,22 +13,22 @@
     | S2 leads term 1: it has the votes of S1, S2.
     ! safe
 
-First the head, one `key: value` a line, up to an empty line or the first act; then the body. Your
-own scene needs a `claim` and acts, and nothing else: `cites` and `topic` are for the scenes that
-come with learnetcd. `setup` takes the lines of a `Setup`, and `start` takes acts to play before the
-scene begins, with semicolons between them. In the body a line without a sign is an act; the others
-begin with a sign:
+A file starts with a header of `key: value` lines, which ends at a blank line or the first command.
+The body follows. Your own scenes need only a `claim` and commands; `cites` and `topic` are for the
+built-in scenes. `setup` takes `Setup` lines, and `start` takes commands to run before the scene
+begins, both separated by semicolons. Each line in the body is a command unless it starts with one
+of these symbols:
 
     #   a note to the reader
-    >   a state line as it must be now; `…` stands for anything
-    |   a sentence of the trace since the last act
+    >   the expected state line; `…` matches anything
+    |   a trace sentence expected since the last command
     ?   a condition that holds now
     =   the state of a request: `= c1 done`, `= c2 done x=1`, `= c3 pending`
     !   `! safe`, or `! violated: election safety`
 
-A scene is a page of a lesson, a script that the screens play, and a test, all in one.
+A scene serves as a page of a lesson, a script for the user interfaces, and a test.
 
-Left out: loops and variables: they would make mistakes in a scene hard to see.
+Left out: loops and variables, which would make mistakes in a scene hard to spot.
 """
 
 from __future__ import annotations
@@ -79,9 +79,9 @@ class Line:
     """One line of a scene's body."""
 
     number: int
-    """In the file, from 1."""
+    """The line number in the file, starting at 1."""
     sign: str
-    """One of `SIGNS`; empty for an act."""
+    """One of `SIGNS`, or empty for a command."""
     text: str
     act: Act | None = None
 
@@ -93,28 +93,28 @@ class Line:
 
 @fast_dataclass(frozen=True, slots=True)
 class Scene:
-    """A claim, and the acts and results that show it."""
+    """A claim, with the commands and expected results that demonstrate it."""
 
     name: str
     claim: str
     citation: str
     topic: str
     fails_under: tuple[str, ...]
-    """Ids of mutants, and `rule NAME`: with this mutant, or without this rule, the scene fails."""
+    """The mutants (by id) and disabled rules (`rule NAME`) that make this scene fail."""
     setup: Setup
     grain: Grain
-    """The work that follows an act by itself: at EFFECT, none."""
+    """Controls whether local work completes automatically after a command. EFFECT disables it."""
     start: tuple[Act, ...]
-    """The acts before the scene begins."""
+    """The commands to run before the scene begins."""
     body: tuple[Line, ...]
     source: tuple[str, ...]
     """The lines of the file."""
     watch: str = ""
-    """An expression whose value the screens show after each step."""
+    """An expression whose value is displayed after each step."""
 
     @property
     def acts(self) -> tuple[Act, ...]:
-        """The acts in their order: a script to play."""
+        """The body's commands, in order."""
         return tuple(line.act for line in self.body if line.act is not None)
 
     @property
@@ -124,7 +124,7 @@ class Scene:
 
 
 class BadScene(UserError):
-    """A scene with mistakes: the message names each line, and the expected form."""
+    """An invalid scene. The message lists each faulty line and the expected form."""
 
     def __init__(self, name: str, number: int, what: str, *others: tuple[int, str]) -> None:
         """Name the first wrong line, and the others."""
@@ -147,14 +147,14 @@ class _Mistakes:
             self.found.append((number, str(error)))
 
     def tell(self, name: str) -> None:
-        """Refuse the scene, if there are mistakes."""
+        """Raise `BadScene` if any errors were collected."""
         if self.found:
             first, *others = _each_list_once(sorted(self.found, key=itemgetter(0)))
             raise BadScene(name, *first, *others)
 
 
 def _each_list_once(mistakes: Iterable[tuple[int, str]]) -> Iterator[tuple[int, str]]:
-    """Leave out a list of all acts, topics or rules that an earlier mistake has shown."""
+    """Omit a list of valid commands, topics or rules if an earlier error already showed it."""
     shown = set[str]()
     for number, what in mistakes:
         mistake, _, known = what.partition(" There are: ")
@@ -163,7 +163,7 @@ def _each_list_once(mistakes: Iterable[tuple[int, str]]) -> Iterator[tuple[int, 
 
 
 def parse(name: str, text: str) -> Scene:
-    """Read a scene; a `BadScene` names each wrong line."""
+    """Parse a scene, raising a `BadScene` that lists every invalid line."""
     lines = _lines(text)
     begin, end = _place_of_head(lines)
     mistakes, head, body = _Mistakes(), _Head(), list[Line]()
@@ -203,7 +203,7 @@ def head_of(text: str) -> Mapping[str, str]:
 
 
 def _lines(text: str) -> list[str]:
-    """The lines without control characters: they are printed, and may be from an unknown source."""
+    """Split into lines and remove control characters, since untrusted text will be printed."""
     return [printable(re.sub(r"\s", " ", line)) for line in plain(text).rstrip().split("\n")]
 
 
@@ -215,7 +215,7 @@ def _words(text: str, separator: str = ",") -> tuple[str, ...]:
 
 
 def _place_of_head(lines: Sequence[str]) -> tuple[int, int]:
-    """The first and last line of the head: after empty lines and notes, and before the body."""
+    """The header's line range, which follows any leading blank lines and notes."""
     begin = next((at for at, line in enumerate(lines) if line.strip() and line[0] != "#"), 0)
     end = begin
     while end < len(lines) and not _is_of_the_body(lines[end]):
@@ -224,7 +224,7 @@ def _place_of_head(lines: Sequence[str]) -> tuple[int, int]:
 
 
 def _is_of_the_body(line: str) -> bool:
-    """Whether the head has ended: an empty line, a sign, or an act. Notes may stand in both."""
+    """Whether a line ends the header: a blank line, a symbol or a command, but not a note."""
     if line.startswith("#"):
         return False
     if not line.strip() or line[0] in SIGNS:
@@ -305,7 +305,7 @@ class _Head:
         return Setup.parse(right)
 
     def start_in(self, mistakes: _Mistakes) -> tuple[Act, ...]:
-        """The acts of `start`."""
+        """Parse the `start` commands."""
         start: list[Act] = []
         for number, words in self.start:
             with mistakes.at(number):
@@ -317,7 +317,7 @@ class _Head:
 
 
 def body_line(number: int, line: str) -> Iterator[Line]:
-    """The line; none, if it is empty."""
+    """Yield the parsed line, or nothing if it is blank."""
     if not line:
         return
     sign = line[0] if line[0] in SIGNS else ""

@@ -1,4 +1,4 @@
-"""The index of the library: terms of the field, and the scenes that a search for them finds."""
+"""The library's search index, which maps technical terms to scenes."""
 
 TERMS = {
     "AppendEntries": ("one-write", "previous-entry", "probe-back", "late-append"),

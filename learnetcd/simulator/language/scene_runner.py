@@ -1,16 +1,16 @@
-"""The scene runner: it plays a scene, and compares the expected lines with the run.
+"""The scene runner, which plays a scene and compares the run with the expected lines.
 
     result = play(parse("first-leader", text))
     result.ok              whether the scene shows its claim
     result.mismatches      what was expected, and what was found, line by line
     result.decisions       the whole run: with the setup, a recording
 
-The invariants are checked in every run: a scene that never says `! violated` must not break one.
-`updated` rewrites the expected lines to the results of the run, so that a change of behaviour shows
-as a change of scenes, to be reviewed.
+Invariants are checked in every run, so a scene that never says `! violated` must not violate any.
+`updated` replaces the expected lines with the actual results, which makes a change in behavior
+appear as a reviewable change to the scenes.
 
-It fills in a bare `>` with the state lines of all members, and a bare `|` with all sentences since
-the last act. So an author writes the acts, and gets the rest.
+It also expands a bare `>` to the state lines of all members, and a bare `|` to all sentences since
+the last command. An author can therefore write just the commands and generate the rest.
 """
 
 from __future__ import annotations
@@ -36,21 +36,21 @@ from learnetcd.simulator.words import client_line
 from learnetcd.simulator.world import World
 
 SHOWN = 5
-"""At most so many lines of the result are shown."""
+"""The maximum number of actual lines shown for a mismatch."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Mismatch:
-    """An expected line of a scene, and the result."""
+    """An expected line of a scene, and what was found instead."""
 
     line: Line
     found: tuple[str, ...]
 
     def __str__(self) -> str:
-        """Say it in a few lines."""
+        """Describe the mismatch in a few lines."""
         words = " ".join(word for word in (self.line.sign, self.line.text) if word)
         nearest = self.found
-        if len(nearest) > SHOWN:  # of a long run, the sentences that are most like it
+        if len(nearest) > SHOWN:  # for a long run, show the closest matches
             nearest = tuple(get_close_matches(self.line.text, nearest, SHOWN, cutoff=0.0))
         found = [f"    found: {text}" for text in nearest]
         if len(self.found) > len(nearest):
@@ -61,7 +61,7 @@ class Mismatch:
 
 @fast_dataclass(slots=True)
 class Result:
-    """How a scene came out."""
+    """The outcome of playing a scene."""
 
     scene: Scene
     decisions: list[Decision] = field(default_factory=list)
@@ -69,7 +69,7 @@ class Result:
     checked: int = 0
     """How many expected lines were compared."""
     stopped: bool = False
-    """Whether an act was impossible: the lines after it would be about a different run."""
+    """Whether an impossible command ended the run, invalidating the remaining lines."""
     updated: list[str] = field(default_factory=list)
     """The scene's lines with the results in place of the expected ones."""
 
@@ -86,7 +86,7 @@ class Result:
 
 @fast_dataclass(frozen=True, slots=True)
 class Moment:
-    """One decision that was carried out, in sentences."""
+    """One executed decision, and the sentences that describe it."""
 
     step: int
     now: int
@@ -94,7 +94,7 @@ class Moment:
 
 
 class SceneRunner:
-    """Plays acts on a world, collects the trace, and checks the invariants."""
+    """Runs commands on a world, collects the trace, and checks the invariants."""
 
     def __init__(self, setup: Setup) -> None:
         """Build the world; nothing has happened yet."""
@@ -103,20 +103,20 @@ class SceneRunner:
         self.world = World(setup, tracer=self._hear, judge=self.judge)
         self.decisions: list[Decision] = []
         self.moments: list[Moment] = []
-        """The decisions since the last act."""
+        """The decisions since the last command."""
         self.began = 0
-        """The time at which the last act began."""
+        """The time at which the last command began."""
 
     def _hear(self, member: int, event: TraceEvent) -> None:
         self._heard.append(event_sentence(event, member))
 
     @property
     def sentences_told(self) -> list[str]:
-        """The sentences since the last act."""
+        """The sentences since the last command."""
         return [sentence for moment in self.moments for sentence in moment.sentences]
 
     def do(self, act: Act, grain: Grain) -> None:
-        """Carry out an act; `UserError` if it is impossible here, and then nothing happens."""
+        """Execute a command, or raise `UserError` without executing any of it."""
         self.began = self.world.now
         decisions = act.plan(self.world, grain)
         self.moments = []
@@ -124,7 +124,7 @@ class SceneRunner:
             self.decide(decision)
 
     def decide(self, decision: Decision) -> None:
-        """Carry out one decision, and note its sentences."""
+        """Execute one decision and record its sentences."""
         act, self._heard = act_sentence(self.world, decision), []
         silence = arrival_sentence(self.world, decision)
         self.world.decide(decision)
@@ -134,8 +134,9 @@ class SceneRunner:
 
 
 Watch = Callable[[SceneRunner, Line | None, str], None]
-"""Called after the start (without a line), and after each note and act; the text says why an act
-was impossible."""
+"""Called after `start` (with no line) and after each note and command. The string is the error
+message if a command was impossible.
+"""
 
 
 def nobody(runner: SceneRunner, line: Line | None, trouble: str) -> None:
@@ -163,7 +164,7 @@ def play(scene: Scene, watch: Watch = nobody) -> Result:
 
 
 def improvise(scene: Scene, watch: Watch = nobody) -> Result:
-    """Play the acts of a scene in another setup as far as possible, without comparing results."""
+    """Run as many of a scene's commands as possible in another setup, ignoring expectations."""
     runner, _ = begin(scene, watch)
     for line in scene.body:
         trouble = _try(runner, line.act, scene.grain) if line.act else ""
@@ -173,7 +174,7 @@ def improvise(scene: Scene, watch: Watch = nobody) -> Result:
 
 
 def begin(scene: Scene, watch: Watch = nobody) -> tuple[SceneRunner, str]:
-    """Build the world of a scene and play its `start`; the text says why an act was impossible."""
+    """Build a scene's world and run its `start` commands. Return the runner and any errors."""
     runner = SceneRunner(scene.setup)
     troubles = [_try(runner, act, scene.grain) for act in scene.start]
     trouble = " ".join(trouble for trouble in troubles if trouble)
@@ -182,7 +183,7 @@ def begin(scene: Scene, watch: Watch = nobody) -> tuple[SceneRunner, str]:
 
 
 def _try(runner: SceneRunner, act: Act, grain: Grain) -> str:
-    """Carry out an act; the text says why it was impossible."""
+    """Execute a command. Return the error message if it was impossible, otherwise ""."""
     try:
         runner.do(act, grain)
     except UserError as error:
@@ -192,7 +193,7 @@ def _try(runner: SceneRunner, act: Act, grain: Grain) -> str:
 
 
 def _play_line(runner: SceneRunner, line: Line, result: Result, watch: Watch) -> list[str]:
-    """Do an act or compare an expected line; give the right lines, if it is wrong."""
+    """Run a command or check an expected line. On a mismatch, return the corrected lines."""
     if not line.is_expected:
         trouble = _try(runner, line.act, result.scene.grain) if line.act else ""
         if trouble:
@@ -209,7 +210,7 @@ def _play_line(runner: SceneRunner, line: Line, result: Result, watch: Watch) ->
 
 
 def _judge_the_end(runner: SceneRunner, result: Result) -> None:
-    """A scene that expects no broken invariant must break none."""
+    """Report invariant violations as mismatches, unless the scene expects one."""
     if result.scene.is_about_a_violation:
         return
     end = Line(len(result.scene.source) + 1, "!", "safe")
@@ -222,7 +223,7 @@ def _judge_the_end(runner: SceneRunner, result: Result) -> None:
 
 
 def compare(runner: SceneRunner, line: Line) -> Sequence[str] | None:
-    """None if the line is as expected, else the result."""
+    """Return None if the expected line matches, otherwise the actual results."""
     match line.sign:
         case ">":
             return absent(line.text, _states_of(runner.world, line.text))
@@ -238,14 +239,14 @@ def compare(runner: SceneRunner, line: Line) -> Sequence[str] | None:
 
 
 def absent(expected: str, found: Sequence[str]) -> Sequence[str] | None:
-    """None if one of the texts found is the expected one, else all of them."""
+    """Return None if any text in `found` matches `expected`, otherwise `found`."""
     parts = re.split(r"…|\.\.\.", expected)
     pattern = ".*".join(re.escape(part) for part in parts)
     return None if expected and any(re.fullmatch(pattern, text) for text in found) else found
 
 
 def _states_of(world: World, expected: str) -> Sequence[str]:
-    """The state line of the member that the line speaks of; of all if of none."""
+    """The state line of the member that `expected` names, or of all members if it is empty."""
     name = expected.split(" ")[0]
     return [line for line in state_lines(world) if not name or line.startswith(f"{name} ")]
 
@@ -265,7 +266,7 @@ def verdicts(judge: Judge) -> list[str]:
 
 
 def _rewritten(line: Line, found: Sequence[str]) -> Iterable[str]:
-    """The right lines; a line that can't be derived from the run stays as it is."""
+    """The corrected lines. A line that cannot be derived from the run is left unchanged."""
     if line.sign == "?" or not found:
         return [line.text]
     if line.sign == "|" and line.text:
@@ -275,6 +276,6 @@ def _rewritten(line: Line, found: Sequence[str]) -> Iterable[str]:
 
 
 def with_broken_rule(scene: Scene, rule: str) -> Scene:
-    """The same scene with a broken rule at all members."""
+    """Return the scene with a safety rule disabled on all members."""
     broken = tuple(sorted({*scene.setup.broken_rules, rule}))
     return replace(scene, setup=replace(scene.setup, broken_rules=broken))

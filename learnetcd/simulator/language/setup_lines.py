@@ -27,7 +27,7 @@ RANGES = {
     "seed": Range("A seed", -(2**64), 2**64),
     "wall-clock": Range("The wall clock", 0, 8 * 10**12, " ms since 1970"),
 }
-"""By the first word of a line."""
+"""The valid range for each kind of line, keyed by its first word."""
 
 KNOBS = {
     "election_ticks": (1, 10_000),
@@ -37,7 +37,7 @@ KNOBS = {
     "ask_again_ms": (1, limits.NUMBER.high),
     "max_inflight_appends": (1, limits.NUMBER.high),
 }
-"""The knobs whose range is narrower than that of any number."""
+"""The settings that have a narrower range than the default."""
 
 
 def checked(line: str) -> str:

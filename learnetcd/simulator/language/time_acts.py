@@ -17,7 +17,7 @@ from learnetcd.simulator.world import World
 LONGEST_RUN_MS = 120_000
 """`run until` gives up after two minutes of the cluster's clock ..."""
 LONGEST_RUN_STEPS = 5_000
-"""... or after so many decisions."""
+"""... or after this many decisions."""
 LONGEST_ELECTION_STEPS = 300
 """`elect` gives up sooner: a member that can win needs few steps."""
 MOST_DECISIONS = 100_000
@@ -27,7 +27,7 @@ TIMES = r"(?: (?P<times>\d+))?"
 
 
 def _grain(grain: Grain) -> Reader:
-    """Go on by one grain, once or several times."""
+    """Advance by one or more steps of the given size."""
     limit = limits.CHANGES if grain is Grain.CHANGE else limits.STEPS
 
     def read(found: re.Match[str]) -> Plan:
@@ -46,7 +46,7 @@ def _grain(grain: Grain) -> Reader:
 
 
 def _run(found: re.Match[str]) -> Plan:
-    """Let everything happen that is due within a time."""
+    """Execute everything that is due within the given duration."""
     ms = limits.milliseconds(found["amount"], found["unit"], limits.RUN)
 
     def make(world: World) -> list[Decision]:
@@ -77,7 +77,7 @@ def _run_until(found: re.Match[str]) -> Plan:
 def run_until(
     scout: Scout, condition: conditions.Condition, longest: int = LONGEST_RUN_STEPS
 ) -> list[Decision]:
-    """Carry out what is due until a condition holds; a `UserError` if it never does."""
+    """Execute due decisions until a condition holds. Raise `UserError` if it is not reached."""
     end = scout.world.now + LONGEST_RUN_MS
     while not condition.holds(scout.world):
         decision = scout.world.next_decision()
@@ -94,7 +94,7 @@ def run_until(
 
 
 def unrest(world: World) -> str:
-    """What is still to be done in a cluster that is not quiet."""
+    """Describe the work that keeps a cluster from being quiet."""
     for packet in world.packets():
         if world_queries.will_arrive(world, packet) and not world_queries.is_heartbeat(packet):
             sender, receiver = map(member_name, packet.link)
@@ -107,7 +107,7 @@ def _settle(found: re.Match[str]) -> Plan:
 
 
 def _elect(found: re.Match[str]) -> Plan:
-    """Have a member stand for election, win, and be known to all."""
+    """Have a member start an election and win it, then let the cluster settle."""
     member = member_in(found)
 
     def make(world: World) -> list[Decision]:

@@ -1,13 +1,13 @@
-"""What a person types for the v3 interface, after its verb and its member.
+"""The arguments of the v3 commands, which follow the verb and the member.
 
     v3 put S1 a=1 lease:7                                  PutRequest
     v3 get S1 a prefix revision:3                          RangeRequest, from a to b
     v3 txn S1 if version(a)=0 then put a=1 else get a      TxnRequest
     v3 lease S1 grant 30                                   LeaseGrantRequest
 
-The words are those of `etcdctl`, with which most people meet this interface.
+The vocabulary follows `etcdctl`, which is how most people first use this API.
 
-Left out: transactions within transactions, and conditions on a range of keys.
+Left out: nested transactions, and comparisons on a key range.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ from learnetcd.simulator.language.corrections import Grammar, explain, keywords_
 from learnetcd.simulator.language.limits import LEASE_TTL, NUMBER
 
 KEYS = r"(?P<key>[^ =,]+)(?: (?P<prefix>prefix)| to (?P<end>[^ =,]+))?"
-"""One key, those that begin so, or those from one to another."""
+"""A single key, a prefix, or a range from one key to another."""
 PUT = r"(?P<key>[^ =,]+)=(?P<value>[^ ,]*)(?: lease:(?P<lease>\d+))?"
 GET = rf"{KEYS}(?: revision:(?P<revision>\d+))?(?P<serializable> serializable)?"
 WATCH = rf"{KEYS}(?: revision:(?P<revision>\d+))?"
@@ -54,7 +54,7 @@ LEASE = r"(?P<verb>grant|keep-alive|timetolive|revoke) (?P<number>\d+)(?: id:(?P
 
 RESULTS = {sign: result for result, sign in SIGNS.items()}
 FIELDS = {"create": "create_revision", "mod": "mod_revision"}
-"""The fields of a comparison that have not the name of their target."""
+"""The comparison fields whose names differ from their target's."""
 
 Found = re.Match[str]
 
@@ -188,4 +188,4 @@ FORMS: tuple[tuple[str, str, str, str, Read], ...] = (
     ("v3 compact S1 5", "a client asks to forget what was before revision 5", "compact",
      r"(?P<revision>\d+)", compact),
 )  # fmt: skip
-"""Example, meaning, verb, the pattern of the words behind the member, and what reads them."""
+"""(example, description, verb, pattern for the arguments after the member, parser)."""
