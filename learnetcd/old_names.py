@@ -269,6 +269,11 @@ MOVED = {
     "ctl.v3.check": "ctl.v3.commands.check",
     "recipes.demo.performance": "recipes.demo.command",
     "widgets.expressions": "widgets.cluster_methods",
+    "core.member.v3_words": "core.member.api_v3.v3_words",
+    "core.member.v3_request": "core.member.api_v3.v3_request",
+    "core.member.v3_clients": "core.member.api_v3.v3_clients",
+    "core.member.v3_watching": "core.member.api_v3.v3_watching",
+    "core.member.v3_apply": "core.member.api_v3.v3_apply",
 }
 """Old and new paths below `learnetcd`. A module may have moved more than once."""
 

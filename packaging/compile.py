@@ -41,7 +41,8 @@ LEVEL = os.environ.get("LEARNETCD_COMPILE_LEVEL", "2")
 """From 0, which is quick, to 3."""
 
 COMPILED = """
-core/member/*  core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
+core/member/*  core/member/api_v3/*
+core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
 etcd/api/*  etcd/disk/*  etcd/disk/bolt/*  etcd/peer/*
 simulator/clients  simulator/transitions  simulator/decisions/*  simulator/disks/disk
 simulator/disks/disk_faults  simulator/disks/file_disk  simulator/disks/initial_disk

@@ -382,7 +382,7 @@ def test_each_step_of_a_write_names_a_function_that_is_there(heading: str):
 
 def test_no_folder_has_too_many_modules_to_take_in():
     sizes = Counter(Path(path).parent for path in modules(ROOT) if "__init__" not in path)
-    assert {str(folder): size for folder, size in sizes.items() if size > 30} == {}
+    assert {str(folder): size for folder, size in sizes.items() if size > 26} == {}
 
 
 def test_each_package_lists_its_pages():

@@ -6,7 +6,7 @@
 
 Usually all committed entries are applied at once. If they need more than `config.step_work`, they
 are applied in batches, and the member sends heartbeats in between. A single entry that needs more
-is executed in a thread (`core.member.v3_execution`). Later entries wait for it, as in etcd.
+is executed in a thread (`core.member.api_v3.v3_execution`). Later entries wait for it, as in etcd.
 
 Source: etcd 3.4 etcdserver/server.go, run: entries are applied outside the Raft goroutine.
 """
@@ -18,10 +18,10 @@ from typing import TYPE_CHECKING
 
 import trio
 
+from learnetcd.core.member.api_v3.v3_execution import Execution, execute
+from learnetcd.core.member.api_v3.v3_request import V3Command
 from learnetcd.core.member.command import decode_command
 from learnetcd.core.member.inputs import ApplyDue
-from learnetcd.core.member.v3_execution import Execution, execute
-from learnetcd.core.member.v3_request import V3Command
 from learnetcd.core.mvcc import work
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.entry import Entry

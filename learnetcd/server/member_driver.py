@@ -30,7 +30,7 @@ from typing import assert_never, cast
 
 import trio
 
-from learnetcd.core.member import v3_backlog
+from learnetcd.core.member.api_v3 import v3_backlog
 from learnetcd.core.member.effects import (
     Apply,
     Effect,

@@ -13,8 +13,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
+from learnetcd.core.member.api_v3.v3_words import event_in_words
 from learnetcd.core.member.request import KeyRequest, Outcome, Request, WatchRequest
-from learnetcd.core.member.v3_words import event_in_words
 from learnetcd.core.raft.messages import (
     AppendEntries,
     AppendEntriesReply,

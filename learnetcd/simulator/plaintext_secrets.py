@@ -12,8 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.command import decode_command, may_hold_password
-from learnetcd.core.member.v3_request import V3Command, V3Request
 from learnetcd.core.wire import raftpb
 from learnetcd.core.wire.protobuf import Malformed
 from learnetcd.core.wire.rpcpb.auth import AuthUserAddRequest, AuthUserChangePasswordRequest

@@ -18,6 +18,7 @@ import json
 import re
 from typing import Any, get_args
 
+from learnetcd.core.member.api_v3.v3_request import Logged, Unlogged, V3Request
 from learnetcd.core.member.request import (
     AuthRequest,
     ClusterRequest,
@@ -28,7 +29,6 @@ from learnetcd.core.member.request import (
     Request,
     WatchRequest,
 )
-from learnetcd.core.member.v3_request import Logged, Unlogged, V3Request
 from learnetcd.core.mvcc.account_rules import NOBODY, Caller
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Transition
 from learnetcd.etcd.v3.message_json import from_json, to_json

@@ -15,6 +15,8 @@ from __future__ import annotations
 
 from dataclasses import fields
 
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.core.member.api_v3.v3_words import content_in_words
 from learnetcd.core.member.command import Command, Expiry, Foreign, decode_command
 from learnetcd.core.member.request import (
     Answer,
@@ -28,8 +30,6 @@ from learnetcd.core.member.request import (
     Request,
     V3Answer,
 )
-from learnetcd.core.member.v3_request import V3Command, V3Request
-from learnetcd.core.member.v3_words import content_in_words
 from learnetcd.core.raft.configuration import ChangeKind, ConfigChange
 from learnetcd.core.raft.entry import NO_MEMBER, Entry, HardState, Snapshot
 from learnetcd.core.raft.messages import (

@@ -7,8 +7,8 @@ from itertools import count
 import pytest
 
 from learnetcd.core.member import bootstrap, cluster, identity
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.cluster import ClusterMember
-from learnetcd.core.member.v3_request import V3Command, V3Request
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import Entry, HardState, Snapshot
 from learnetcd.core.store import Store

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionRequest,
     Compare,

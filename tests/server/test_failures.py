@@ -161,7 +161,7 @@ def test_a_bug_in_a_v3_watcher_ends_only_its_stream(start):
 
 
 def test_a_bug_in_apply_stops_the_member_and_is_named(start):
-    server = start("learnetcd.core.member.v3_apply:apply").wait_until_ready()
+    server = start("learnetcd.core.member.api_v3.v3_apply:apply").wait_until_ready()
     with suppress(OSError, HTTPException):
         post(server, "/v3/kv/put")
     assert server.exit_code() != 0

@@ -6,6 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import (
     AuthRequest,
     ClusterRequest,
@@ -15,7 +16,6 @@ from learnetcd.core.member.request import (
     ReadKind,
     WatchRequest,
 )
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.account_rules import NOBODY, Caller
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Transition
 from learnetcd.core.wire.rpcpb.kv import PutRequest

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.core.member.v3_request import V3Command, V3Request
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.raft.entry import Entry, HardState
 from learnetcd.core.wire import raftpb
 from learnetcd.core.wire.rpcpb.auth import (

@@ -58,6 +58,6 @@ for how requests enter and leave the log.
 
 Modules, in reading order: `namespace`, `request`, `command`, `inputs`, `effects`, `execution`,
 `cluster`, `version`, `watching`, `clients`, `proposing`, `saving`, `snapshots`, `expiry`; for the
-v3 API `v3_words`, `v3_request`, `v3`, `v3_execution`, `v3_clients`, `v3_watching`, `leases`,
-`v3_backlog`, `v3_apply`; then `apply`, `member`, `bootstrap`, `standalone`, `identity`.
+v3 API `v3`, `leases` and the package `api_v3`; then `apply`, `member`, `bootstrap`, `standalone`,
+`identity`.
 """

@@ -23,22 +23,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member import (
-    clients,
-    cluster,
-    expiry,
-    leases,
-    namespace,
-    snapshots,
-    v3_apply,
-    watching,
-)
+from learnetcd.core.member import clients, cluster, expiry, leases, namespace, snapshots, watching
+from learnetcd.core.member.api_v3 import v3_apply
+from learnetcd.core.member.api_v3.v3_execution import Execution
+from learnetcd.core.member.api_v3.v3_request import V3Command
 from learnetcd.core.member.command import Command, Expiry, decode_command
 from learnetcd.core.member.effects import Apply, Effect
 from learnetcd.core.member.execution import for_client, result_of, without_secrets
 from learnetcd.core.member.request import AuthRequest, KeyRequest, request_id_of
-from learnetcd.core.member.v3_execution import Execution
-from learnetcd.core.member.v3_request import V3Command
 from learnetcd.core.raft.configuration import ConfigChange, ConfigChangeRefused, describe
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.store.errors import RAFT_INTERNAL, EtcdError

@@ -28,7 +28,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, TypeAlias, assert_never
 
-from learnetcd.core.member import proposing, v3_clients, watching
+from learnetcd.core.member import proposing, watching
+from learnetcd.core.member.api_v3 import v3_clients
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.command import Command, deadline_after
 from learnetcd.core.member.effects import Effect, Reply
 from learnetcd.core.member.execution import for_client, result_of
@@ -45,7 +47,6 @@ from learnetcd.core.member.request import (
     WatchRequest,
     stamped,
 )
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.ready import ReadReady
 from learnetcd.core.store.errors import INVALID_FORM, EtcdError

@@ -23,8 +23,8 @@ import re
 from typing import TypeAlias
 
 from learnetcd.core.member import namespace
+from learnetcd.core.member.api_v3.v3_request import AboutAccounts, V3Command, command_in
 from learnetcd.core.member.request import AuthRequest, ClusterRequest, KeyRequest, Method, ReadKind
-from learnetcd.core.member.v3_request import AboutAccounts, V3Command, command_in
 from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.store.node import SECOND_NS
 from learnetcd.core.wire import etcdserverpb

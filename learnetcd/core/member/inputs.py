@@ -9,8 +9,8 @@ Next page: `effects`.
 
 from __future__ import annotations
 
+from learnetcd.core.member.api_v3.v3_execution import Execution
 from learnetcd.core.member.request import Request
-from learnetcd.core.member.v3_execution import Execution
 from learnetcd.core.raft.messages import Message
 from learnetcd.core.raft.rules import Rules
 from learnetcd.fast_dataclass import fast_dataclass

@@ -27,7 +27,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member import v3_clients
+from learnetcd.core.member.api_v3 import v3_clients
 from learnetcd.core.mvcc.lease_clock import LeaseClock
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.raft.roles import Leader

@@ -35,16 +35,8 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from learnetcd.core.member import (
-    apply,
-    clients,
-    expiry,
-    namespace,
-    proposing,
-    saving,
-    snapshots,
-    v3_backlog,
-)
+from learnetcd.core.member import apply, clients, expiry, namespace, proposing, saving, snapshots
+from learnetcd.core.member.api_v3 import v3_backlog
 from learnetcd.core.member.clients import Waiting
 from learnetcd.core.member.effects import Effect, SendMessage
 from learnetcd.core.member.inputs import (

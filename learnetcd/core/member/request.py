@@ -21,9 +21,9 @@ from __future__ import annotations
 from dataclasses import field, replace
 from enum import Enum
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.api_v3.v3_words import response_in_words
 from learnetcd.core.member.namespace import AUTH, inside
-from learnetcd.core.member.v3_request import V3Request
-from learnetcd.core.member.v3_words import response_in_words
 from learnetcd.core.mvcc.errors import RefusedByRule
 from learnetcd.core.raft.configuration import ConfigChange, describe
 from learnetcd.core.store.errors import EtcdError

@@ -36,7 +36,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member import clients, namespace, v3_watching, watching
+from learnetcd.core.member import clients, namespace, watching
+from learnetcd.core.member.api_v3 import v3_watching
 from learnetcd.core.member.effects import Effect, SaveSnapshot
 from learnetcd.core.member.v3 import store_in
 from learnetcd.core.raft.chunks import Chunks

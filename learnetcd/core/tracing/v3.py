@@ -121,7 +121,7 @@ class LeaseEnded(TraceEvent):
 class V3WatcherTold(TraceEvent):
     """A notification was sent to a v3 watcher."""
 
-    source: ClassVar[str] = "learnetcd.core.member.v3_watching:tell_one"
+    source: ClassVar[str] = "learnetcd.core.member.api_v3.v3_watching:tell_one"
     citation: ClassVar[str] = "etcd 3.4 mvcc/watchable_store.go, notify"
     request_id: int
     told: str

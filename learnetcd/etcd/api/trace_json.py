@@ -21,6 +21,7 @@ from collections.abc import Callable
 from dataclasses import fields, replace
 from typing import Any, NamedTuple
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.command import Expiry, Foreign
 from learnetcd.core.member.inputs import Input
 from learnetcd.core.member.request import (
@@ -30,7 +31,6 @@ from learnetcd.core.member.request import (
     MembershipRequest,
     WatchRequest,
 )
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.store.errors import EtcdError
 from learnetcd.core.store.event import Event
 from learnetcd.core.tracing import TraceEvent, Verdict, member_name

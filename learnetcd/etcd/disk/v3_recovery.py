@@ -23,8 +23,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import TypeVar
 
+from learnetcd.core.member.api_v3.v3_request import V3Command
 from learnetcd.core.member.command import decode_command, is_v3
-from learnetcd.core.member.v3_request import V3Command
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.entry import Entry, Snapshot
 from learnetcd.etcd.disk import backend

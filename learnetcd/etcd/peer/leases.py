@@ -16,8 +16,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Answer, V3Answer
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.wire.protobuf import Malformed
 from learnetcd.core.wire.rpcpb.lease import (
     LeaseInternalRequest,

@@ -13,10 +13,10 @@ listed as a learner, whereas etcd then lists it as a voter.
 
 from __future__ import annotations
 
+from learnetcd.core.member.api_v3.v3_clients import header
 from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import Answer
-from learnetcd.core.member.v3_clients import header
 from learnetcd.core.raft.configuration import ChangeKind
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb import errors

@@ -20,7 +20,7 @@ import re
 import shlex
 from collections.abc import Iterator
 
-from learnetcd.core.member.v3_words import SIGNS
+from learnetcd.core.member.api_v3.v3_words import SIGNS
 from learnetcd.core.mvcc.key_range import TO_THE_END, end_of_prefix
 from learnetcd.core.mvcc.rules import TARGETS
 from learnetcd.core.wire.proto3 import Message

@@ -11,9 +11,9 @@ Source: etcd 3.4 etcdserver/api/v3rpc/maintenance.go, member.go, header.go.
 from __future__ import annotations
 
 from learnetcd.core.member import cluster
+from learnetcd.core.member.api_v3.v3_clients import header
 from learnetcd.core.member.cluster import ClusterMember
 from learnetcd.core.member.member import Member
-from learnetcd.core.member.v3_clients import header
 from learnetcd.core.member.version import SERVER_VERSION
 from learnetcd.core.mvcc.buckets import CONSISTENT_INDEX, changes
 from learnetcd.core.mvcc.mvcc import Mvcc

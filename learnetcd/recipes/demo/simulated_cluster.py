@@ -22,8 +22,8 @@ import trio
 from trio.testing import MockClock
 
 from learnetcd.client.client import ANSWER_S
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Answer, Outcome
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.store.event import Event
 from learnetcd.etcd.api.api import Api

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import cast
 
+from learnetcd.core.member.api_v3.v3_request import Logged, Unlogged, V3Request
 from learnetcd.core.member.request import Answer, V3Answer
-from learnetcd.core.member.v3_request import Logged, Unlogged, V3Request
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import Refused
 from learnetcd.core.wire.rpcpb.watch import WatchRequest

@@ -17,9 +17,9 @@ from typing import TypeVar
 
 import trio
 
-from learnetcd.core.member import v3_clients
-from learnetcd.core.member.v3_clients import is_large
-from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.member.api_v3 import v3_clients
+from learnetcd.core.member.api_v3.v3_clients import is_large
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.mvcc import work
 from learnetcd.core.mvcc.account_rules import Caller
 from learnetcd.core.mvcc.checks import check

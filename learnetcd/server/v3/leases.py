@@ -19,7 +19,7 @@ from dataclasses import replace
 
 import trio
 
-from learnetcd.core.member.v3_clients import header
+from learnetcd.core.member.api_v3.v3_clients import header
 from learnetcd.core.mvcc import access
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.wire.proto3 import Message

@@ -18,7 +18,7 @@ from collections.abc import Awaitable, Callable
 from functools import wraps
 from typing import TypeAlias
 
-from learnetcd.core.member.v3_clients import header
+from learnetcd.core.member.api_v3.v3_clients import header
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.election import (
     CampaignRequest,

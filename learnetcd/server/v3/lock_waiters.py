@@ -23,8 +23,8 @@ from typing import TypeVar
 
 import trio
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Answer, Outcome, V3Answer
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.access import as_root
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import Code, Refused

@@ -22,8 +22,8 @@ from hashlib import sha256
 
 import trio
 
+from learnetcd.core.member.api_v3.v3_clients import header
 from learnetcd.core.member.inputs import TransferAsked
-from learnetcd.core.member.v3_clients import header
 from learnetcd.core.mvcc.hash_kv import hash_kv
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.wire.proto3 import Message

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from typing import cast
 
+from learnetcd.core.member.api_v3.v3_request import Logged, Unlogged, V3Request
 from learnetcd.core.member.request import Answer, Outcome, V3Answer
-from learnetcd.core.member.v3_request import Logged, Unlogged, V3Request
 from learnetcd.core.mvcc.account_rules import NOBODY, Caller
 from learnetcd.core.mvcc.transaction import only_reads
 from learnetcd.core.wire.proto3 import Message

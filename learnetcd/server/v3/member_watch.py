@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import trio
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Answer, Outcome
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.account_rules import Caller
 from learnetcd.core.store.event import Event as V2Event
 from learnetcd.core.wire.rpcpb.errors import Refused, Status

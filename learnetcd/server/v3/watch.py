@@ -24,8 +24,8 @@ from typing import assert_never
 
 import trio
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Answer, Outcome
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.account_rules import Caller
 from learnetcd.core.mvcc.errors import EMPTY_WATCH
 from learnetcd.core.store.event import Event

@@ -15,8 +15,8 @@ from __future__ import annotations
 
 from functools import cached_property, partial
 
+from learnetcd.core.member.api_v3.v3_words import response_in_words
 from learnetcd.core.member.request import Outcome, V3Answer
-from learnetcd.core.member.v3_words import response_in_words
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.log import RaftLog
 from learnetcd.core.raft.quorum import majority

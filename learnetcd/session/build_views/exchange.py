@@ -24,8 +24,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Outcome, Request, WatchRequest
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.store.event import Event
 from learnetcd.core.tracing import member_name
 from learnetcd.etcd.api import answers, request_lines

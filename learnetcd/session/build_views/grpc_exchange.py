@@ -20,9 +20,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from learnetcd.core.member.api_v3.v3_request import AboutAccounts, V3Request
+from learnetcd.core.member.api_v3.v3_words import response_in_words
 from learnetcd.core.member.request import Answer, Outcome, V3Answer
-from learnetcd.core.member.v3_request import AboutAccounts, V3Request
-from learnetcd.core.member.v3_words import response_in_words
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import DONE, Code, Status
 from learnetcd.core.wire.rpcpb.watch import WatchResponse

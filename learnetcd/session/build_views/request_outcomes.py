@@ -17,6 +17,8 @@ from __future__ import annotations
 
 from functools import cached_property
 
+from learnetcd.core.member.api_v3.v3_request import LOGGED, V3Command, V3Request
+from learnetcd.core.member.api_v3.v3_words import event_in_words
 from learnetcd.core.member.command import Command, decode_command
 from learnetcd.core.member.request import (
     Answer,
@@ -28,8 +30,6 @@ from learnetcd.core.member.request import (
     WatchRequest,
     request_id_of,
 )
-from learnetcd.core.member.v3_request import LOGGED, V3Command, V3Request
-from learnetcd.core.member.v3_words import event_in_words
 from learnetcd.core.mvcc.errors import RefusedByRule
 from learnetcd.core.mvcc.key_range import key_range
 from learnetcd.core.mvcc.rules import READ_AT
@@ -158,7 +158,7 @@ def is_done_all_the_same(record: ClientRecord) -> bool:
     """Whether a refused request of the v3 interface did its writes, if it has an entry.
 
     A read in a transaction may fail after the writes, and a full database refuses only the next
-    ones (see `core.member.v3_apply`).
+    ones (see `core.member.api_v3.v3_apply`).
     """
     refused = getattr(record.answer, "refused", None)
     if isinstance(refused, RefusedByRule):

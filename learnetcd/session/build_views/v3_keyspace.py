@@ -18,9 +18,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from itertools import islice
 
+from learnetcd.core.member.api_v3.v3_words import keys_in_words, permission_in_words
 from learnetcd.core.member.leases import now_ns
 from learnetcd.core.member.member import Member
-from learnetcd.core.member.v3_words import keys_in_words, permission_in_words
 from learnetcd.core.mvcc.accounts import Accounts
 from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.core.mvcc.rules import shown

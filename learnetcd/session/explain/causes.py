@@ -16,8 +16,8 @@ counted: `origins` follows those.
 
 from __future__ import annotations
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind, V3Answer
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.raft.messages import InstallSnapshot, Message
 from learnetcd.core.raft.roles import Leader
 from learnetcd.core.tracing import member_name

@@ -12,9 +12,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.api_v3.v3_words import event_in_words
 from learnetcd.core.member.request import V3Answer
-from learnetcd.core.member.v3_request import V3Request
-from learnetcd.core.member.v3_words import event_in_words
 from learnetcd.core.mvcc.errors import RefusedByRule
 from learnetcd.core.mvcc.rules import COMPARE, shown
 from learnetcd.core.mvcc.watch import event_of

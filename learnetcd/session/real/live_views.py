@@ -17,6 +17,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
+from learnetcd.core.member.api_v3.v3_request import AboutAccounts, V3Request
 from learnetcd.core.member.effects import Apply
 from learnetcd.core.member.inputs import (
     PeerUnreachable,
@@ -26,7 +27,6 @@ from learnetcd.core.member.inputs import (
     WalSynced,
 )
 from learnetcd.core.member.request import KeyRequest, Method, Request
-from learnetcd.core.member.v3_request import AboutAccounts, V3Request
 from learnetcd.core.raft.messages import Message
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire import etcdserverpb, raftpb, walpb

@@ -35,11 +35,11 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import NamedTuple
 
+from learnetcd.core.member.api_v3.v3_request import V3Command
 from learnetcd.core.member.command import Command, decode_command
 from learnetcd.core.member.effects import Effect
 from learnetcd.core.member.inputs import Input
 from learnetcd.core.member.request import Answer, KeyRequest, Method, Outcome
-from learnetcd.core.member.v3_request import V3Command
 from learnetcd.core.store.errors import KEY_NOT_FOUND
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Decision

@@ -13,8 +13,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind, V3Answer
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.key_range import KeyRange, key_range
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.kv import (

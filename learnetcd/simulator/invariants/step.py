@@ -17,6 +17,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.effects import (
     Effect,
     NotifyV3Watcher,
@@ -30,7 +31,6 @@ from learnetcd.core.member.effects import (
 from learnetcd.core.member.inputs import Input, RequestSubmitted, SnapshotSaved, WalSynced
 from learnetcd.core.member.member import Member
 from learnetcd.core.member.request import Request
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import NO_MEMBER, Entry, Snapshot
 from learnetcd.core.raft.log import RaftLog

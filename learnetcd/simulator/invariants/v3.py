@@ -21,8 +21,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.inputs import RequestSubmitted
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.mvcc.rules import shown

@@ -10,7 +10,7 @@ Simulated users have no passwords. A client states its name, and the member trus
 
 from __future__ import annotations
 
-from learnetcd.core.member.v3_request import AboutAccounts
+from learnetcd.core.member.api_v3.v3_request import AboutAccounts
 from learnetcd.core.wire.rpcpb import auth
 from learnetcd.core.wire.rpcpb.auth import Permission, PermissionType, UserAddOptions
 from learnetcd.simulator.language.v3_acts import KEYS, Found, Read, keys

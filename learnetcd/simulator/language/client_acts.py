@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, ReadKind, Request
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.access import known_as
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Transition
 from learnetcd.errors import UserError

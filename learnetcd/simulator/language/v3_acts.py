@@ -15,8 +15,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from learnetcd.core.member.v3_request import Logged, Unlogged
-from learnetcd.core.member.v3_words import SIGNS
+from learnetcd.core.member.api_v3.v3_request import Logged, Unlogged
+from learnetcd.core.member.api_v3.v3_words import SIGNS
 from learnetcd.core.mvcc.key_range import end_of_prefix
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionRequest,

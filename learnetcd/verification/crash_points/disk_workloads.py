@@ -25,7 +25,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache
 
-from learnetcd.core.member.v3_request import V3Command, V3Request
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import Entry, HardState, Snapshot

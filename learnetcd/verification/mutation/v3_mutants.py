@@ -174,7 +174,7 @@ V3_MUTANTS = (
         FRESH_READS,
         (
             Edit(
-                "core.member.v3_clients",
+                "core.member.api_v3.v3_clients",
                 "return message.serializable",
                 "return True",
             ),

@@ -9,7 +9,7 @@ whatever happens to the others.
 
 from __future__ import annotations
 
-from learnetcd.core.member.v3_request import Logged, Unlogged, V3Request
+from learnetcd.core.member.api_v3.v3_request import Logged, Unlogged, V3Request
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionRequest,
     Compare,

@@ -2,6 +2,7 @@
 
 import pytest
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.effects import Reply
 from learnetcd.core.member.inputs import RequestSubmitted, TimerFired
 from learnetcd.core.member.request import (
@@ -11,7 +12,6 @@ from learnetcd.core.member.request import (
     Outcome,
     ReadKind,
 )
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.raft import Change, ChangeKind, ConfigChange
 from learnetcd.core.store import EtcdError
 from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeRequest, RequestOp, TxnRequest

@@ -2,10 +2,10 @@
 
 import pytest
 
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.command import decode_command, read_command
 from learnetcd.core.member.inputs import DatabaseMeasured, RequestCancelled
 from learnetcd.core.member.request import KeyRequest, Method, Outcome
-from learnetcd.core.member.v3_request import V3Command, V3Request
 from learnetcd.core.mvcc.account_rules import Caller
 from learnetcd.core.mvcc.leases import SHORTEST_TTL
 from learnetcd.core.tracing import discard

@@ -2,9 +2,9 @@
 
 import pytest
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.effects import ForgetTokens, LearnToken
 from learnetcd.core.member.request import Outcome
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.account_rules import NOBODY, Caller
 from learnetcd.core.mvcc.errors import LONG_NAME
 from learnetcd.core.wire.rpcpb import auth, errors, kv

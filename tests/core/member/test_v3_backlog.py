@@ -4,11 +4,11 @@ import random
 
 import pytest
 
-from learnetcd.core.member import v3_backlog
+from learnetcd.core.member.api_v3 import v3_backlog
+from learnetcd.core.member.api_v3.v3_execution import execute
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.command import decode_command
 from learnetcd.core.member.inputs import ApplyDue
-from learnetcd.core.member.v3_execution import execute
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc import Mvcc, buckets, work
 from learnetcd.core.mvcc.hash_kv import hash_kv
 from learnetcd.core.tracing import discard

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from learnetcd.core.member import cluster
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.cluster import ClusterMember
-from learnetcd.core.member.v3_request import V3Command, V3Request
 from learnetcd.core.mvcc import Mvcc
 from learnetcd.core.mvcc.hash_kv import hash_kv
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Configuration

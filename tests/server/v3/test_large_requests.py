@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 import trio
 
-from learnetcd.core.member import v3_clients
+from learnetcd.core.member.api_v3 import v3_clients
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.inputs import ApplyDue, TimerFired
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.account_rules import NOBODY
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.kv import (

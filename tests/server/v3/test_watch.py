@@ -7,8 +7,8 @@ import pytest
 import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Outcome, V3Answer
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.account_rules import NOBODY, Caller
 from learnetcd.core.mvcc.errors import EMPTY_WATCH
 from learnetcd.core.wire.proto3 import Message

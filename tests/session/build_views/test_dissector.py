@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from learnetcd.core.member.v3_request import V3Command, V3Request
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.wire import etcdserverpb
 from learnetcd.core.wire.rpcpb.auth import AuthUserAddRequest

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import WatchRequest
-from learnetcd.core.member.v3_request import V3Request
 from learnetcd.core.mvcc.watch import WatcherHub
 from learnetcd.core.wire.rpcpb.kv import PutRequest
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest

@@ -1,6 +1,6 @@
 """G9 in the v3 store: one content for each revision, and no key without its lease."""
 
-from learnetcd.core.member.v3_request import V3Request
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.wire.rpcpb.kv import PutRequest
 from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest, LeaseRevokeRequest
 

@@ -19,11 +19,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member import clients, v3_clients
+from learnetcd.core.member import clients
+from learnetcd.core.member.api_v3 import v3_clients
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.api_v3.v3_words import response_in_words
 from learnetcd.core.member.effects import Effect, NotifyV3Watcher, Reply
 from learnetcd.core.member.request import Outcome, V3Answer
-from learnetcd.core.member.v3_request import V3Request
-from learnetcd.core.member.v3_words import response_in_words
 from learnetcd.core.mvcc.revision import Revision
 from learnetcd.core.mvcc.watch import Notice
 from learnetcd.core.tracing import discard

@@ -18,7 +18,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member import v3_watching
+from learnetcd.core.member.api_v3 import v3_watching
 from learnetcd.core.member.effects import Effect
 from learnetcd.core.tracing.v3 import KeysCompacted
 

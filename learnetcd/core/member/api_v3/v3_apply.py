@@ -15,10 +15,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member import clients, leases, v3_backlog, v3_clients, v3_watching
+from learnetcd.core.member import clients, leases
+from learnetcd.core.member.api_v3 import v3_backlog, v3_clients, v3_watching
+from learnetcd.core.member.api_v3.v3_execution import Execution, execute
+from learnetcd.core.member.api_v3.v3_request import V3Command
 from learnetcd.core.member.effects import Effect, ForgetTokens, LearnToken
-from learnetcd.core.member.v3_execution import Execution, execute
-from learnetcd.core.member.v3_request import V3Command
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.tracing.storage import EntryApplied
 from learnetcd.core.tracing.v3 import BranchTaken

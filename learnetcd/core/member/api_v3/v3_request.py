@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from typing import Any, TypeAlias, cast, get_args
 
-from learnetcd.core.member.v3_words import in_words
+from learnetcd.core.member.api_v3.v3_words import in_words
 from learnetcd.core.mvcc.account_rules import NOBODY, Caller
 from learnetcd.core.wire.rpcpb import auth
 from learnetcd.core.wire.rpcpb.internal import (

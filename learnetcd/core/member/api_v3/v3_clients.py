@@ -32,12 +32,13 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from learnetcd.core.member import clients, leases, proposing, v3_watching
+from learnetcd.core.member import clients, leases, proposing
+from learnetcd.core.member.api_v3 import v3_watching
+from learnetcd.core.member.api_v3.v3_execution import branch_taken
+from learnetcd.core.member.api_v3.v3_request import Logged, V3Command, V3Request
 from learnetcd.core.member.command import remember
 from learnetcd.core.member.effects import Effect
 from learnetcd.core.member.request import Outcome, V3Answer
-from learnetcd.core.member.v3_execution import branch_taken
-from learnetcd.core.member.v3_request import Logged, V3Command, V3Request
 from learnetcd.core.mvcc import access, alarms, work
 from learnetcd.core.mvcc.checks import check, check_account, check_alarm
 from learnetcd.core.mvcc.mvcc import Mvcc

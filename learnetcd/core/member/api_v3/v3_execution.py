@@ -10,7 +10,7 @@ either way, so a recording need not distinguish the two.
 
 from __future__ import annotations
 
-from learnetcd.core.member.v3_request import V3Command
+from learnetcd.core.member.api_v3.v3_request import V3Command
 from learnetcd.core.mvcc.mvcc import Mvcc
 from learnetcd.core.mvcc.transaction import Branch
 from learnetcd.core.tracing.v3 import BranchTaken, LeaseEnded
