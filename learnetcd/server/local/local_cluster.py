@@ -6,13 +6,13 @@
        | ready: curl http://127.0.0.1:2379/v2/keys/greeting ...
        | processes: m1 4711, m2 4712, m3 4713
 
-The members share only the terminal. Kill one of them (`kill -9` with its process number), and the
-others go on; the line about its end also has the command that starts it again.
+The members share nothing but the terminal. If you kill one (`kill -9` with its process ID), the
+others keep running, and the message about its exit includes the command to restart it.
 
-Each member runs in a process group of its own, so Ctrl+C reaches only this program, which then
-stops them all in the same way. A second signal kills the members that are still running.
+Each member runs in its own process group, so Ctrl+C reaches only this program, which then stops
+them all in the same way. A second signal kills any members that are still running.
 
-Left out: an automatic restart. A learner who kills a member should see what is missing.
+Left out: automatic restarts. A student who kills a member should see the effect of its absence.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ ENDINGS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 DEFAULT_SIZE = 3
 FIRST_PORT = 2379
 PKI = "pki"
-"""The folder of certificates, beside those of the members."""
+"""The certificate directory, next to the members' data directories."""
 ANSWER_S = 5
 PAUSE_S = 0.1
 COLOURS = (36, 33, 35, 32, 34, 31)
@@ -60,7 +60,7 @@ COLOURS = (36, 33, 35, 32, 34, 31)
 
 
 def run(args: Namespace) -> int:
-    """Run a cluster until a signal comes; end by the same signal."""
+    """Run a cluster until a signal arrives, then exit with that signal."""
     with data_folder(args.data_dir) as folder:
         members = members_of(args, folder)
         terminal = Terminal([member.name for member in members])
@@ -121,7 +121,7 @@ def tls_flags(pki: Path) -> tuple[str, ...]:
 
 
 def refuse_own_flags(args: Namespace) -> None:
-    """Refuse our own settings for real etcds."""
+    """Reject learnetcd-only settings when running real etcd members."""
     if args.profile is not None:
         raise UserError("--profile is for our members: leave it out with --etcd.")
     if args.trace_stream:
@@ -167,7 +167,7 @@ async def run_until_stopped(
 
 
 class Running:
-    """The members that run."""
+    """The running members."""
 
     def __init__(self, nursery: trio.Nursery, terminal: Terminal) -> None:
         """No member runs yet."""
@@ -191,7 +191,7 @@ class Running:
         self._nursery.start_soon(self._keep, member, process)
 
     def processes(self) -> str:
-        """The number of each process that runs: `m1 4711, m2 4712`."""
+        """List the running members' process IDs: `m1 4711, m2 4712`."""
         return ", ".join(f"{name} {process.pid}" for name, process in self._processes.items())
 
     async def _keep(self, member: LocalMember, process: trio.Process) -> None:
@@ -217,7 +217,7 @@ class Running:
             self._nursery.cancel_scope.cancel()
 
     async def listen(self, signals: AsyncIterator[int]) -> None:
-        """Stop the members after a signal: gently after the first, at once after the second."""
+        """Stop the members gracefully on the first signal, and kill them on the second."""
         async for number in signals:
             self.stop(signal.SIGKILL if self.ended_by else signal.SIGTERM)
             self.ended_by = self.ended_by or number
@@ -249,7 +249,7 @@ def ending(returncode: int) -> str:
 async def report_when_ready(
     members: Sequence[LocalMember], running: Running, terminal: Terminal, pki: Path | None
 ) -> None:
-    """Wait until all members answer, and print how to use them."""
+    """Wait until all members respond, then print how to use them."""
     tls = Tls(certificates.client_files(pki)) if pki else None
     async with HttpClient(ANSWER_S, tls=tls) as client:
         for member in members:
@@ -272,7 +272,7 @@ async def report_when_ready(
 
 
 async def until_it_answers(client: HttpClient, member: LocalMember) -> None:
-    """Wait for a member: it answers as soon as its cluster has a quorum."""
+    """Wait for a member to respond, which it does once its cluster has a quorum."""
     while True:
         try:
             await client.request(member.client_url, "GET", "/version")

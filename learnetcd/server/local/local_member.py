@@ -2,8 +2,8 @@
 
     LocalMember("m1", "http://127.0.0.1:2379", ("learnetcd", "serve", "--name=m1", ...))
 
-The command line has all settings of the member, and its folder has all its data. So the same
-command starts the same member again. A real etcd takes the same flags.
+The command line holds all of the member's settings and its directory holds all of its data, so the
+same command restarts the same member. A real etcd accepts the same flags.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ def addresses_from(first_port: int, count: int, scheme: str = "http") -> list[Ad
 
 
 def free_addresses(count: int, scheme: str = "http") -> list[Address]:
-    """The same on free ports."""
+    """Like `addresses_from`, but with arbitrary free ports."""
     ports = free_ports(2 * count)
     pairs = zip(*[iter(ports)] * 2, strict=True)
     return [Address(url_of(one, scheme), url_of(two, scheme)) for one, two in pairs]
@@ -111,8 +111,8 @@ def environment() -> dict[str, str]:
 def free_ports(count: int) -> list[int]:
     """Free ports of this machine, in rising order.
 
-    They are outside the range from which the system gives ports to outgoing connections: such a
-    connection could take the port of a member while the member is down.
+    They are outside the ephemeral port range, so that an outgoing connection cannot take a member's
+    port while the member is down.
     """
     free: set[int] = set()
     while len(free) < count:
@@ -123,7 +123,7 @@ def free_ports(count: int) -> list[int]:
 
 
 def refuse_unless_etcd_is_here() -> None:
-    """Refuse if no real etcd is installed."""
+    """Raise `UserError` if etcd is not installed."""
     if shutil.which(ETCD[0]) is None:
         raise UserError(
             "--etcd needs the program `etcd`, which is not installed. Install it (on "
@@ -132,7 +132,7 @@ def refuse_unless_etcd_is_here() -> None:
 
 
 def refuse_unless_free(urls: Sequence[str], advice: str) -> None:
-    """Refuse if a port is taken: one sentence is better than an error from each member."""
+    """Raise one clear error if a port is in use, rather than one from each member."""
     for url in urls:
         parts = urlsplit(url)
         try:

@@ -4,11 +4,11 @@
     /tmp/learnetcd-live-p7aa/lock     not locked: its process was killed, and the folder is removed
     /tmp/learnetcd-live-q1zz/         no lock yet: a process is creating it now
 
-A process that is killed with SIGKILL removes nothing. But the kernel releases its locks, so the
-next process can tell a used folder from a forgotten one.
+A process killed with SIGKILL cannot clean up, but the kernel releases its locks. The next process
+can therefore tell an abandoned folder from one that is in use.
 
-Left out: a process that is killed between creating its folder and locking it leaves an empty folder
-for good.
+Left out: a process killed between creating its folder and locking it leaves an empty folder behind
+permanently.
 
 Source: flock(2).
 """
@@ -28,10 +28,10 @@ LOCK = "lock"
 
 
 class LentFolder:
-    """A folder for this process, until it is given back."""
+    """A temporary folder that this process holds until it calls `give_back`."""
 
     def __init__(self) -> None:
-        """Create a folder, and remove forgotten ones."""
+        """Create a folder, and remove abandoned ones."""
         remove_forgotten()
         self._descriptor = -1
         while self._descriptor < 0:

@@ -4,10 +4,10 @@ r"""The tutorial cluster: the three hosts of the article about etcd, on this mac
     etcd-0-17    172.16.0.17     here 127.16.0.17
     etcd-0-14    172.16.0.14     here 127.16.0.14
 
-A member's id is a hash of its advertised peer URLs and the token. So the ids in the article
-(2d2e457c6a1a76cb, d2d2e9fc758e6790, 56e0b6dad4c53d42) need the URLs with 172.16.0.x. The members
-here advertise these URLs, but listen on loopback addresses. A route tells each member the real
-address of another one's URL:
+A member's ID is a hash of its advertised peer URLs and the cluster token, so reproducing the
+article's IDs (2d2e457c6a1a76cb, d2d2e9fc758e6790, 56e0b6dad4c53d42) requires the 172.16.0.x URLs.
+The members advertise those URLs but listen on loopback addresses, and routes map each advertised
+URL to its real address:
 
     ETCD_PEER_ROUTES="http://172.16.0.17:2380=http://127.16.0.17:2380,..."
 
@@ -27,7 +27,7 @@ from learnetcd.server.local.local_member import OURS, LocalMember
 HOSTS = {"etcd-0-8": "16.0.8", "etcd-0-17": "16.0.17", "etcd-0-14": "16.0.14"}
 """Each host, and its address without the first number."""
 PROMPT = "etcd-0-8"
-"""The host on which the article types."""
+"""The host on which the article's commands are run."""
 TYPED_AT = "http://127.0.0.1:2379"
 """The default address of etcdctl."""
 

@@ -1,14 +1,14 @@
-"""The cluster thread: a held cluster in a thread of its own, which any other thread can call.
+"""The cluster thread: runs a held cluster in its own thread, callable from any other.
 
     thread = ClusterThread(cluster)
     thread.do(cluster.start, 1)           waits for the result, and returns it
     thread.close()
 
-All members live in that one thread, in one `trio.run`. A screen, a notebook or a test calls `do`
-from its own thread, and waits.
+All members run in that thread, in a single `trio.run`. The TUI, a notebook or a test calls `do`
+from its own thread and blocks until it returns.
 
-A member that fails ends alone; `Place.failure` has the reason. If the thread itself ends because of
-a bug, every later call raises an error, and no caller waits for ever.
+A member's failure does not affect the others, and `Place.failure` records the reason. If the thread
+itself dies because of a bug, every later call raises an error instead of blocking forever.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ ENDING_S = 10
 
 
 class ClusterThread:
-    """A thread in which a cluster lives."""
+    """A thread that runs a cluster."""
 
     def __init__(self, life: Life) -> None:
         """Start the thread. No member of a held cluster runs yet."""
@@ -78,7 +78,7 @@ class ClusterThread:
             raise UserError(f"The members have ended: {self._failure or 'just now'}.") from None
 
     def close(self) -> None:
-        """Stop all members as a power cut would; their files stay."""
+        """Stop all members abruptly, as in a power failure, leaving their files in place."""
         if self._thread.is_alive():
             try:
                 self._token.run_sync_soon(self._wants_to_end.set)

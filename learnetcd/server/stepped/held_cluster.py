@@ -7,15 +7,15 @@
     await cluster.let_timer_through(1)                   # S1 stands; its vote requests leave
     await cluster.let_message_through(2, vote_request)   # ... and wait at S2 until they may come in
 
-The sockets, the files, the HTTP and the members are those of `learnetcd serve`. Five gates of each
-member are held: no message, request, finished sync, timer or turn to apply reaches the member
-before it is let through. The member then acts at once: its messages travel, its bytes are written,
-its answers leave. So between two calls nothing changes in any member, however long that takes.
+The sockets, files, HTTP handling and members are the same as in `learnetcd serve`. Five gates of
+each member are held, so no message, request, completed sync, timer or apply reaches it until it is
+released. The member then acts immediately, sending its messages, writing to disk and responding to
+clients. Between two calls, no member changes, however much time passes.
 
-A proxy before the members is not held: it belongs to the clients, not to the cluster. The requests
-that it forwards wait at the gates of the members like all others.
+A proxy in front of the members is not held, because it belongs to the clients rather than the
+cluster. The requests that it forwards wait at the members' gates like any others.
 
-Left out: the decision when to let something through. The session that holds the gates makes it.
+Left out: deciding when to release something, which is up to the session that holds the gates.
 """
 
 from __future__ import annotations
@@ -71,11 +71,11 @@ from learnetcd.server.v2proxy.proxy import Proxy
 from learnetcd.server.v3.capture import capturing
 
 TIMEOUT_S = 10
-"""The longest time that a disk or a socket of this machine may take."""
+"""The timeout for a local disk or socket operation."""
 LOST_S = 2
-"""A message that has not arrived after this time is lost."""
+"""A message that has not arrived after this long is considered lost."""
 UNREACHABLE_S = 0.1
-"""The same, if its sender could not deliver something there, or has died."""
+"""The shorter limit used if the sender has reported a delivery failure or has died."""
 
 Observer = Callable[[int, Input], None]
 """Called before each input, with the number of the member and the input."""
@@ -85,7 +85,7 @@ class HeldClock(Clock):
     """A clock that moves only when it is set."""
 
     def __init__(self, wall_ms: int) -> None:
-        """Start at 0, which is this time of day."""
+        """Start at 0, which corresponds to the wall-clock time `wall_ms`."""
         super().__init__()
         self._now_ms = 0
         self._wall_at_0 = wall_ms
@@ -98,7 +98,7 @@ class HeldClock(Clock):
 
     @property
     def wall_ms(self) -> int:
-        """The time of day, which stands still as well."""
+        """The time of day, which is also frozen."""
         return self._wall_at_0 + self._now_ms
 
     def set(self, now_ms: int) -> None:
@@ -109,7 +109,7 @@ class HeldClock(Clock):
             self._moved = trio.Event()
 
     async def sleep(self, ms: int) -> None:
-        """Wait until the clock moves; callers then look again at the time."""
+        """Wait until the clock moves. Callers must then check the time again."""
         await self._moved.wait()
 
 
@@ -155,9 +155,9 @@ class HeldCluster:
         self.request_ids = count(1)
         self.observer: Observer = lambda member, input: None
         self.capture = Capture()
-        """The requests and answers of clients."""
+        """The captured client requests and responses."""
         self.proxy: Proxy | None = None
-        """The proxy before the members, if there is one."""
+        """The proxy in front of the members, if there is one."""
         self._seed = seed
         self._files = RealFiles()
         self._nursery: trio.Nursery
@@ -214,7 +214,7 @@ class HeldCluster:
             raise UserError(f"S{member} can't be started: {place.failure}")
 
     async def _live(self, place: Place, begun: trio.Event) -> None:
-        """Run a member until it ends. The others go on, whatever its end."""
+        """Run a member until it exits. The others keep running, whatever the cause."""
         place.task = trio.lowlevel.current_task()
         try:
             with place.scope, ExitStack() as opened:
@@ -278,7 +278,7 @@ class HeldCluster:
     # -- letting through ----------------------------------------------------------------------
 
     async def let_timer_through(self, member: int) -> None:
-        """Tell a member that its timer has run out; its clock must show that."""
+        """Deliver a member's timer input. Its clock must already have reached the deadline."""
         await self._let_through(self.places[member].gates.due, lambda about: True, TIMEOUT_S)
 
     async def let_sync_through(self, member: int, is_told: Callable[[], bool]) -> None:
@@ -348,7 +348,7 @@ class HeldCluster:
     async def _await_at(
         self, gate: Gate, is_it: Callable[[object], bool], timeout_s: float
     ) -> Waiting | None:
-        """Wait until it arrives: sockets, disks and tasks take their time."""
+        """Wait for a matching action to reach the gate, since real I/O takes time."""
         with trio.move_on_after(timeout_s):
             pause = 0.0
             while True:
@@ -381,7 +381,7 @@ class HeldCluster:
     # -- inspection ---------------------------------------------------------------------------
 
     async def at_the_door(self) -> list[tuple[int, RequestSubmitted]]:
-        """Requests that wait at the gates, in order of arrival, without clients that have gone."""
+        """List the requests waiting at the gates, oldest first, skipping disconnected clients."""
         found = []
         for place in self.places.values():
             for waiting in tuple(place.gates.received.waiting):
@@ -427,7 +427,7 @@ class HeldCluster:
         return [(gate.name, [one.about for one in gate.waiting]) for gate in gates]
 
     async def passages(self) -> tuple[list[str], dict[str, str], list[tuple[HttpRequest, str]]]:
-        """The proxy's endpoints, those it avoids with the reason, and the requests under way."""
+        """Return the proxy's endpoints, those it avoids and why, and its pending requests."""
         assert self.proxy is not None, "there is a proxy"
         under_way = [(one.request, one.endpoint) for one in self.proxy.under_way]
         return self.proxy.director.endpoints(), self.proxy.director.avoided(), under_way
@@ -444,7 +444,7 @@ class HeldCluster:
         ]
 
     async def cancel(self, member: int, request_id: int) -> None:
-        """Let a client go away, and tell the member."""
+        """Disconnect a client, and notify the member."""
         server = self.places[member].server
         if server is not None:
             server.driver.cancel(request_id)
@@ -471,13 +471,13 @@ class HeldCluster:
 
 
 class OwnClient:
-    """A client for our own requests; the run shows their answers."""
+    """A client for our own requests, whose responses appear in the run."""
 
     def failed(self, error: Exception) -> None:
         """Never called: the other methods do nothing."""
 
     def replied(self, answer: Answer) -> None:
-        """The session knows the answer already."""
+        """Do nothing: the session already has the response."""
 
     def notified(self, event: Event | None, done: bool) -> None:
         """The session knows the event already."""

@@ -4,11 +4,12 @@
                        S2 http://127.0.0.1:22379 http://127.0.0.1:22380
     DIR/S1/member/...  a data directory like any other
 
-A cluster knows its members by their peer URLs, which are in its log. So a cluster that is opened
-again needs the same ports and the same number of members.
+Members are identified by the peer URLs in the log, so a reopened cluster needs the same ports and
+the same number of members.
 
-The first choice of ports is that of etcd's own examples: `curl 127.0.0.1:2379` and etcdctl without
-flags reach the first member. If one of these ports is taken, the cluster uses any free ones.
+The preferred ports are those in etcd's own examples, so that `curl 127.0.0.1:2379` and etcdctl
+without flags reach the first member. If any of them is in use, the cluster uses arbitrary free
+ports.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from learnetcd.server.options.settings import InitialMember, Settings
 
 ADDRESSES = "addresses"
 MOST_MEMBERS = 7
-"""A screen has no room for more."""
+"""The TUI has no room for more."""
 
 USUAL_PROXY_PORT = 23790
 """The port of the proxy in etcd's Procfile."""
@@ -57,7 +58,7 @@ def settings_in(folder: Path, size: int | None, profile: str) -> list[Settings]:
 
 
 def proxy_settings(folder: Path, members: Sequence[Settings]) -> Settings:
-    """The settings of a proxy before these members. Its port may differ at each start."""
+    """Build the settings for a proxy in front of these members. Its port may vary."""
     (port,) = free_ports([USUAL_PROXY_PORT])
     return Settings(
         data_dir=str(folder / "P"),
@@ -102,7 +103,7 @@ def _nth(place: int) -> int:
 
 
 def free_ports(wished: list[int]) -> list[int]:
-    """The wished ports, if all of them are free; else as many others."""
+    """Return the preferred ports if they are all free, or else the same number of others."""
     with ExitStack() as opened, suppress(OSError, OverflowError):
         for port in wished:
             opened.enter_context(socket.create_server(("127.0.0.1", port)))

@@ -5,9 +5,9 @@
       keep_syncing      an event    group_commit.py:61      await self._is_wanted.wait()
     _accept             a socket    http_server.py:76       await trio.lowlevel.wait_readable(...
 
-trio keeps all tasks in a tree of nurseries, and each task has its stack of frames. The innermost
-frame of our code says where the task waits; the frame of trio below it says for what. So the member
-has nothing to report, and runs as fast as without an observer.
+trio keeps all tasks in a tree of nurseries, and each task has a stack of frames. The innermost
+frame in our code shows where the task is waiting, and the trio frame below it shows what for. The
+member therefore needs no instrumentation, and runs as fast as when it is not observed.
 
 Source: trio.lowlevel.Task (`child_nurseries`, `iter_await_frames`).
 """
@@ -53,7 +53,7 @@ class TaskAtWork:
     line: str
     """The source line at which it waits."""
     count: int = 1
-    """How many equal tasks this row stands for."""
+    """How many identical tasks this row represents."""
 
 
 def tasks_below(task: trio.lowlevel.Task) -> list[TaskAtWork]:

@@ -1,23 +1,22 @@
-"""Upstreams: a proxy's connections to members, each for one request after the other.
+"""Upstreams: a proxy's reusable connections to members.
 
     client   --GET /v2/keys/x-->   proxy   --GET /v2/keys/x-->   member
     client   <------- 200 -------  proxy   <------- 200 -------  member
                                      |
                                      +--- the connection to the member is kept for the next request
 
-A new connection takes a round trip, and with TLS a handshake, which costs more than many requests.
-So a connection is kept after its answer, and the next request takes the one that was used last. The
-server's poller reads from these connections, as from those of clients. So a request and its answer
-pass without a task of their own, and a connection that its member closes is noticed at once, not by
-the next request.
+Opening a connection takes a round trip, plus a handshake with TLS, which costs more than many
+requests. Connections are therefore pooled, and each request takes the most recently used one. The
+server's poller reads from them just as it does from clients, so forwarding needs no task, and a
+connection closed by its member is noticed immediately rather than by the next request.
 
-A task is needed only to wait: for a new connection, for a socket that does not take all bytes, and
-for a slow client. While a client does not read, the proxy does not read from its member, either, so
-that nothing piles up here.
+A task is needed only for waiting: on a new connection, a full socket or a slow client. While a
+client is not reading, the proxy stops reading from the member too, so that data does not
+accumulate.
 
 Differs: if an idle connection from the v2 proxy to a member turns out to be closed, etcd's proxy
-sends the request again on a new one. Ours assumes that the member may have got the request, and
-repeats only reads.
+resends the request on a new one. Ours assumes that the member may have received the request, and
+retries only reads.
 
 Source: Go's net/http, transport.go; etcd 3.4 pkg/transport/timeout_transport.go (the limits).
 """
@@ -42,20 +41,20 @@ from learnetcd.server.secure.tls import NotTrusted, SecuredSocket, Tls, client_c
 from learnetcd.server.secure.tls_errors import why
 
 MOST_IDLE = 128
-"""Connections to one member that are kept: so many clients at a time need no new ones."""
+"""The maximum number of idle connections kept per member."""
 
 
 class Asker(Protocol):
     """A forwarded request, as its connection sees it."""
 
     client: Connection
-    """The client that has sent it."""
+    """The client that sent it."""
 
     def answer_arrived(self, answer: AnswerReader) -> None:
-        """More of the answer has arrived."""
+        """Called when more of the response has arrived."""
 
     def failed(self, why: str) -> None:
-        """The rest of the answer will not come."""
+        """Called when the rest of the response will never arrive."""
 
 
 class Upstreams:
@@ -71,7 +70,7 @@ class Upstreams:
         self._idle: dict[str, list[Upstream]] = {}
 
     def idle(self, url: str) -> Upstream | None:
-        """A kept connection to a member, if there is one."""
+        """Take an idle connection to a member, if there is one."""
         idle = self._idle.get(url)
         return idle.pop() if idle else None
 
@@ -81,7 +80,7 @@ class Upstreams:
             return Upstream(url, await connected(url, self._tls), self)
 
     def keep(self, upstream: Upstream) -> None:
-        """Keep a connection for the next request."""
+        """Return a connection to the pool."""
         idle = self._idle.setdefault(upstream.url, [])
         if len(idle) < MOST_IDLE:
             idle.append(upstream)
@@ -95,14 +94,14 @@ class Upstreams:
             idle.remove(upstream)
 
     def close(self) -> None:
-        """Close the kept connections."""
+        """Close the idle connections."""
         for idle in self._idle.values():
             for upstream in list(idle):
                 upstream.close()
 
 
 def limit_s(limit_ms: int) -> float:
-    """A time limit of the settings, in which 0 means none."""
+    """Convert a timeout setting to seconds. A setting of 0 means no limit."""
     return limit_ms / 1000 if limit_ms else math.inf
 
 
@@ -125,18 +124,18 @@ class Upstream:
         self._socket = connected
         self._asker: Asker | None = None
         self._answer: AnswerReader
-        """The answer to the current request, as far as it has arrived."""
+        """The response to the current request, so far."""
         self._rest = b""
         """The part of the request that the socket has not taken yet."""
         self._limit = trio.CancelScope()
-        """Ends when the member was silent for too long, if there is such a limit."""
+        """Cancelled when the read timeout, if there is one, expires."""
         self._is_listening = False
         self._listen()
         if pool.read_s < math.inf:
             pool.server.nursery.start_soon(self._wait_for_silence)
 
     def ask(self, method: str, question: bytes, asker: Asker) -> None:
-        """Send a request; `asker` gets the answer, or the reason why there is none."""
+        """Send a request. `asker` receives the response, or the reason for failure."""
         self._asker, self._answer = asker, AnswerReader(method)
         self._limit_silence(self._pool.read_s)
         try:
@@ -200,7 +199,7 @@ class Upstream:
             self._fail("the connection was closed before the answer was complete")
 
     async def _wait_for(self, client: Connection) -> None:
-        """Read again when the client has taken what came before."""
+        """Resume reading once the client has accepted the earlier data."""
         self._limit_silence(math.inf)  # the client is slow, not the member
         await client.taken()
         if not self.is_closed:
@@ -221,7 +220,7 @@ class Upstream:
         asker.answer_arrived(answer)
 
     def _settle(self) -> None:
-        """The answer is complete."""
+        """Release the connection after a complete response."""
         self._asker = None
         self._limit_silence(math.inf)
         if self._answer.keeps_alive and not self._rest:
@@ -232,12 +231,12 @@ class Upstream:
     # -- the end ------------------------------------------------------------------------------
 
     def _limit_silence(self, seconds: float) -> None:
-        """Let the member be silent for so long, from now on."""
+        """Reset the read timeout to `seconds` from now."""
         if self._pool.read_s < math.inf:
             self._limit.deadline = trio.current_time() + seconds
 
     async def _wait_for_silence(self) -> None:
-        """End the connection when the member was silent for too long."""
+        """Close the connection when the read timeout expires."""
         with self._limit:
             await trio.sleep_forever()
         if not self.is_closed:

@@ -1,11 +1,11 @@
-"""The service Auth: users, roles, and the tokens for which users show their passwords.
+"""The Auth service: users, roles, and exchanging a password for a token.
 
-    Authenticate                    check the password; then the cluster gives the user a token
-    UserAdd, UserChangePassword     make a hash of the password; then ask the cluster
-    all others                      ask the cluster
+    Authenticate                    verify the password, then get a token through the log
+    UserAdd, UserChangePassword     hash the password, then submit the request
+    all others                      submit the request
 
-To hash and to check a password takes some 50 ms, so it is done in a thread. The users may change
-meanwhile. If they did when the token comes, the password is checked again.
+Hashing or verifying a password takes about 50 ms, so it runs in a thread. If the accounts have
+changed by the time the token is issued, the password is verified again.
 
 Source: etcd 3.4 etcdserver/v3_server.go, Authenticate.
 """
@@ -40,7 +40,7 @@ TOKEN_LETTERS = 16
 
 
 class AccountService:
-    """Answers the calls that have to do with passwords."""
+    """Handles the RPCs that involve passwords."""
 
     def __init__(
         self,
@@ -49,14 +49,14 @@ class AccountService:
         passwords: Passwords,
         workers: trio.CapacityLimiter,
     ) -> None:
-        """`workers`: the threads for passwords."""
+        """`workers` limits the threads used for passwords."""
         self._driver = driver
         self._callers = callers
         self._passwords = passwords
         self._workers = workers
 
     async def keep_password(self, call: Call) -> Message:
-        """Add a user, or change a password: let the cluster keep a hash."""
+        """Add a user or change a password, hashing the password first."""
         request = await call.request()
         assert isinstance(request, AuthUserAddRequest | AuthUserChangePasswordRequest), request
         hashed = await trio.to_thread.run_sync(
@@ -66,7 +66,7 @@ class AccountService:
         return await ask(self._driver, request, await self._callers.of(call))
 
     async def authenticate(self, call: Call) -> Message:
-        """Give a user a token for a password."""
+        """Exchange a password for a token."""
         request = await call.request()
         assert isinstance(request, AuthenticateRequest), f"{request} shows no password"
         while True:
@@ -78,8 +78,8 @@ class AccountService:
                 return answer
 
     async def _check(self, request: AuthenticateRequest) -> int:
-        """Refuse a wrong password; else the revision of the accounts that were asked."""
-        # Any read will do: when it is answered, all users are here that any other member has.
+        """Verify a password, and return the auth revision that it was checked against."""
+        # Any linearizable read will do: once it returns, this member's accounts are up to date.
         await ask(self._driver, RangeRequest(b"\0"), Caller(ROOT, FIRST_REVISION))
         accounts = self._driver.member.v3.store.accounts
         revision = accounts.revision

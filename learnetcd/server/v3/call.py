@@ -1,4 +1,4 @@
-"""A call of the v3 API: the requests that come, the answers that leave, and its end.
+"""A v3 call: its requests, its responses and its final status.
 
     async def watch(call: Call) -> None:
         async for request in call:
@@ -7,11 +7,11 @@
     async def member_list(call: Call) -> Message:      one request, one answer
         return MemberListResponse(...)
 
-A handler returns its last answer, or None if it has sent all. Or it raises `Refused`; then the
-client gets that status. Any other exception is a bug, and the client gets the status INTERNAL. When
-the client leaves, or its time is up, the handler is cancelled.
+A handler returns its final response, or None if it has already sent everything. If it raises
+`Refused`, the client gets that status. Any other exception is a bug and results in INTERNAL. The
+handler is cancelled if the client disconnects or its deadline passes.
 
-A client may speak gRPC (`grpc_call`) or send JSON (`gateway`). A handler does not see which.
+Handlers work the same whether the client uses gRPC (`grpc_call`) or JSON (`gateway`).
 """
 
 from __future__ import annotations
@@ -30,39 +30,39 @@ INTERNAL_ERROR = Status(Code.INTERNAL, "etcdserver: internal error; the server l
 
 
 class Call(ABC):
-    """A call under way."""
+    """A call in progress."""
 
     __slots__ = ()
 
     metadata: Mapping[str, str]
-    """What the client says beside its requests."""
+    """The metadata that the client sent with the call."""
 
     @property
     @abstractmethod
     def certificate_name(self) -> str:
-        """The common name of the client's certificate, if a valid one was shown."""
+        """The common name of the client's certificate, if it presented a valid one."""
 
     @abstractmethod
     async def next_request(self) -> Message | None:
-        """Wait for a request; None if the client sends no more."""
+        """Wait for the next request. Return None once the client has finished sending."""
 
     @abstractmethod
     async def send(self, answer: Message) -> None:
-        """Send one of many answers, as soon as the client has room for it."""
+        """Send one response of a stream, waiting until the client can accept it."""
 
     @abstractmethod
     def end(self, status: Status | None = None) -> None:
-        """End the call before its handler does; without a status, the client has left it."""
+        """End the call early. A status of None means that the client has disconnected."""
 
     async def request(self) -> Message:
-        """Wait for the request of a call that has one."""
+        """Wait for the call's single request."""
         request = await self.next_request()
         if request is None:
             raise Refused(Status(Code.UNKNOWN, "EOF"))  # Go's word for the end of the bytes
         return request
 
     def __aiter__(self) -> Self:
-        """Take each request, until the client has finished."""
+        """Iterate over the requests until the client has finished sending."""
         return self
 
     async def __anext__(self) -> Message:
@@ -73,7 +73,7 @@ class Call(ABC):
 
 
 Handler: TypeAlias = "Callable[[Call], Awaitable[Message | None]]"
-"""Answers the calls of one method."""
+"""Handles the calls to one method."""
 
 
 async def status_of(path: str, handling: Awaitable[None]) -> Status:
@@ -92,7 +92,7 @@ async def status_of(path: str, handling: Awaitable[None]) -> Status:
 
 
 LARGE = 1 << 16
-"""From so many bytes on, a request is read in a thread."""
+"""Requests of at least this many bytes are parsed in a thread."""
 
 Read = TypeVar("Read")
 
@@ -100,9 +100,10 @@ Read = TypeVar("Read")
 async def read_aside(
     read: Callable[[bytes], Read], data: bytes, workers: trio.CapacityLimiter
 ) -> Read:
-    """Read a client's bytes, and let the member go on meanwhile if they are many.
+    """Parse a request, using a thread if it is large so that the member keeps running.
 
-    Two megabytes may hold a million tiny messages. Those take longer than an election timeout.
+    Two megabytes can hold a million tiny messages, which take longer than an election timeout to
+    parse.
     """
     if len(data) < LARGE:
         return read(data)

@@ -1,18 +1,19 @@
-"""Callers: which user a client of the v3 API is.
+"""Callers: identifying the user behind a v3 call.
 
     token: kQbpYrGwMzHdLsTx.41       the user who got this token; clients that send JSON call it
                                      `Authorization`
     a certificate for alice          alice, if the server has --client-cert-auth and no token came
     neither                          no user: refused, where one is needed
 
-The log may give a token at another member before it is applied here. So the token names its log
-entry, and this server waits for that.
+A token may be issued by another member before its log entry has been applied here. Each token
+therefore includes the index of its entry, and this server waits for that index.
 
 Source: etcd 3.4 auth/store.go (AuthInfoFromCtx, AuthInfoFromTLS); auth/simple_token.go.
 
-Differs: the certificate also counts for clients that send JSON. etcd does not see it there.
+Differs: a client certificate also identifies the user of a JSON client. etcd's gateway does not
+pass it on.
 
-Differs: while authentication is off, a token is ignored. etcd 3.4 refuses the call.
+Differs: while authentication is disabled, a token is ignored. etcd 3.4 rejects the call.
 """
 
 from __future__ import annotations
@@ -35,32 +36,32 @@ INDEX = re.compile(r"\.([0-9]{1,20})$", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """A client for whom a call asks the member several things, one after the other."""
+    """A client on whose behalf one call submits several requests in turn."""
 
     driver: MemberDriver
     user: str
-    """Its name; "" for a client without one."""
+    """The user name; "" if the client is unauthenticated."""
 
     @property
     def caller(self) -> Caller:
-        """The name in which it asks now."""
+        """The client's identity at the current auth revision."""
         return access.known_as(self.driver.member.v3.store.accounts, self.user)
 
     async def ask(self, message: Message) -> Message:
-        """Ask in its name; `Refused` if it can't be done."""
+        """Submit a request as this client, raising `Refused` if it fails."""
         return await ask(self.driver, message, self.caller)
 
 
 class Callers:
-    """Knows the clients of one member."""
+    """Identifies the clients of one member."""
 
     def __init__(self, driver: MemberDriver, *, certificates_count: bool) -> None:
-        """`certificates_count`: the common name of a client's certificate is that of a user."""
+        """If `certificates_count`, a client certificate's common name is a user name."""
         self._driver = driver
         self._certificates_count = certificates_count
 
     async def of(self, call: Call) -> Caller:
-        """The user who calls; `Refused` if the token is not accepted."""
+        """Identify the caller, raising `Refused` if the token is invalid."""
         token = call.metadata.get("token") or call.metadata.get("authorization") or ""
         if token:
             await self._wait_for(token)
@@ -75,17 +76,17 @@ class Callers:
         return access.known_as(accounts, user)
 
     async def client(self, call: Call) -> Client:
-        """The same, for a call that asks for several things."""
+        """Like `of`, for a call that submits several requests."""
         return Client(self._driver, (await self.of(call)).name)
 
     async def _wait_for(self, token: str) -> None:
-        """Wait until the entry that made a token is applied here, if that comes in time."""
+        """Wait a limited time for the entry that issued a token to be applied here."""
         if found := INDEX.search(token):
             index, timeout_ms = int(found[1]), self._driver.member.config.request_timeout_ms
             with trio.move_on_after(timeout_ms / 1000):
                 await self._driver.until(lambda member: member.applied_index >= index)
 
     async def require_root(self, call: Call) -> None:
-        """Refuse a client without the role root, while authentication is on."""
+        """Require the root role, if authentication is enabled."""
         caller = await self.of(call)
         access.require_root(self._driver.member.v3.store.accounts, caller)

@@ -14,7 +14,7 @@ from learnetcd.server.v3.call import Call, Handler
 from learnetcd.server.waiting_client import ON_QUESTION
 
 SECRETS = ("authorization", "token")
-"""Headers with credentials: a whole room may see the screen."""
+"""Headers that hold credentials, redacted because the screen may be shown to a whole room."""
 
 
 def capturing(handlers: Mapping[str, Handler], capture: Capture) -> dict[str, Handler]:

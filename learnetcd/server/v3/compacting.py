@@ -1,7 +1,7 @@
-"""Compacting: the leader forgets old revisions by itself, as far as the `retention` allows.
+"""Auto-compaction: the leader discards old revisions according to the `retention` policy.
 
-All members count the time and the revisions. Only the leader compacts, through the log as for a
-client, and a new leader goes on at once.
+Only the leader compacts, through the log like any client. Every member tracks time and revisions,
+however, so that a new leader can take over immediately.
 
 Source: etcd 3.4 etcdserver/api/v3compactor.
 """
@@ -20,7 +20,7 @@ from learnetcd.server.v3.member_requests import ask
 
 
 async def keep_compacting(driver: MemberDriver, settings: Settings) -> None:
-    """Compact again and again, if the operator wants it."""
+    """Compact periodically, if auto-compaction is enabled."""
     retention = retention_of(settings, driver.at, driver.member.v3.store.revision)
     while retention is not None:
         await driver.sleep(retention.pause_ms)
@@ -31,7 +31,7 @@ async def keep_compacting(driver: MemberDriver, settings: Settings) -> None:
 
 
 async def compact(driver: MemberDriver, retention: Retention, revision: int) -> None:
-    """Forget what was before a revision; after a failure, try again after the next pause."""
+    """Compact to a revision. A failure is retried after the next pause."""
     store = driver.member.v3.store
     if revision > store.keys.compact_revision:
         try:

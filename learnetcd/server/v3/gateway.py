@@ -4,14 +4,14 @@
     POST /v3/watch       {"create_request":{...}}         200  {"result":{...}}
                                                                {"result":{...}}    and so on
 
-The handlers are those of gRPC. A call with many answers sends each in a line and a chunk of its
-own. The client can send all its requests only at the beginning, in one body.
+The gateway uses the same handlers as gRPC. A streaming call sends each response as one line in its
+own chunk. The client must send all its requests up front, in a single body.
 
 Source: grpc-gateway runtime/handler.go; etcd 3.4 etcdserver/etcdserverpb/gw/rpc.pb.gw.go.
 
-Differs: a body has at most 3 MiB, also if the message in it is small enough.
+Differs: a body is limited to 3 MiB, even if the message in it is small enough.
 
-Left out: WebSockets, by which etcd takes more requests in a call that has begun.
+Left out: WebSockets, through which etcd accepts further requests during a call.
 """
 
 from __future__ import annotations
@@ -41,27 +41,27 @@ from learnetcd.server.v3.service import Service
 from learnetcd.server.waiting_client import ON_QUESTION
 
 METADATA = "grpc-metadata-"
-"""Headers that begin so are for the handler."""
+"""Headers with this prefix are passed to the handler as metadata."""
 AUTHORIZATION = "authorization"
-"""And so is this one, under its own name: it may hold a token."""
+"""This header is also passed on, under its own name, because it may hold a token."""
 FROM_GRPC = ("Grpc-Metadata-Content-Type", "application/grpc")
-"""etcd's gateway passes on the headers of the call that it makes itself."""
+"""etcd's gateway forwards this header from its internal gRPC call."""
 JSON_IS_LONGER = 1.5
-"""A body may be so many times as long as the largest message: base64 needs 4 bytes for 3."""
+"""The body limit as a multiple of the message limit. Base64 uses 4 bytes for every 3."""
 ENDLESS = {
     *(path_of("Watch/Watch"), path_of("v3lockpb.Lock/Lock")),
     *(path_of("v3electionpb.Election/Campaign"), path_of("v3electionpb.Election/Observe")),
 }
-"""Calls that may wait for ever for their first answer."""
+"""Calls that may wait indefinitely for their first response."""
 
 
 class Gateway:
-    """The pages below `/v3/` and `/v3beta/`."""
+    """The endpoints under `/v3/` and `/v3beta/`."""
 
     def __init__(
         self, service: Service, server: HttpServer, origins: frozenset[str], explaining: Explaining
     ) -> None:
-        """Answer by the service's handlers; web pages of these origins may read the answers."""
+        """Serve the service's handlers, allowing cross-origin access from `origins`."""
         self._service = service
         self._server = server
         self._explaining = explaining
@@ -69,7 +69,7 @@ class Gateway:
         self.largest_body = int(JSON_IS_LONGER * service.largest_message)
 
     def handle(self, request: HttpRequest, path: str) -> HttpResponse | Stream:
-        """Answer a request, or begin a call."""
+        """Start a call, or respond immediately if the request is invalid."""
         if f"{path}/" in gateway.PREFIXES:
             return responses.moved(request.method, f"{path}/")
         if not path.startswith(gateway.PREFIXES):
@@ -92,13 +92,13 @@ class Gateway:
 
 
 def refusal(status: Status, headers: Headers = ()) -> HttpResponse:
-    """The response to a call that is refused before its first answer."""
+    """Build the response for a call that fails before its first message."""
     body = gateway.error(status).encode()
     return HttpResponse(gateway.http_status(status), (*headers, responses.JSON), body)
 
 
 class JsonCall(Call):
-    """A call whose requests have all come."""
+    """A gateway call, whose requests all arrive in one body."""
 
     def __init__(
         self,
@@ -108,7 +108,7 @@ class JsonCall(Call):
         request: HttpRequest,
         headers: Headers,
     ) -> None:
-        """`headers`: more of them for the response."""
+        """`headers` are added to the response."""
         self.metadata = {
             name.removeprefix(METADATA): value
             for name, value in request.headers.items()
@@ -128,9 +128,9 @@ class JsonCall(Call):
         self._scope = trio.CancelScope()
         """Cancelled when the call ends before its handler does."""
         self._ended_by: Status | None = None
-        """Why it was cancelled; None if the client has left, and needs no answer."""
+        """Why it was cancelled; None if the client has disconnected."""
         self._has_begun = False
-        """Whether the head of a response with many answers has left."""
+        """Whether the headers of a streaming response have been sent."""
         self.explaining: Explaining | None = None
         """Set if the client wants to know what its call made the member do."""
         self._stories: list[Story] = []
@@ -139,7 +139,7 @@ class JsonCall(Call):
     # -- for the connection -------------------------------------------------------------------
 
     def begin(self, connection: Connection) -> None:
-        """Let the handler work."""
+        """Start the handler."""
         self._connection = connection
         self._server.nursery.start_soon(self._answer)
 
@@ -194,7 +194,7 @@ class JsonCall(Call):
         self._counts.note_sent(size)
 
     def _read(self, body: bytes) -> None:
-        """Keep the requests of a body up to an unreadable one; `Refused` if that is the first."""
+        """Parse the body's requests up to the first invalid one. Raise `Refused` if none."""
         method, largest = self._method, self._service.largest_message
         requests = all_from_json(method.request, body)
         try:
@@ -230,17 +230,17 @@ class JsonCall(Call):
 
     @property
     def certificate_name(self) -> str:
-        """The common name of the client's certificate, if a valid one was shown."""
+        """The common name of the client's certificate, if it presented a valid one."""
         return self._connection.certificate_name
 
     async def next_request(self) -> Message | None:
-        """Take a request of the body. Before each of many, the other clients have their turn."""
+        """Return the body's next request, yielding to other clients between requests."""
         if len(self._requests) > 1:
             await trio.lowlevel.checkpoint()
         return self._requests.popleft() if self._requests else None
 
     async def send(self, answer: Message) -> None:
-        """Send a line, when the client has taken those before it."""
+        """Send one response line, and wait for the client to accept it."""
         if is_large(answer):
             await self._send_large(answer)
             return
@@ -263,6 +263,6 @@ class JsonCall(Call):
         self._counts.note_sent(sum(map(len, parts)))
 
     def end(self, status: Status | None = None) -> None:
-        """End the call before its handler does; without a status, the client has left it."""
+        """End the call early. A status of None means that the client has disconnected."""
         self._ended_by = status
         self._scope.cancel()

@@ -1,13 +1,14 @@
-"""One call of gRPC on its connection.
+"""One gRPC call on an HTTP/2 connection.
 
-**Flow control.** The client may send so many bytes as we have allowed, and we allow more only while
-a handler waits for a request. So a client that sends faster than its handler reads has to wait, and
-can't fill our memory. Once the prefix of a message tells its length, we allow all of the rest: with
-64 KiB at a time, a 1.4 MB put would take 22 round trips.
+**Flow control.** The client may send only as many bytes as its window allows, and we extend the
+window only while the handler is waiting for a request. A client that sends faster than its handler
+reads is therefore blocked and cannot exhaust our memory. Once a message's prefix reveals its
+length, we open the window for the whole message; at 64 KiB at a time, a 1.4 MB put would take 22
+round trips.
 
-Differs: a call whose time is up always ends with the status "deadline exceeded"; etcd often says
-"unknown", with the same text. The reason why a message can't be read is told in our own words, and
-one that lies more than 300 deep in itself counts as such.
+Differs: a call that times out always ends with the status "deadline exceeded"; etcd often reports
+"unknown" with the same message. Decoding errors have our own wording, and a message nested more
+than 300 deep is treated as one.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ UNREADABLE_IN_STREAM = "grpc: failed to unmarshal the received message"
 
 
 class GrpcCall(Call):
-    """A call under way."""
+    """A call in progress."""
 
     __slots__ = (
         "_arrived",
@@ -65,34 +66,34 @@ class GrpcCall(Call):
         self.counts = counts
         self._connection = connection
         self.stream_id = stream_id
-        """The number of the call on its connection."""
+        """The call's HTTP/2 stream ID."""
         self.method = method
         self.metadata = metadata
         """The headers of the request."""
         self.scope: trio.CancelScope
         """The scope of the handler's task: cancelled when the call ends before its handler does."""
         self.ended_by: Status | None = errors.DEADLINE_EXCEEDED
-        """Why it was cancelled; None if the client has left, and needs no answer."""
+        """Why it was cancelled; None if the client has disconnected."""
         self.has_begun = False
-        """Whether the headers of the answer have left."""
+        """Whether the response headers have been sent."""
         encoding = metadata.get("grpc-encoding", "identity")
         self._frames = FrameReader(encoding, largest_message)
         self._unacknowledged = 0
-        """Bytes that the client has sent, and for which it may not send others yet."""
+        """Bytes received but not yet credited back to the client's window."""
         self.has_client_finished = False
-        """Whether it sends no more."""
+        """Whether the client has finished sending."""
         self._arrived: trio.Event | None = None
-        """Only there once the handler has had to wait: most requests come with their headers."""
+        """Created only when the handler must wait. Most requests arrive with their headers."""
 
     @property
     def certificate_name(self) -> str:
-        """The common name of the client's certificate, if a valid one was shown."""
+        """The common name of the client's certificate, if it presented a valid one."""
         return self._connection.certificate_name
 
     # -- requests -----------------------------------------------------------------------------
 
     async def next_request(self) -> Message | None:
-        """Wait for a request; None if the client sends no more."""
+        """Wait for the next request. Return None once the client has finished sending."""
         while (data := self._frames.next()) is None:
             if self.has_client_finished:
                 if self._frames.is_empty:
@@ -114,20 +115,20 @@ class GrpcCall(Call):
             raise Refused(Status(Code.INTERNAL, f"{said} {error}")) from None
 
     def take(self, data: bytes, flow_controlled: int) -> None:
-        """Keep bytes that have arrived."""
+        """Buffer received bytes."""
         self._frames.feed(data)
         self._unacknowledged += flow_controlled
         if self._arrived is not None:
             self._arrived.set()
 
     def finish_requests(self) -> None:
-        """The client sends no more."""
+        """Record that the client has finished sending."""
         self.has_client_finished = True
         if self._arrived is not None:
             self._arrived.set()
 
     def acknowledge(self) -> None:
-        """Let the client send as many bytes as it has sent."""
+        """Credit the bytes received so far back to the client's window."""
         if self._unacknowledged:
             size, self._unacknowledged = self._unacknowledged, 0
             self._connection.acknowledge(self.stream_id, size)
@@ -135,12 +136,12 @@ class GrpcCall(Call):
     # -- answers ------------------------------------------------------------------------------
 
     async def send(self, answer: Message) -> None:
-        """Send one of many answers, as soon as the client has room for it."""
+        """Send one response of a stream, waiting until the client can accept it."""
         await self.write(answer)
         self._connection.flush()
 
     async def write(self, answer: Message) -> None:
-        """Like `send`, but the last bytes leave only with the connection's next `flush`."""
+        """Like `send`, but the final bytes are sent only by the next `flush`."""
         if is_large(answer):
             await self._write_large(answer)
             return
@@ -160,6 +161,6 @@ class GrpcCall(Call):
         self.counts.note_sent(size)
 
     def end(self, status: Status | None = None) -> None:
-        """End the call before its handler does; without a status, the client has left it."""
+        """End the call early. A status of None means that the client has disconnected."""
         self.ended_by = status
         self.scope.cancel()

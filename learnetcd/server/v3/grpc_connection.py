@@ -1,23 +1,23 @@
-"""A connection that speaks HTTP/2: many calls of gRPC at once.
+"""An HTTP/2 connection, which multiplexes many concurrent gRPC calls.
 
     bytes ---> h2 ---> call 1 ---> its handler, a task ---> answers --+
                   ---> call 3 ---> its handler ...                    |
     bytes <--- h2 <---------------------------------------------------+
 
-The library `h2` knows the protocol: it makes events out of bytes, and bytes out of what we want to
-say (`http2`). This module gives each call to its handler.
+The `h2` library implements the protocol, turning received bytes into events and our responses into
+bytes (`http2`). This module dispatches each call to its handler.
 
-Answers wait for two things: the client's window, the number of bytes that it allows us to send, and
-the socket. So a client that doesn't read costs us no more than one piece.
+A response waits for both the client's flow control window and the socket, so a client that does not
+read costs us at most one buffered chunk.
 
-Differs: over HTTP/2 only calls of gRPC are answered. With TLS, real etcd has all its pages there as
-well; clients that know both protocols get HTTP/1.1 from us.
+Differs: only gRPC is served over HTTP/2. With TLS, etcd serves all its endpoints there too; we use
+HTTP/1.1 with clients that support both protocols.
 
-Differs: if too many pings arrive at once, all of them are answered before the connection ends. etcd
-answers only those up to the one that was too many.
+Differs: if too many pings arrive at once, we acknowledge all of them before closing the connection.
+etcd acknowledges only those up to the one that exceeded the limit.
 
-Differs: a frame that breaks the rules of HTTP/2 gets the error that RFC 9113 names. etcd ignores
-some such frames, and closes the connection without a word after others.
+Differs: a frame that violates HTTP/2 gets the error that RFC 9113 specifies. etcd ignores some such
+frames, and silently closes the connection after others.
 
 Source: RFC 9113; gRPC over HTTP2; grpc-go internal/transport/http2_server.go.
 """
@@ -56,9 +56,9 @@ from learnetcd.server.v3.keepalive import PingCount
 from learnetcd.server.v3.service import Service
 
 PIECE = 1 << 16
-"""So many bytes leave at a time, even if the client allows larger frames."""
+"""The most bytes sent at a time, even if the client allows larger frames."""
 MOST_UNSENT = 1 << 20
-"""More than this only piles up if a client asks and asks, and reads nothing."""
+"""More than this accumulates only if a client keeps sending and never reads."""
 
 
 class GrpcConnection:
@@ -74,11 +74,11 @@ class GrpcConnection:
         self.workers = server.slow_workers
         self._h2 = Http2()
         self.calls: dict[int, GrpcCall] = {}
-        """By their numbers on the connection."""
+        """Keyed by stream ID."""
         self.since = server.now
-        """Since when we have heard nothing, or wait for the client to take bytes."""
+        """When we last heard from the client, or started waiting for it to read."""
         self._has_greeted = False
-        """Whether the client's settings have arrived: the first that it must send."""
+        """Whether the client's initial SETTINGS frame has arrived."""
         self._is_pinged = False
         self._pings = PingCount(service.keepalive)
         self._room = trio.lowlevel.ParkingLot()
@@ -86,7 +86,7 @@ class GrpcConnection:
         self._written = 0
         """Bytes given to h2 since the last `flush`."""
         self.ends = False
-        """Whether we have said our last word."""
+        """Whether we have sent our last frame."""
         self.is_closed = False
         self.transport = BufferedSocket(server, connected, self.take, self.close)
 
@@ -105,7 +105,7 @@ class GrpcConnection:
                 if not self.ends:  # by an event before this one
                     self._happened(event)
         except ProtocolError:
-            self._break_off()  # h2 has written what was wrong
+            self._break_off()  # h2 has already queued the error
         except Exception as error:
             self._server.on_failure("", error)
             self.close()
@@ -134,13 +134,13 @@ class GrpcConnection:
             case RemoteSettingsChanged():
                 self._has_greeted = True
                 self._room.unpark_all()
-            case PingReceived():  # h2 has answered it
+            case PingReceived():  # h2 has already acknowledged it
                 if self._pings.is_one_too_many(trio.current_time(), has_calls=bool(self.calls)):
                     self._h2.close_connection(ErrorCodes.ENHANCE_YOUR_CALM, b"too_many_pings")
                     self._break_off()
 
     def acknowledge(self, stream_id: int, size: int) -> None:
-        """Let the client send so many bytes more."""
+        """Credit `size` bytes back to the client's window."""
         if not self.ends:
             self._h2.acknowledge_received_data(size, stream_id)
             self.flush()
@@ -154,7 +154,7 @@ class GrpcConnection:
     # -- calls --------------------------------------------------------------------------------
 
     def _begin(self, stream_id: int, headers: dict[str, str], *, is_whole: bool) -> None:
-        """Start the handler of a call; `is_whole`: the client sends nothing more."""
+        """Start a call's handler. `is_whole` means that the client has finished sending."""
         path, seconds = headers.get(":path", ""), timeout_s(headers)
         try:
             if seconds is None or not is_grpc(headers):
@@ -175,7 +175,7 @@ class GrpcConnection:
             self._finish(stream_id, refused.status, is_whole=is_whole)
 
     async def _answer(self, call: GrpcCall, handler: Handler) -> None:
-        """Answer a call, unless the client leaves it, or waits no longer."""
+        """Run a call's handler until it finishes, the client leaves or the deadline passes."""
         status = None
         began = trio.current_time()
         call.counts.started += 1
@@ -193,7 +193,7 @@ class GrpcConnection:
             await call.write(answer)
 
     def _conclude(self, call: GrpcCall, status: Status | None) -> None:
-        """Forget a call; its client gets the status, if there is one."""
+        """Remove a call, sending its status to the client if there is one."""
         del self.calls[call.stream_id]
         if status is not None:
             self._finish(
@@ -209,7 +209,7 @@ class GrpcConnection:
     def _finish(
         self, stream_id: int, status: Status, *, has_begun: bool = False, is_whole: bool
     ) -> None:
-        """Send the status of a call. If the client still sends, tell it that we don't listen."""
+        """Send a call's status, and reset the stream if the client is still sending."""
         if self.ends:
             return
         with suppress(ProtocolError):  # the client may have left it already
@@ -225,9 +225,10 @@ class GrpcConnection:
     # -- sending ------------------------------------------------------------------------------
 
     async def write(self, call: GrpcCall, data: bytes) -> None:
-        """Write a piece of an answer, as the client's window and the socket allow it.
+        """Write part of a response, as flow control and the socket allow.
 
-        It has left only after the next `flush`, so that a short answer and its end leave together.
+        The data is sent by the next `flush`, so that a short response and its trailers go out
+        together.
         """
         at = 0
         while at < len(data):
@@ -272,7 +273,7 @@ class GrpcConnection:
         return rules.answer_s if self._is_pinged else rules.silence_s
 
     def time_is_up(self) -> None:
-        """The client was silent for so long: ask whether it is there, or close."""
+        """Handle a silent client: ping it, or close the connection."""
         if self.ends or self._is_pinged or not self._has_greeted:
             self.close()
         else:
@@ -282,7 +283,7 @@ class GrpcConnection:
             self.flush()
 
     def stop(self) -> None:
-        """Take no new calls, and end those that could go on for ever."""
+        """Stop accepting calls, and end the streaming ones."""
         if self.ends:
             return
         self._h2.go_away()
@@ -301,19 +302,19 @@ class GrpcConnection:
             self._end()
 
     def _break_off(self) -> None:
-        """End all calls and the connection, after the last word of h2."""
+        """Cancel all calls, send h2's final frames and end the connection."""
         self._cancel_calls()
         self.flush()
         self._end()
 
     def _end(self) -> None:
-        """Tell the client that nothing more comes, when it has taken everything."""
+        """Close our side of the connection once everything has been sent."""
         self.ends = True
         self.since = self._server.now
         self.transport.shut_down()
 
     def close(self) -> None:
-        """Close at once, even if an answer is unsent."""
+        """Close immediately, discarding any unsent data."""
         if self.is_closed:
             return
         self.is_closed = self.ends = True

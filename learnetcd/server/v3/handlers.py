@@ -1,4 +1,4 @@
-"""The handlers of the v3 API: which call is answered by which function.
+"""The v3 handlers: which function serves each RPC.
 
     /etcdserverpb.KV/Put                    the member: `member_requests`
     /etcdserverpb.Lease/LeaseKeepAlive      the leader: `leases`
@@ -8,11 +8,11 @@
     /etcdserverpb.Maintenance/Status        this member's own state: `maintenance`
     /v3lockpb.Lock/Lock                     a queue of keys: `lock_service`
 
-Clients may ask for an answer only if there is a leader (`hasleader`). Then a call without a leader
-is refused at once, and a stream ends when there was none for three election timeouts.
+A client can require that the cluster has a leader (`hasleader`). Its calls then fail immediately
+when there is none, and its streams end after three election timeouts without one.
 
-Some calls change what no role is about: members, and the database as a whole. While authentication
-is on, they are for clients with the role root.
+Some calls affect the membership or the database as a whole, which key permissions do not cover.
+When authentication is enabled, they require the root role.
 
 Source: etcd 3.4 etcdserver/api/v3rpc (interceptor.go for the checks before each call).
 """
@@ -62,19 +62,19 @@ OF_THE_MEMBER = (
     *("Auth/RoleAdd", "Auth/RoleDelete", "Auth/RoleGet", "Auth/RoleList"),
     *("Auth/RoleGrantPermission", "Auth/RoleRevokePermission"),
 )
-"""Calls whose request goes to the member as it is."""
+"""Calls whose request is passed to the member unchanged."""
 
 FOR_ROOT = {
     *("Cluster/MemberAdd", "Cluster/MemberRemove", "Cluster/MemberUpdate", "Cluster/MemberPromote"),
     *("Maintenance/Hash", "Maintenance/HashKV", "Maintenance/Defragment", "Maintenance/Snapshot"),
 }
-"""Calls that need the role root, besides those about users and roles. The member checks those."""
+"""Calls that need the root role, apart from user and role calls, which the member checks."""
 
 FOR_LEARNERS = ("Maintenance/Status", "KV/Range")
-"""What a member without a vote answers; and only reads that may be old."""
+"""The calls that a learner serves. Its reads must also be serializable."""
 
 TIMEOUTS = 3
-"""So many election timeouts may a stream be without a leader, if its client wants one."""
+"""The election timeouts that a `hasleader` stream may go without a leader."""
 
 
 class V3Api:
@@ -88,13 +88,13 @@ class V3Api:
         workers: trio.CapacityLimiter,
         progress_s: float,
     ) -> None:
-        """Answer for the member of the driver. `workers`: the threads for passwords."""
+        """Serve the driver's member. `workers` limits the threads used for passwords."""
         self._driver = driver
         self._callers = Callers(driver, certificates_count=facts.client_certificates_count)
         accounts = AccountService(driver, self._callers, facts.passwords, workers)
         self._large_reads = LargeReads(driver)
         self._led: set[Call] = set()
-        """Streams that shall end without a leader."""
+        """Streams that must end if the leader is lost."""
         handlers: dict[str, Handler] = {
             **dict.fromkeys(OF_THE_MEMBER, self._ask),
             **dict.fromkeys(("KV/Range", "KV/Txn"), self._ask_and_count_reads),
@@ -135,7 +135,7 @@ class V3Api:
     # -- before each call ---------------------------------------------------------------------
 
     async def _answer(self, name: str, handler: Handler, call: Call) -> Message | None:
-        """Answer a call, if this member may."""
+        """Run a call's handler, if this member may serve it."""
         member = self._driver.member
         if name not in FOR_LEARNERS and state.is_learner(member):
             raise Refused(NOT_FOR_LEARNERS)
@@ -154,7 +154,7 @@ class V3Api:
             self._led.remove(call)
 
     async def _require_root(self, name: str, call: Call) -> None:
-        """Refuse other clients. etcd's service Maintenance gives no code, and has its own words."""
+        """Require the root role. etcd's Maintenance service has its own error format."""
         try:
             await self._callers.require_root(call)
         except Refused as refused:
@@ -164,12 +164,12 @@ class V3Api:
             raise Refused(Status(Code.UNKNOWN, said)) from None
 
     async def end_streams_without_leader(self) -> None:
-        """Watch over the leaders, until cancelled."""
+        """End `hasleader` streams whenever the leader stays missing, until cancelled."""
         driver, config = self._driver, self._driver.member.config
         timeout_ms = TIMEOUTS * config.election_ticks * config.tick_ms
         while True:
             await driver.until(lambda member: member.raft.leader == NO_MEMBER)
-            # By the member's clock, which a teacher may stop.
+            # Use the member's clock, which can be paused for teaching.
             until_ms = driver.member.now_ms + timeout_ms
             await driver.until(partial(has_leader_or_is_late, until_ms))
             if driver.member.raft.leader == NO_MEMBER:

@@ -1,13 +1,13 @@
-"""The header cache: a block of headers that repeats is compressed, or read, only once.
+"""The header cache: encodes or decodes a repeated header block only once.
 
     first answer     :status 200, content-type application/grpc     19 bytes; the table grows
     later answers    the same                                       2 bytes: rows 8 and 64
 
-HTTP/2 keeps a table of headers for each direction of a connection, and sends a known header as the
-number of its row. A block of nothing but such numbers means the same until the table changes. Any
-other block may change the table, so it empties the cache.
+HPACK keeps a table of headers for each direction of a connection, and sends a known header as its
+index in that table. A block that contains only indexes has the same meaning until the table
+changes. Any other block may change the table, so it clears the cache.
 
-The library `hpack` does the work; without the cache it takes a tenth of the time of a call.
+The `hpack` library does the actual work. Without the cache, it takes a tenth of a call's time.
 
 Source: RFC 7541, sections 2.3 and 6.1.
 """
@@ -21,22 +21,22 @@ from hpack import Decoder, Encoder, HeaderTuple
 
 
 def has_only_rows(block: bytes) -> bool:
-    """Whether a block leaves the table as it is: only a row's number begins with the bit 1."""
+    """Whether a block holds only indexes (high bit set), leaving the table unchanged."""
     return min(block, default=0) >= 0x80
 
 
 class CachingEncoder(Encoder):
-    """Compresses our headers; they are few."""
+    """Encodes our response headers, of which there are only a few."""
 
     def __init__(self) -> None:
         super().__init__()
         self._blocks: dict[tuple[object, ...], bytes] = {}
 
     def encode(self, headers: Iterable[Any], huffman: bool = False) -> bytes:
-        """Make a block of (name, value) pairs; they may be bytes or text.
+        """Encode (name, value) pairs, given as bytes or strings, into a header block.
 
-        Texts stay as they are. hpack's time for Huffman's code grows with the square of a text's
-        length, and a status may repeat a client's long path: the member would stand for seconds.
+        Huffman coding is disabled. hpack's implementation is quadratic in the string length, and a
+        status message may echo a client's long path, which would stall the member for seconds.
         """
         pairs = tuple(headers)
         if pairs in self._blocks and not self.header_table.resized:
@@ -50,7 +50,7 @@ class CachingEncoder(Encoder):
 
 
 class CachingDecoder(Decoder):
-    """Reads a client's headers. It keeps only the last block, so no client can fill our memory."""
+    """Decodes a client's headers, caching only the last block to bound memory use."""
 
     _last: tuple[bytes, bool] | None = None
     _headers: tuple[HeaderTuple, ...] = ()

@@ -1,4 +1,4 @@
-"""HTTP/2: the library `h2`, set up for a server of gRPC.
+"""HTTP/2: the `h2` library, adapted for a gRPC server.
 
     00 00 02  01  04  00 00 00 03   88 c0               the head of the answer to call 3
     00 00 07  00  00  00 00 00 03   00 00 00 00 02 ...  a piece of that answer
@@ -9,14 +9,14 @@
     |         the kind of frame
     the length of the content
 
-h2 reads all that a client sends, and knows the state and the windows of each call. It also writes
-the frames, but for those that this page writes:
+h2 parses everything that a client sends, and tracks each stream's state and flow control windows.
+It also writes all frames except these, which this module writes itself:
 
-    an answer that ends well     nearly each call has one; h2 needs a sixth of a call's time for it
-    "no more calls"              after this frame, h2 would send no answer to a call under way
+    a successful response    nearly every call has one; h2 spends a sixth of a call's time on it
+    GOAWAY                   after sending this, h2 would not respond to calls in progress
 
-For these, the page keeps h2's state and windows right by itself. So it depends on the inside of h2,
-which has been the same since version 4.1.
+For these frames, the module updates h2's state and windows directly. It therefore depends on h2's
+internals, which have not changed since version 4.1.
 
 Source: RFC 9113, sections 4.1 (frames) and 6.9 (windows).
 """
@@ -49,24 +49,25 @@ MOST_CALLS = (1 << 32) - 1
 """As in etcd: a client may have any number of watches."""
 LARGEST_HEADERS = H2Connection.DEFAULT_MAX_HEADER_LIST_SIZE
 CONNECTION_WINDOW = 1 << 24
-"""How many bytes all calls together may send before a handler takes some. A call starts with
-64 KiB, so a few that wait don't stop the others."""
+"""The connection's flow control window, shared by all calls. Each call starts with 64 KiB, so a few
+stalled calls do not block the others.
+"""
 
 ALL_WELL = trailers(DONE)
 
 FRAME_HEAD = Struct(">IBI")
-"""The length and the kind, the flags, the number of the call."""
+"""The frame header: length and type, flags, and stream ID."""
 DATA, HEADERS, GOAWAY = 0, 1, 7
 END_STREAM, END_HEADERS = 1, 4
 LAST_CALL = Struct(">II")
-"""The content of GOAWAY: the last call that is answered, and an error code."""
+"""The GOAWAY payload: the last stream that will be served, and an error code."""
 
 
 class Http2(H2Connection):
     """The server's side of one connection."""
 
     def __init__(self) -> None:
-        """Begin with the server's greeting."""
+        """Start by sending the server's connection preface."""
         super().__init__(CONFIGURATION)
         self.encoder, self.decoder = CachingEncoder(), CachingDecoder(LARGEST_HEADERS)
         self.local_settings = Settings(
@@ -80,7 +81,7 @@ class Http2(H2Connection):
         self.increment_flow_control_window(CONNECTION_WINDOW)
 
     def widen_window(self, stream_id: int, size: int) -> None:
-        """Let the client of a call send at least so many bytes without waiting for us."""
+        """Extend a stream's window so that the client can send at least `size` bytes."""
         with suppress(StreamClosedError):  # the client may have left it already
             stream = self._get_stream_by_id(stream_id)
             if stream.open and size > stream.inbound_flow_control_window:
@@ -88,15 +89,15 @@ class Http2(H2Connection):
                 self.increment_flow_control_window(lacking, stream_id)
 
     def begin_answer(self, stream_id: int) -> None:
-        """Write the headers of an answer."""
+        """Write the response headers."""
         self._write(HEADERS, END_HEADERS, stream_id, self.encoder.encode(BEGIN))
 
     def room(self, stream_id: int) -> int:
-        """How many bytes the next piece of an answer may have; none if it is 0 or less."""
+        """The most bytes that the next DATA frame may hold. It can be 0 or negative."""
         return min(self.local_flow_control_window(stream_id), self.max_outbound_frame_size)
 
     def send_piece(self, stream_id: int, piece: bytes) -> None:
-        """Write a piece for which there is room; both windows shrink by it."""
+        """Write a DATA frame that fits, and deduct it from both windows."""
         self.streams[stream_id].outbound_flow_control_window -= len(piece)
         self.outbound_flow_control_window -= len(piece)
         self._write(DATA, 0, stream_id, piece)
@@ -113,13 +114,13 @@ class Http2(H2Connection):
             self.send_headers(stream_id, head + trailers(status), end_stream=True)
 
     def go_away(self) -> None:
-        """Tell the client that the server takes no more calls."""
+        """Tell the client that the server accepts no more calls."""
         self._write(GOAWAY, 0, 0, LAST_CALL.pack(self.highest_inbound_stream_id, 0))
 
     def _receive_goaway_frame(self, frame: object) -> tuple[list[Any], list[Event]]:
-        """A client that will begin no more calls still gets its answers; h2 would send none."""
+        """Ignore a client's GOAWAY, after which h2 would stop sending it responses."""
         return [], []
 
     def _write(self, kind: int, flags: int, stream_id: int, content: bytes) -> None:
-        """Put a frame behind those that h2 has written."""
+        """Append a frame to h2's output buffer."""
         self._data_to_send += FRAME_HEAD.pack(len(content) << 8 | kind, flags, stream_id) + content

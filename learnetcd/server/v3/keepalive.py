@@ -1,13 +1,13 @@
-"""Keepalive: how client and server find out that the other side is gone, without a burden.
+"""Keepalive: detecting a dead peer without flooding it with pings.
 
     client   ping       ping       ping       ping        each a second after the other
     server        pong       pong       pong       pong, and then: ENHANCE_YOUR_CALM, too_many_pings
                   fine       strike 1   strike 2   strike 3
 
-A connection may be silent for hours, and so may be a dead one. A *ping* is a question that each
-side must answer at once. Clients may ask rarely, and while they wait for no call, hardly ever. Each
-ping that comes too early is a strike; after two strikes, the next one ends the connection. Whatever
-else the server sends forgives all strikes.
+A healthy connection can be silent for hours, just like a dead one. To tell them apart, either side
+can send a *ping*, which the other must acknowledge immediately. Clients are rate-limited,
+especially when they have no active calls. Each early ping is a strike, and the third strike closes
+the connection. Any response that the server sends resets the count.
 
 Source: grpc-go internal/transport/http2_server.go, handlePing; etcd 3.4 embed/etcd.go.
 """
@@ -22,7 +22,7 @@ from learnetcd.server.options.settings import Settings
 
 MOST_STRIKES = 2
 IDLE_S = 2 * 60 * 60
-"""A client without a call may ping again after so long."""
+"""The minimum ping interval for a client with no active calls."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -30,15 +30,15 @@ class Keepalive:
     """The rules for all connections of a server."""
 
     pause_s: float = 5
-    """How long a client with a call must wait before it pings again."""
+    """The minimum ping interval for a client with an active call."""
     silence_s: float = 2 * 60 * 60
-    """When nothing was heard for so long, the server asks whether the client is there ..."""
+    """How long a client may be silent before the server pings it."""
     answer_s: float = 20
-    """... and the client has this time to say so."""
+    """How long the client then has to respond."""
 
 
 def rules_of(settings: Settings) -> Keepalive:
-    """Read the flags. A time of 0 stands for the default of grpc-go, not for that of etcd."""
+    """Read the flags. A value of 0 selects grpc-go's default, not etcd's."""
     pause_s = duration(settings.grpc_keepalive_min_time) or 0
     silence_s = duration(settings.grpc_keepalive_interval) or 0
     answer_s = duration(settings.grpc_keepalive_timeout) or 0
@@ -54,18 +54,18 @@ class PingCount:
     __slots__ = ("_is_forgiven", "_last_at", "_pause_s", "_strikes")
 
     def __init__(self, rules: Keepalive) -> None:
-        """Begin before the first ping, which is always allowed."""
+        """Start with no strikes. The first ping is always allowed."""
         self._pause_s = rules.pause_s
         self._last_at = float("-inf")
         self._strikes = 0
         self._is_forgiven = False
 
     def forgive(self) -> None:
-        """Begin anew with the next ping: the server has sent a part of an answer."""
+        """Reset the count at the next ping, because the server has sent response data."""
         self._is_forgiven = True
 
     def is_one_too_many(self, now: float, *, has_calls: bool) -> bool:
-        """Count a ping; whether it must end the connection."""
+        """Count a ping, and return whether the connection must be closed."""
         pause_s = self._pause_s if has_calls else IDLE_S
         is_early = now < self._last_at + pause_s
         self._last_at = now

@@ -38,7 +38,7 @@ Result = TypeVar("Result")
 
 
 class LargeReads:
-    """Passes requests to one member, and takes the large reads out of them."""
+    """Submits requests to one member, diverting large reads to a thread."""
 
     def __init__(self, driver: MemberDriver) -> None:
         """Read from the member of this driver."""
@@ -46,7 +46,7 @@ class LargeReads:
         self._readers = trio.CapacityLimiter(READERS)
 
     async def ask(self, message: Message, caller: Caller) -> Message:
-        """The response to any request for the member; `Refused` if it can't be done."""
+        """Return the response to any member request, raising `Refused` if it fails."""
         driver = self._driver
         if isinstance(message, RangeRequest | TxnRequest) and is_large(driver.member, message):
             if isinstance(message, RangeRequest) or only_reads(message):

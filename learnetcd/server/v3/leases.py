@@ -1,16 +1,16 @@
-"""The service Lease, as far as only the leader can answer: how long do leases live?
+"""The parts of the Lease service that only the leader can serve: keepalive and TTL.
 
     client ---> S2, a follower ---> POST /leases, on S1's peer port ---> S1, the leader
     client <--- S2             <--- 200, TTL 30                     <---
 
-A leader keeps leases alive out of its memory; nothing of it is in the log. So the log can't carry
-the question either, and a follower asks the leader by HTTP. If the leader changes just then, it
-asks again.
+The leader renews leases in memory, without using the log. A follower therefore cannot forward these
+requests through Raft, and sends them to the leader over HTTP instead, retrying if the leader
+changes.
 
 Source: etcd 3.4 etcdserver/v3_server.go (LeaseRenew, LeaseTimeToLive).
 
-Differs: a follower waits a moment before it asks again. etcd asks as fast as it can. And only users
-who may read the keys of a lease are told them, as from etcd 3.4.26 on.
+Differs: a follower pauses briefly before retrying, whereas etcd retries immediately. A lease's keys
+are returned only to users who may read them, as in etcd 3.4.26 and later.
 """
 
 from __future__ import annotations
@@ -40,14 +40,14 @@ ASK_AGAIN_S = 0.05
 
 
 async def keep_alive(driver: MemberDriver, peers: Peers, call: Call) -> None:
-    """Give each lease that the client names its whole time again."""
+    """Renew each lease that the client names."""
     async for request in call:
         assert isinstance(request, LeaseKeepAliveRequest), f"{request} keeps no lease alive"
         await call.send(await by_the_leader(driver, peers, request))
 
 
 async def time_to_live(driver: MemberDriver, peers: Peers, callers: Callers, call: Call) -> Message:
-    """Say how long a lease lives, and which keys hang on it, if the client may read them."""
+    """Report a lease's remaining TTL and, if requested and permitted, its keys."""
     request = await call.request()
     assert isinstance(request, LeaseTimeToLiveRequest), f"{request} is about no lease"
     caller = await callers.of(call)
@@ -59,7 +59,7 @@ async def time_to_live(driver: MemberDriver, peers: Peers, callers: Callers, cal
 
 
 async def by_the_leader(driver: MemberDriver, peers: Peers, question: Question) -> Message:
-    """Ask this member, if it leads, or else the leader; `Refused` if none answers in time."""
+    """Serve a request here or at the leader. Raise `Refused` if that times out."""
     with trio.move_on_after(driver.member.config.request_timeout_ms / 1000):
         while True:
             try:
@@ -76,7 +76,7 @@ async def by_the_leader(driver: MemberDriver, peers: Peers, question: Question) 
 
 
 async def forward(driver: MemberDriver, peers: Peers, question: Question) -> HttpResponse | None:
-    """Ask the leader, but only while it leads: waiting for a frozen one could outlast the lease."""
+    """Forward to the leader, giving up if it changes: a frozen one could outlast the lease."""
     leader, response = driver.member.raft.leader, None
 
     async def give_up_when_deposed() -> None:

@@ -1,15 +1,16 @@
-"""The Lock and Election services, for clients that let the server wait in a queue of keys for them.
+"""The Lock and Election services, in which the server queues on a client's behalf.
 
 The client whose key is the oldest holds the lock, or leads (`learnetcd.etcd.v3.lock_queue`).
 `lock_waiters` does the waiting.
 
-A lock does not keep an old holder from writing: the holder may have been paused while its lease
-expired. The revision of its key does, if each write is a transaction that compares it.
+A lock alone cannot stop a former holder from writing, because it may have been paused while its
+lease expired. Its key's revision can serve as a fencing token, provided that every write is a
+transaction that checks it.
 
 Source: etcd 3.4 etcdserver/api/v3lock, v3election; clientv3/concurrency.
 
-Differs: Campaign fails if the candidate's lease has expired while it waited. etcd 3.4 tells that
-candidate that it leads.
+Differs: Campaign fails if the candidate's lease expired while it was waiting. etcd 3.4 tells that
+candidate that it is the leader.
 """
 
 from __future__ import annotations
@@ -57,7 +58,7 @@ Handler: TypeAlias = "Callable[[Client, Call], Awaitable[Message | None]]"
 
 
 def without_codes(handler: Handler) -> Callable[[Callers, Call], Awaitable[Message | None]]:
-    """Refuse with the same texts, but without their codes, as etcd does in these services."""
+    """Replace error codes with UNKNOWN, keeping the messages, as etcd does in these services."""
 
     @wraps(handler)
     async def answer(callers: Callers, call: Call) -> Message | None:
@@ -74,7 +75,7 @@ def without_codes(handler: Handler) -> Callable[[Callers, Call], Awaitable[Messa
 
 @without_codes
 async def lock(client: Client, call: Call) -> Message:
-    """Answer when the client holds the lock."""
+    """Respond once the client holds the lock."""
     request = await call.request()
     assert isinstance(request, LockRequest), f"{request} asks for no lock"
     place = await join(client, request.name, request.lease)
@@ -85,7 +86,7 @@ async def lock(client: Client, call: Call) -> Message:
 
 @without_codes
 async def unlock(client: Client, call: Call) -> Message:
-    """Free a lock."""
+    """Release a lock."""
     request = await call.request()
     assert isinstance(request, UnlockRequest), f"{request} frees no lock"
     answer = await answer_to(client, DeleteRangeRequest(request.key), DeleteRangeResponse)
@@ -97,7 +98,7 @@ async def unlock(client: Client, call: Call) -> Message:
 
 @without_codes
 async def campaign(client: Client, call: Call) -> Message:
-    """Answer when the client leads."""
+    """Respond once the client is the leader."""
     request = await call.request()
     assert isinstance(request, CampaignRequest), f"{request} is no campaign"
     place = await join(client, request.name, request.lease, request.value)
@@ -121,7 +122,7 @@ async def proclaim(client: Client, call: Call) -> Message:
 
 
 async def change(client: Client, leader: LeaderKey, put: PutRequest) -> TxnResponse:
-    """Write a leader's key, if it is still there."""
+    """Update the leader's key, if it still exists."""
     condition = created_at(leader.key, leader.rev)
     request = TxnRequest((condition,), (RequestOp(request_put=put),))
     answer = await answer_to(client, request, TxnResponse)
@@ -143,7 +144,7 @@ async def resign(client: Client, call: Call) -> Message:
 
 
 def required(leader: LeaderKey | None) -> LeaderKey:
-    """The leader that a request is about."""
+    """Return a request's leader key, raising `Refused` if it is missing."""
     if leader is None:
         raise Refused(NO_LEADER_KEY)
     return leader
@@ -151,7 +152,7 @@ def required(leader: LeaderKey | None) -> LeaderKey:
 
 @without_codes
 async def tell_leader(client: Client, call: Call) -> Message:
-    """Name the leader."""
+    """Return the current leader."""
     request = await call.request()
     assert isinstance(request, LeaderRequest), f"{request} asks for no leader"
     answer = await leader_of(client, request)

@@ -140,7 +140,7 @@ async def still_exists(client: Client, place: Place) -> bool:
 
 
 async def answer_to(client: Client, request: Message, response: type[Some]) -> Some:
-    """Ask the member for an answer of this class."""
+    """Submit a request, and check that the response has the expected type."""
     answer = await client.ask(request)
     assert isinstance(answer, response), f"{answer} is no {response.__name__}"
     return answer

@@ -1,18 +1,18 @@
-"""The service Maintenance: how a member is, and work that an operator asks for.
+"""The Maintenance service: member status and administrative operations.
 
-    etcdctl endpoint status         leader, term, size of the database
-    etcdctl endpoint hashkv         one number for all keys: it is the same on all members
-    etcdctl move-leader ID          answered when the new leader is known
-    etcdctl compact --physical REV  answered when the old revisions have left the database
-    etcdctl defrag                  the database gets as short as it can be
-    etcdctl snapshot save FILE      the whole database, in pieces, and their SHA-256
+    etcdctl endpoint status         the leader, term and database size
+    etcdctl endpoint hashkv         a checksum of all keys, the same on every member
+    etcdctl move-leader ID          responds once the new leader is known
+    etcdctl compact --physical REV  responds once the old revisions have left the database
+    etcdctl defrag                  shrinks the database file to its minimum size
+    etcdctl snapshot save FILE      streams the whole database, followed by its SHA-256
 
-A checksum takes a while, so it is made in a thread, from a copy of the store. A copy costs little.
+Checksums are slow, so they are computed in a thread on a fork of the store, which is cheap to make.
 
 Source: etcd 3.4 etcdserver/api/v3rpc/maintenance.go; etcdserver/server.go (MoveLeader).
 
-Differs: `Hash` is that of the v3 store alone; etcd's covers its whole database, with its copies of
-the members.
+Differs: `Hash` covers only the v3 store. etcd's covers its whole database, including its copy of
+the membership.
 """
 
 from __future__ import annotations
@@ -55,13 +55,13 @@ TRANSFER_TIMEOUT = Status(
 
 
 async def status(driver: MemberDriver, call: Call) -> Message:
-    """Say how this member is."""
+    """Report this member's status."""
     await call.request()
     return state.status(driver.member)
 
 
 async def hash_keys(driver: MemberDriver, call: Call) -> Message:
-    """One number for all keys up to a revision."""
+    """Compute a checksum of all keys up to a revision."""
     request = await call.request()
     assert isinstance(request, HashKVRequest), f"{request} asks for no hash"
     keys = driver.member.v3.store.keys.fork()
@@ -70,7 +70,7 @@ async def hash_keys(driver: MemberDriver, call: Call) -> Message:
 
 
 async def hash_all(driver: MemberDriver, call: Call) -> Message:
-    """One number for all that the v3 store holds."""
+    """Compute a checksum of the whole v3 store."""
     await call.request()
     store = driver.member.v3.store.fork()
     number = await trio.to_thread.run_sync(state.checksum, store)
@@ -88,14 +88,14 @@ async def compact(driver: MemberDriver, callers: Callers, call: Call) -> Message
 
 
 async def defragment(driver: MemberDriver, call: Call) -> Message:
-    """Write the database anew."""
+    """Rewrite the database file to reclaim free space."""
     await call.request()
     await driver.database.defragment()
     return DefragmentResponse()
 
 
 async def snapshot(driver: MemberDriver, call: Call) -> None:
-    """Send the database as it is now; the client finds at its end whether all has arrived."""
+    """Stream the current database, followed by a checksum for the client to verify."""
     await call.request()
     with await driver.database.read() as reading:
         left, checksum = reading.size, sha256()
@@ -107,7 +107,7 @@ async def snapshot(driver: MemberDriver, call: Call) -> None:
 
 
 async def move_leader(driver: MemberDriver, call: Call) -> Message:
-    """Hand over to another member, and wait until it leads."""
+    """Transfer leadership to another member, and wait until it has taken over."""
     request = await call.request()
     assert isinstance(request, MoveLeaderRequest), f"{request} names no leader"
     raft, target = driver.member.raft, request.targetID

@@ -1,9 +1,9 @@
-"""Asking the member: a message of the v3 API goes in, its answer or a refusal comes out.
+"""Submitting a v3 request to the member and returning its response or error.
 
     await ask(driver, PutRequest(b"a", b"1"))       PutResponse(header=...)
     await ask(driver, PutRequest())                 Refused: "etcdserver: key is not provided"
 
-The way is that of a request of the v2 API, through the same driver and its gates.
+Requests take the same path as v2 requests, through the same driver and its gates.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from learnetcd.server.member_driver import MemberDriver
 
 
 async def ask(driver: MemberDriver, message: Message, caller: Caller = NOBODY) -> Message:
-    """Send the member a request, and wait for the answer; `Refused` if it can't be done."""
+    """Submit a request and wait for its response, raising `Refused` if it fails."""
     answer = None
     try:
         answer = await driver.ask(V3Request(cast("Logged | Unlogged", message), caller))
@@ -33,7 +33,7 @@ async def ask(driver: MemberDriver, message: Message, caller: Caller = NOBODY) -
 
 
 def count_failure(meters: Meters, message: Message) -> None:
-    """Count a request that the cluster did not answer in time."""
+    """Count a request that timed out or was abandoned."""
     if isinstance(message, Unlogged) or (isinstance(message, TxnRequest) and only_reads(message)):
         meters.failed_reads += 1
     else:
@@ -41,14 +41,14 @@ def count_failure(meters: Meters, message: Message) -> None:
 
 
 def response_in(answer: Answer) -> Message:
-    """The message in an answer; `Refused` if there is none."""
+    """Return the response message in an `Answer`, raising `Refused` if there is none."""
     if isinstance(answer, V3Answer) and answer.response is not None:
         return answer.response
     raise Refused(why_not(answer))
 
 
 def why_not(answer: Answer) -> Status:
-    """Why a request was refused, or why its outcome is unknown."""
+    """Return why a request was rejected, or why its outcome is unknown."""
     if isinstance(answer, V3Answer):
         assert answer.refused is not None, f"neither a response nor a reason: {answer}"
         return answer.refused.status

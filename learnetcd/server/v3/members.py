@@ -1,4 +1,4 @@
-"""The service Cluster: add, remove, move and promote members.
+"""The Cluster service: add, remove, update and promote members.
 
     etcdctl member add m4 --peer-urls=...         the cluster decides, through its log
     etcdctl member promote ID                     the leader decides first: is the learner ready?
@@ -27,7 +27,7 @@ ASK_AGAIN_S = 0.05
 
 
 async def list_members(driver: MemberDriver, call: Call) -> Message:
-    """List the members, as this one knows them."""
+    """List the members known to this one."""
     await call.request()
     return state.member_list(driver.member)
 
@@ -41,14 +41,14 @@ async def change_members(driver: MemberDriver, facts: Facts, call: Call) -> Mess
 
 
 async def carry_out(driver: MemberDriver, change: MembershipRequest) -> None:
-    """Let the cluster decide about a change; `Refused` if it is not made."""
+    """Propose a membership change, raising `Refused` if it fails."""
     answer = await driver.ask(change)
     if answer.outcome is not Outcome.DONE:
         raise Refused(membership.refusal(answer))
 
 
 async def promote(driver: MemberDriver, peers: Peers, call: Call) -> Message:
-    """Let a learner vote. A follower passes the question on to the leader."""
+    """Promote a learner to a voter. A follower forwards the request to the leader."""
     request = await call.request()
     assert isinstance(request, MemberPromoteRequest), f"{request} promotes no member"
     with trio.move_on_after(driver.member.config.request_timeout_ms / 1000):

@@ -1,15 +1,16 @@
-"""The service Watch: one stream of a client carries any number of watchers.
+"""The Watch service: one client stream multiplexes any number of watchers.
 
     > create a                  < created, watcher 0
     > create b to z, id 7       < created, watcher 7
                                 < watcher 0: put a=1
     > cancel 7                  < canceled, watcher 7
 
-To the member each watcher is a request of its own. The ids within a stream are only known here.
+To the member, each watcher is a separate request. Per-stream watch IDs exist only in this module.
 
-**Slow clients.** What a client does not take piles up here, to a limit. Beyond it, the watcher
-leaves the member. When everything is sent it comes back, and asks for what it has missed. So a slow
-client holds no other one up, costs little memory, and misses only what was compacted meanwhile.
+**Slow clients.** Unsent responses are buffered here up to a limit, beyond which the watcher is
+unregistered from the member. Once the buffer has drained, it registers again and catches up. A slow
+client therefore delays no other client, uses little memory, and misses only events that were
+compacted in the meantime.
 
 Source: etcd 3.4 etcdserver/api/v3rpc/watch.go; mvcc/watchable_store.go (a slow watcher becomes a
 "victim", and then unsynced).
@@ -51,9 +52,9 @@ from learnetcd.server.v3.callers import Callers
 from learnetcd.server.v3.member_requests import response_in, why_not
 
 MOST_UNSENT = 128
-"""Responses that a stream keeps for its client."""
+"""The maximum number of responses buffered per stream."""
 PROGRESS_S = 10 * 60
-"""How often a watcher hears how far the store is, if it wants to and nothing else happens."""
+"""The interval between progress notifications, for idle watchers that request them."""
 SHORTEST_PROGRESS_S = 0.1
 NO_WATCHER = -1
 DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream"
@@ -75,7 +76,7 @@ def progress_interval_s(settings: Settings) -> float:
 
 
 def cancel_reason(status: Status) -> str:
-    """Why a watcher is rejected, in the words of a Go error.
+    """Format the reason for rejecting a watcher as a Go error.
 
     Clients read it: a new token helps after `Unauthenticated`, but not after `PermissionDenied`.
     """
@@ -91,23 +92,23 @@ class WatchStream:
     def __init__(
         self, driver: MemberDriver, callers: Callers, call: Call, progress_s: float
     ) -> None:
-        """Begin without watchers."""
+        """Start with no watchers."""
         self._progress_s = progress_s
         self.driver = driver
         self._callers = callers
         self._call = call
         self._watchers: dict[int, Watcher] = {}
         self.paused: deque[Watcher] = deque()
-        """Watchers that have left the member because the client is slow."""
+        """Watchers that were unregistered from the member because the client is slow."""
         self._next_id = 0
         self._unsent: deque[WatchResponse] = deque()
         self._has_work = trio.Event()
         self._owes_progress = False
-        """Whether the client has asked how far the store is while a watcher was behind."""
+        """Whether a progress request is waiting for a watcher to catch up."""
         self._refused: Refused | None = None
 
     async def run(self) -> None:
-        """Take requests and send responses. A client that has asked for all still gets events."""
+        """Process requests and send responses, even after the client finishes sending."""
         try:
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(self._take_requests, nursery.cancel_scope)
@@ -168,7 +169,7 @@ class WatchStream:
         return self._next_id - 1
 
     def refuse(self, reason: str, watch_id: int = NO_WATCHER) -> None:
-        """There will be no such watcher; or one that was there may not go on."""
+        """Reject a new watcher, or cancel an existing one that may not continue."""
         is_new = watch_id == NO_WATCHER
         self._say(
             WatchResponse(watch_id=watch_id, created=is_new, canceled=True, cancel_reason=reason)
@@ -193,16 +194,16 @@ class WatchStream:
 
     @property
     def is_full(self) -> bool:
-        """Whether the client takes less than it gets."""
+        """Whether the send buffer is full."""
         return len(self._unsent) >= MOST_UNSENT
 
     def put(self, response: WatchResponse) -> None:
-        """Send a response, after those that wait."""
+        """Queue a response."""
         self._unsent.append(response)
         self._wake()
 
     def _say(self, response: WatchResponse) -> None:
-        """Send a response of our own, when the member has told how far its store is."""
+        """Send a stream-level response once the member has supplied its header."""
         request = V3Request(WatchProgressRequest())
         self.driver.submit(self.driver.next_request_id(), request, Speaker(self, response))
 
@@ -264,11 +265,11 @@ class Watcher:
     def __init__(
         self, stream: WatchStream, watch_id: int, request: WatchCreateRequest, caller: Caller
     ) -> None:
-        """It begins to watch by `join`."""
+        """Create the watcher. Call `join` to start it."""
         self.id = watch_id
         self.request = request
         self.is_busy = False
-        """Whether it had events lately."""
+        """Whether it has had events since the last progress interval."""
         self._stream = stream
         self._caller = caller
         self._request_id = 0
@@ -284,18 +285,18 @@ class Watcher:
         return driver.waits(self._request_id) and not driver.is_catching_up(self._request_id)
 
     def join(self) -> None:
-        """Let the member tell the events from now on, and those that were missed."""
+        """Register with the member, resuming from the first event not yet received."""
         driver = self._stream.driver
         self._request_id = driver.next_request_id()
         request = replace(self.request, start_revision=self._next_revision)
         driver.submit(self._request_id, V3Request(request, self._caller), self)
 
     def leave(self) -> None:
-        """Let the member forget it."""
+        """Unregister from the member."""
         self._stream.driver.cancel(self._request_id)
 
     def replied(self, answer: Answer) -> None:
-        """Take the member's answer: it watches, or there can't be such a watcher."""
+        """Handle the member's reply, which either accepts or rejects the watch."""
         if answer.outcome is not Outcome.WAITING:
             self._stream.forget(self.id)
             reason = cancel_reason(why_not(answer))
@@ -309,7 +310,7 @@ class Watcher:
             self._stream.put(replace(created, watch_id=self.id))
 
     def notified(self, event: Event | None, done: bool) -> None:
-        """Events of the v2 store never come."""
+        """Never called, because v2 events do not arrive here."""
         raise AssertionError("a watcher of the v3 store was told of the v2 store")
 
     def failed(self, error: Exception) -> None:
@@ -317,7 +318,7 @@ class Watcher:
         self._stream.fail(error)
 
     def responded(self, response: WatchResponse) -> None:
-        """Pass events on; leave the member if the client does not take them."""
+        """Forward events, and unregister from the member if the client is not keeping up."""
         self.is_busy = True
         self._stream.put(replace(response, watch_id=self.id))
         if response.canceled:
@@ -332,7 +333,7 @@ class Watcher:
 
 
 class Speaker:
-    """Completes a response of a stream, when the member has told how far its store is."""
+    """Adds the member's current header to a stream-level response, and sends it."""
 
     def __init__(self, stream: WatchStream, response: WatchResponse) -> None:
         """The response has no header yet."""
@@ -346,7 +347,7 @@ class Speaker:
         self._stream.put(replace(self._response, header=told.header))
 
     def notified(self, event: Event | None, done: bool) -> None:
-        """It never watches."""
+        """Never called, because this is not a watch."""
         raise AssertionError("a question is no watch")
 
     def failed(self, error: Exception) -> None:
