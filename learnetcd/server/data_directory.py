@@ -1,7 +1,7 @@
 """A server's data directory: created on the first start, and reopened on later ones.
 
     first start     settings --ids--> metadata, first entries --> data directory
-    any later one   data directory --> the member's id, and all that it must not forget
+    any later one   data directory --> the member's id, and its persistent state
 
 On the first start, the settings determine the cluster's members. Later starts ignore those settings
 and read the member ID and cluster from the log, so that changing a name or address cannot turn the

@@ -1,6 +1,6 @@
 """Failures: what an unexpected exception stops, and how it is reported.
 
-    in a request handler            that request fails with an internal error; the member goes on
+    in a request handler            that request fails with an internal error; the member survives
     in Raft, apply or storage       the member stops (`MemberDriver.fail`)
 
 A handler only reads the member's state and submits requests, so a bug in one cannot corrupt that

@@ -219,7 +219,7 @@ def answer_of(member: Member, result: Event | EtcdError | None) -> Answer:
     )
 
 
-# -- fresh reads ------------------------------------------------------------------------------
+# -- linearizable reads -----------------------------------------------------------------------
 
 
 def ask_for_index(member: Member, request_id: int) -> None:

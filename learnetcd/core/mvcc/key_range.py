@@ -4,7 +4,7 @@ A request specifies a key and a range end, which together define a half-open int
 
     key    range_end           keys
     a      (empty)             just a
-    a      c                   a, ab, b, bzz ... all from a on and below c
+    a      c                   a, ab, b, bzz ... from a up to, but excluding, c
     a      one zero byte       a and all after it
     /a/    /a0                 all keys that begin with /a/: see `end_of_prefix`
 

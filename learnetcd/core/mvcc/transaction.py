@@ -109,7 +109,7 @@ def check_reads(keys: KeySpace, branch: Branch) -> None:
             check_reads(keys, inner)
 
 
-# --- carrying out -------------------------------------------------------------------------------
+# --- executing ----------------------------------------------------------------------------------
 
 
 def carry_out(keys: KeySpace, leases: Leases, branch: Branch, *, writes: bool) -> TxnResponse:

@@ -6,7 +6,7 @@
     --trace-stream      /debug/gates    <---  hold, step, open
 
     a real etcd         a watch of all keys, as it happens         --->  events
-                        a few of its pages, twice a second         --->  Place.pages
+                        its status endpoints, twice a second       --->  Place.pages
 
 A server may require a certificate, or a user name and password. These are given as for etcdctl, in
 flags (`--ca-file`, `--username` ...) or variables (ETCDCTL_CA_FILE ...).

@@ -1,13 +1,13 @@
 """The trace stream: a running member sends its trace events to watchers, if its operator allows it.
 
-    learnetcd serve --trace-stream                 these pages exist only with this flag
+    learnetcd serve --trace-stream                 these paths exist only with this flag
     GET /debug/trace                               {"watcher": 1}, then a JSON line for each event
     GET /debug/member                              its status now: Raft, log, keys, gates
 
     learnetcd serve --trace-stream --allow-hold    a watcher may even stop it
     PUT /debug/gates/synced  watcher=1&do=hold     actions at that gate wait
-    PUT /debug/gates/synced  watcher=1&do=step     one of them goes on
-    PUT /debug/gates/synced  watcher=1&do=open     all of them go on
+    PUT /debug/gates/synced  watcher=1&do=step     one of them runs
+    PUT /debug/gates/synced  watcher=1&do=open     all of them run
 
 `learnetcd tui --attach URL...` is the usual watcher; curl is another.
 

@@ -10,7 +10,7 @@ The CentOS and Debian packages keep etcd's settings in such a file. `--environme
 without systemd.
 
     NAME=a b\      a backslash joins the next line; before another character it is dropped
-    NAME='a\b'     as it stands, also over several lines
+    NAME='a\b'     taken literally, even across lines
     NAME="a\"b"    the same, but a backslash before one of " \ ` $ is dropped, and joins lines
 
 Differs: the file of `--environment-file` may have comments after a value, and `export` before a

@@ -4,7 +4,7 @@
     await cluster.run()                                  # in a nursery, until cancelled
     await cluster.start(1)                               # its ports are open, its files are there
     cluster.place(1).clock.set(1100)                     # time passes only so
-    await cluster.let_timer_through(1)                   # S1 stands; its vote requests leave
+    await cluster.let_timer_through(1)                   # S1 campaigns and sends vote requests
     await cluster.let_message_through(2, vote_request)   # ... and wait at S2 until they may come in
 
 The sockets, files, HTTP handling and members are the same as in `learnetcd serve`. Five gates of
