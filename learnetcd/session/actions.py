@@ -1,18 +1,18 @@
 """Actions: what the user does to the cluster, as an operator and as a client.
 
-    session.crash(2)            S2 loses its power
-    session.cut("1|23")         a wall between S1 and the others
-    session.put(2, "x", "1")    as a client of S2; returns the number of the request
-    session.act("elect S2")     any line of a scene
+    session.crash(2)            S2 loses power
+    session.cut("1|23")         partition S1 from the others
+    session.put(2, "x", "1")    write as a client of S2; returns the request id
+    session.act("elect S2")     run any scene command
 
-One *undo* takes back one act. After an act, the disk and the store of that member finish their work
-at once: a put at the leader is in its log right away. To see the disk work, let single decisions
-happen instead (`choose`).
+One *undo* reverts one action. After an action, the affected member's disk and store finish their
+work immediately, so a put at the leader is in its log right away. To watch the disk at work,
+execute single decisions with `choose` instead.
 
-An act in the past opens a branch that is named by the act: "cut at 17".
+An action taken at an earlier step starts a branch named after it, such as "cut at 17".
 
-Left out: faults that need more words, such as delays and weather. `act` takes them as the lines of
-a scene.
+Left out: faults with more parameters, such as delays and random packet loss. Pass these to `act` as
+scene commands.
 """
 
 from __future__ import annotations
@@ -69,20 +69,20 @@ from learnetcd.simulator.words import KINDS
 __all__ = ["DISK_FAULTS", "Actions"]
 
 TICKS_APART = 3
-"""Between two spread timers: longer than an election takes on a usual network."""
+"""The gap between staggered timers, which is longer than an election on a typical network."""
 
 
 class Actions(Navigation):
-    """A session's acts on its cluster."""
+    """The actions that a session can perform on its cluster."""
 
-    # -- acts -----------------------------------------------------------------------------------
+    # -- actions --------------------------------------------------------------------------------
 
     @locked
     def _act(self, *decisions: Decision, member: int = 0) -> None:
-        """Do something to the cluster; the member's own disk and store finish at once."""
+        """Execute an action, then complete `member`'s disk and store work immediately."""
         trial = self._world.fork()
         for decision in decisions:
-            trial.decide(decision)  # an impossible act must fail before anything is recorded
+            trial.decide(decision)  # fail before recording anything if it is impossible
         with self._move(Grain.CHANGE):
             self._record_shown_time(decisions[0].text().split(" ")[0])
             self._carry_out(list(decisions))
@@ -91,54 +91,54 @@ class Actions(Navigation):
 
     @locked
     def time_out(self, member: int) -> None:
-        """Let a member stand for election, as if its timer had fired."""
+        """Make a member start an election, as if its timer had fired."""
         if world_queries.role_name(self._world, member) == "leader":
             raise UserError(f"{member_name(member)} leads: it has no election timer.")
         self._act(Campaign(member), member=member)
 
     def crash(self, member: int) -> None:
-        """Take a member's power away."""
+        """Cut a member's power."""
         self._act(Crash(member))
 
     def restart(self, member: int) -> None:
-        """Start a dead member from its disk."""
+        """Restart a crashed member from its disk."""
         self._act(Restart(member), member=member)
 
     def fail_disk(self, member: int, fault: str) -> str:
-        """Let a member's disk fail in one of the ways of `DISK_FAULTS`; `sound` ends the fault.
+        """Inject one of `DISK_FAULTS` into a member's disk, or clear the fault with `sound`.
 
-        Returns a sentence about what the fault breaks and what it keeps.
+        Returns a description of the fault and its effect on safety.
         """
         self._act(FailDisk(member, fault))
         return fault_sentence(member, fault)
 
     def pause(self, member: int) -> None:
-        """Stop a member's process; its clock goes on."""
+        """Suspend a member's process. Its clock keeps running."""
         self._act(Pause(member))
 
     def resume(self, member: int) -> None:
-        """Let a paused member go on."""
+        """Resume a paused member."""
         self._act(Resume(member))
 
     def hold_gate(self, member: int, gate: str) -> None:
-        """Let one kind of input wait at a member's gate; `simulator.machine.GATES` names them."""
+        """Block one kind of input to a member. See `simulator.machine.GATES` for the kinds."""
         self._act(HoldGate(member, gate))
 
     def open_gate(self, member: int, gate: str) -> None:
-        """Let the waiting inputs in, each when it is due."""
+        """Open a gate, admitting each blocked input when it is due."""
         self._act(OpenGate(member, gate))
 
     def skew(self, member: int, per_mille: int) -> None:
-        """Let a member's clock run fast or slow."""
+        """Make a member's clock run fast or slow."""
         self._act(Skew(member, limits.CLOCK_RATE.read(per_mille)))
 
     def set_timer(self, member: int, ticks: int) -> None:
-        """Let a member's election timer fire after so many ticks."""
+        """Set a member's election timer to fire after `ticks` ticks."""
         self._act(SetTimer(member, limits.TICKS.read(ticks)))
 
     @locked
     def align_timers(self) -> str:
-        """Let all election timers fire at once, for a split vote; returns what will happen."""
+        """Force a split vote by aligning all election timers. Returns a description."""
         members = self._set_timers(apart=0)
         voters = len(world_queries.core(self._world, members[0]).configuration.voters)
         needed = candidates_that_split(len(members), voters)
@@ -149,12 +149,12 @@ class Actions(Navigation):
 
     @locked
     def spread_timers(self) -> str:
-        """Let the election timers fire far apart, against split votes; returns what will happen."""
+        """Prevent split votes by staggering the election timers. Returns a description."""
         members = self._set_timers(apart=TICKS_APART)
         return f"{_names(members)} stand for election in this order, if no earlier one wins."
 
     def _set_timers(self, apart: int) -> list[int]:
-        """Set the election timers of all living members; returns them in the order of firing."""
+        """Set the timers of running, unpaused non-leaders, and return them in firing order."""
         world = self._world
         leader = world_queries.leader_of_latest_term(world)
         if leader and world_queries.reaches_a_quorum(world, leader):
@@ -175,7 +175,7 @@ class Actions(Navigation):
 
     @locked
     def cut(self, text: str) -> None:
-        """Cut links: groups `1|23`, or one way `1>3`."""
+        """Partition the network into groups (`1|23`), or cut a one-way link (`1>3`)."""
         members = self._world.member_ids
         try:
             links = parse_cut(text, members)
@@ -187,11 +187,11 @@ class Actions(Navigation):
         self._act(Cut(links))
 
     def heal(self) -> None:
-        """Make all links whole."""
+        """Restore all cut links."""
         self._act(Heal())
 
     def drop(self, packet: PacketView) -> None:
-        """Lose a message."""
+        """Drop a message."""
         self._act(Drop(*packet.link, packet.number, packet.copy_number))
 
     def lose_next(self, count: int, kind: str = "message", link: tuple[int, int] = (0, 0)) -> None:
@@ -206,43 +206,43 @@ class Actions(Navigation):
         self._act(LoseNext(*link, limits.MESSAGES.read(count), kind.replace(" ", "-")))
 
     def hold(self, packet: PacketView) -> None:
-        """Stop a message where it is."""
+        """Hold a message in flight until it is released."""
         self._act(Hold(*packet.link, packet.number, packet.copy_number))
 
     def release(self, packet: PacketView) -> None:
-        """Let a held message go on."""
+        """Release a held message."""
         self._act(Release(*packet.link, packet.number, packet.copy_number))
 
     def duplicate(self, packet: PacketView) -> None:
-        """Double a message."""
+        """Duplicate a message."""
         self._act(Duplicate(*packet.link, packet.number, packet.copy_number))
 
     def deliver(self, packet: PacketView) -> None:
-        """Let a message arrive now, before all others."""
+        """Deliver a message next, ahead of all others."""
         receiver = packet.link[1]
         deliver = Deliver(*packet.link, packet.number, packet.copy_number)
         self._act(deliver, member=receiver)
 
     def set_rule(self, name: str, on: bool) -> None:
-        """Switch a safety rule off, or on again, at all members."""
+        """Disable or re-enable a safety rule on all members."""
         self._act(SetRule(name, on))
 
     @locked
     def act(self, text: str) -> None:
-        """Do what a line of a scene says: `put S1 x=1`, `cut 1|23`, `run until S2 leads`."""
+        """Run a scene command, such as `put S1 x=1`, `cut 1|23` or `run until S2 leads`."""
         act = acts.parse(world_queries.with_ids(self._world, text))
         grain = self._history.beginning.grain
-        act.plan(self._world, grain)  # an impossible act must fail before anything is recorded
+        act.plan(self._world, grain)  # fail before recording anything if it is impossible
         with self._move(Grain.CHANGE):
             self._record_shown_time(act.text.split(" ")[0])
             self._carry_out(self._numbered(act.plan(self._world, grain)))
 
     def _numbered(self, decisions: list[Decision]) -> list[Decision]:
-        """The requests in these decisions with their numbers; a live session gives them others."""
+        """A hook that lets a live session assign its own request ids to these decisions."""
         return decisions
 
     def _record_shown_time(self, verb: str) -> None:
-        """Record the time that has passed on the screen, so that the act happens at that time."""
+        """Record the time elapsed in the display, so that the action happens at the time shown."""
         if self._later_ms:
             at = self._world.now + self._later_ms
             self._later_ms = 0
@@ -260,7 +260,7 @@ class Actions(Navigation):
         return self._submit(member, KeyRequest(Method.PUT, key, value, ttl=ttl))
 
     def watch(self, member: int, key: str, *, stream: bool = False) -> int:
-        """Watch a key and all below it, as a client of a member: for one event, or a `stream`."""
+        """Watch a key and its descendants through a member, for one event or as a `stream`."""
         return self._submit(member, WatchRequest(key, recursive=True, stream=stream))
 
     def cancel(self, request_id: int) -> None:
@@ -278,8 +278,10 @@ class Actions(Navigation):
         return self._submit(member, KeyRequest(Method.GET, key, read=ReadKind(read)))
 
     def ctl(self, member: int, line: str) -> int:
-        """Ask a member what etcdctl would ask for a line: `mk /x 1`, `rm --recursive /dir`."""
-        from learnetcd.session.command_lines import request_of  # here: few runs need `ctl`
+        """Send the request that etcdctl would send for `mk /x 1`, `rm --recursive /dir`
+        and so on.
+        """
+        from learnetcd.session.command_lines import request_of  # lazy: few runs need `ctl`
 
         return self._submit(member, request_of(line))
 
@@ -296,7 +298,7 @@ class Actions(Navigation):
         return self._change(ChangeKind.ADD_LEARNER, member)
 
     def remove_member(self, member: int) -> int:
-        """Ask the leader to take a member out."""
+        """Ask the leader to remove a member."""
         return self._change(ChangeKind.REMOVE, member)
 
     @locked
@@ -317,9 +319,9 @@ class Actions(Navigation):
 
 
 def candidates_that_split(running: int, voters: int) -> int:
-    """The fewest candidates that can share the votes of the running members without a majority.
+    """The fewest candidates that can split the running members' votes so that none has a majority.
 
-    Of three votes, two candidates can't have one each: the third member decides.
+    With three votes, two candidates are not enough, because the third member breaks the tie.
     """
     shares = (count for count in range(1, running) if -(-running // count) < majority(voters))
     return next(shares, running)

@@ -1,10 +1,11 @@
-"""Branching: the histories of a session, and the branches of each.
+"""Branching: a session's histories, and the branches within each.
 
     main            0---1---2---3---4---5
-    crash at 2              +---3'--4'          an act in the past opened it
+    crash at 2              +---3'--4'          started by an action at an earlier step
 
-A branch shares the steps before it parts. Another scene, profile or recording is another history,
-with branches of its own; names are unique among all of them.
+A branch shares its parent's steps up to the point where they diverge. Each scene, profile or
+recording is a separate history with its own branches, and branch names are unique across all
+histories.
 """
 
 from __future__ import annotations
@@ -22,26 +23,26 @@ from learnetcd.session.views import BranchView
 
 
 class Branching(Actions):
-    """A user's place in a run, with ways to other branches and histories."""
+    """A user's position in a run, with the ability to switch branches and histories."""
 
     def __init__(self, history: History) -> None:
         """Start with one history."""
         super().__init__(history)
         self._saved = self._branch_lengths()
-        """The branches, with their lengths, as they were opened or saved."""
+        """The branches and their lengths when the session was last opened or saved."""
 
     @property
     def unsaved(self) -> bool:
-        """Whether something happened since this was opened or saved."""
+        """Whether anything has happened since the session was opened or saved."""
         with self.lock:
             return not self._branch_lengths() <= self._saved
 
     @locked
     def turn_to(self, other: Branching) -> None:
-        """Go on with the run of another session; all runs of this one stay as branches.
+        """Continue with another session's run, keeping this session's runs as branches.
 
-        A new scene, a played script or an opened recording comes in this way, so `undo` and
-        `switch` lead back to the run before. The other session is part of this one from then on.
+        This is how a new scene, script or recording is opened, so `undo` and `switch` can return to
+        the previous run. The other session becomes part of this one.
 
             session.turn_to(Session.open("one-write"))
         """
@@ -52,11 +53,11 @@ class Branching(Actions):
             if not has_news:
                 self._saved |= self._branch_lengths(*other._histories)
             place = first + there.history
-            branch = self._histories[place].timeline.branch  # it may have another name now
+            branch = self._histories[place].timeline.branch  # it may have been renamed
             self._go_to(replace(there, history=place, branch=branch))
 
     def _take_over(self, history: History) -> None:
-        """Add a history; its first branch gets the name of its scene, and each a free name."""
+        """Add a history, naming its first branch after its scene and making all names unique."""
         known = set(self._branch_names())
         self._histories.append(history)
         for branch in history.timeline.branches():
@@ -66,7 +67,7 @@ class Branching(Actions):
 
     @locked
     def set_profile(self, name: str) -> None:
-        """Start the same scene again in another profile; the run so far stays as a branch."""
+        """Restart the scene with another profile, keeping the current run as a branch."""
         if name not in PROFILES:
             raise unknown_name("profile", name, PROFILES)
         with self._move(None):
@@ -93,9 +94,9 @@ class Branching(Actions):
 
     @locked
     def switch(self, name: str) -> None:
-        """Go to another branch: to the same step if it has one, else to its end.
+        """Switch to another branch, at the current step if it has one and otherwise at its end.
 
-        In another scene or profile, go to the step at which the user left that branch.
+        For a branch of another scene or profile, return to the step where the user left it.
         """
         place, length = self._find_branch(name)
         there = self._histories[place].timeline
@@ -105,7 +106,7 @@ class Branching(Actions):
 
     @locked
     def rename_branch(self, old: str, new: str) -> None:
-        """Give a branch a better name."""
+        """Rename a branch."""
         place, _ = self._find_branch(old)
         new = new.strip()
         if not new or new in self._branch_names():
@@ -132,7 +133,7 @@ class Branching(Actions):
         return [branch.name for branch in self.branches()]
 
     def _find_branch(self, name: str) -> tuple[int, int]:
-        """The history that has this branch, and its length."""
+        """The index of the history that contains this branch, and the branch's length."""
         for place, history in enumerate(self._histories):
             for branch in history.timeline.branches():
                 if branch.name == name:

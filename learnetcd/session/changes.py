@@ -1,17 +1,17 @@
-"""Changes: how far one press of `n` goes, and what it found.
+"""Changes: how far one press of `n` advances, and what it reports.
 
     n    S2: role follower → candidate, term 0 → 1, vote none → S2
     n    S1: term 0 → 1, vote none → S2
     n    S2: role candidate → leader
 
-One press goes on until the role, the term, the vote, the log on disk or the commit index of a
-member changes. Then it finishes everything else that happens in the same millisecond. An act that
-is recorded ahead, such as a cut, is a change of its own. If nothing changes for two election
-timeouts, the press ends, and `nothing_changed` says what would change something. On a recorded run
-the press waits longer, because something may still lie ahead, and it ends where the run ends.
+One press advances until some member's role, term, vote, durable log or commit index changes, and
+then finishes everything else due in the same millisecond. A recorded action, such as a partition,
+counts as a change in itself. If nothing changes for two election timeouts, the press stops and
+`nothing_changed` suggests what to try. On a recorded run it waits longer, since a change may still
+be coming, and stops at the end of the run.
 
-This is finer than the grain `CHANGE` of scenes and `forward` (`simulator.grains`), which stops only
-at elections, commits and other landmarks.
+This is finer than the `CHANGE` step size used by scenes and `forward` (see `simulator.grains`),
+which stops only at elections, commits and other landmarks.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ END_OF_RECORDED = "The prepared run ends here. From now on, n lets the cluster g
 
 
 class Facts(NamedTuple):
-    """The compared facts of one member; `what_changed` prints the names of these fields."""
+    """The fields compared for each member. `what_changed` prints their names."""
 
     role: str
     term: int
@@ -66,9 +66,9 @@ def _facts_of(world: World, member: int) -> Facts:
 
 
 def plan(world: World, recorded: Iterable[Decision] = ()) -> tuple[list[Decision], str]:
-    """List the decisions up to the next change, the `recorded` ones first; and tell the act in it.
+    """List the decisions up to the next change, following the `recorded` ones first.
 
-    Its sentence is empty if the change happens by itself.
+    Also returns a description of the action that caused the change, or "" if there was none.
     """
     scout, before = Scout(world, recorded), facts(world)
     until, recorded_until = world.now + longest_wait_ms(world), world.now + RECORDED_WAIT_MS
@@ -125,7 +125,7 @@ def _difference(before: Facts | None, now: Facts) -> str:
 
 
 def nothing_changed(world: World, waited_ms: int) -> str:
-    """Why nothing changes, and what would change something."""
+    """Explain why nothing changed, and suggest actions that would cause a change."""
     if not world.alive_ids:
         return "Nothing can change: all members are down. U starts the chosen one again."
     leader = world_queries.leader_of_latest_term(world)

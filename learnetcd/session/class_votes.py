@@ -1,10 +1,11 @@
-"""Class votes in the story of a run: at its steps, what a class was asked and what it answered.
+"""Class votes in a run's narration: each question and its answers, at the step where they occurred.
 
     step 0    The class was asked: Who stands first? A S1; B S2; C S3.
     step 1    S2 stood for election in term 1: ...
               The class answered: A 4, B 19, C 2. B is right: S2 is a candidate now, in term 1.
 
-The members' own story knows nothing of a class, so views get these sentences and marks beside it.
+The members' narration knows nothing about classes, so these sentences and timeline marks are merged
+in separately.
 """
 
 from __future__ import annotations
@@ -17,11 +18,11 @@ from learnetcd.session.views import LandmarkView, Narration
 from learnetcd.simulator.class_vote import ClassVote
 
 FIRST = 2000
-"""The number of the first such sentence in an event id: no step has so many other events."""
+"""The base of these sentences' event numbers. No step has this many other events."""
 
 
 def told(history: History) -> Iterator[tuple[Narration, ClassVote]]:
-    """A sentence for each question and each answer, as far as the run was played."""
+    """Yield a sentence for each question and answer in the part of the run replayed so far."""
     number = FIRST
     for vote in history.votes_here():
         for step, text in vote.told():
@@ -32,7 +33,7 @@ def told(history: History) -> Iterator[tuple[Narration, ClassVote]]:
 
 
 def why(history: History, subject: Subject) -> Explanation | None:
-    """The answers behind such a sentence, option by option; None for another subject."""
+    """The vote counts per option for one of these sentences, or None for any other subject."""
     vote = next(
         (vote for one, vote in told(history) if Subject.event(one.event_id) == subject), None
     )
@@ -48,7 +49,7 @@ def why(history: History, subject: Subject) -> Explanation | None:
 def in_story(
     story: tuple[Narration, ...], history: History, first_step: int, last_step: int
 ) -> tuple[Narration, ...]:
-    """The story of some steps, with these sentences. Those of the beginning come with step 1."""
+    """Merge these sentences into the narration of a step range. Step 0's appear with step 1."""
     new = [
         one for one, _ in told(history) if first_step <= max(1, one.step) and one.step <= last_step
     ]

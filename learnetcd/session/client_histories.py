@@ -1,10 +1,10 @@
-"""The client histories of a run: the operations on each key, and whether they are linearizable.
+"""A run's client histories: the operations on each key, and whether they are linearizable.
 
     /x    c1 put 1, c3 put 2, c4 get: 1        not linearizable: c4 can't be placed
     /y    c2 put 1                             linearizable: c2
 
-Writes, and reads that promise a fresh value, are judged first. Where they are linearizable, plain
-reads are judged as well: a plain read promises nothing, but a stale one is worth seeing.
+Writes and linearizable reads are checked first. If they pass, local reads are checked too: they
+guarantee nothing, but a stale read is worth showing.
 """
 
 from __future__ import annotations

@@ -1,11 +1,11 @@
-"""Command lines: the request that etcdctl sends for a line such as `mk /msg hello`.
+"""Translate an etcdctl command line such as `mk /msg hello` into the request it would send.
 
     request_of("set --ttl 5 /msg hello")        put /msg=hello (ttl 5)
     request_of("mk --in-order /queue s1")       post /queue=s1
     request_of("rm --with-value old /msg")      delete /msg (prev_value old)
 
-So a simulated cluster takes the command lines that a real one takes. The verb and its flags are
-read, and turned into a request, by `learnetcd ctl` itself; only nothing is sent.
+This lets a simulated cluster accept the same command lines as a real one. `learnetcd ctl` itself
+parses the verb and flags and builds the request, which is intercepted before it is sent.
 
 Left out: verbs that need a server, such as `member` and `backup`, and `exec-watch`.
 """
@@ -35,7 +35,7 @@ ABOUT_KEYS = {
     for verb in VERBS
     if verb.work.startswith(("writing:", "reading:")) or verb.name == "watch"
 }
-"""The verbs that ask the store."""
+"""The verbs that operate on the store."""
 
 
 def request_of(line: str) -> KeyRequest | WatchRequest:
@@ -65,7 +65,7 @@ def request_of(line: str) -> KeyRequest | WatchRequest:
 
 
 class AskedFor(Exception):
-    """The verb has made its request."""
+    """Raised to intercept the request that a verb has built."""
 
     def __init__(self, request: Request) -> None:
         """Keep the request."""
@@ -77,12 +77,12 @@ class Listener(EndpointClient):
     """A client that sends nothing."""
 
     def ask(self, request: Request) -> NoReturn:
-        """End the verb here."""
+        """Abort the verb, capturing its request."""
         raise AskedFor(request)
 
 
 class TypedCall(Call):
-    """A call that has only its line: there is no standard input."""
+    """A call with no standard input, so all values must be on the command line."""
 
     def value(self) -> str:
         """Return the second argument."""

@@ -1,13 +1,13 @@
-"""The comparison of two branches: the steps that they share, and what each did after that.
+"""Comparing two branches: the steps they share, and what happened on each afterward.
 
     main                                 rule off at 40
     40  S2 is down ...                   40  S2 is down ...
   * 41  S2 starts again from its disk    41  The rule vote-memory is off from now on.
     42  ...                              42  ...
 
-Two branches of one history share the steps before they part. Two histories (in another profile, for
-example) share no steps, but may begin with equal ones. Either way the comparison starts just before
-the first step at which the decisions differ.
+Branches of one history share the steps before they diverge. Separate histories (with different
+profiles, for example) share no steps, but may begin with equal ones. In both cases, the comparison
+starts just before the first step at which the decisions differ.
 """
 
 from __future__ import annotations
@@ -28,35 +28,35 @@ SHOWN_ENTRIES = 8
 
 @dataclass(frozen=True, slots=True)
 class ComparedStep:
-    """One step of both."""
+    """The same step on both branches."""
 
     step: int
     left: str
-    """The sentences of the left branch; empty behind its end."""
+    """The left branch's sentences, or empty past its end."""
     right: str
     same: bool
 
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """Two branches, from just before they part."""
+    """Two branches, starting just before they diverge."""
 
     left: str
     right: str
     first_difference: int
-    """The first step at which they differ; 0 if one is the beginning of the other."""
+    """The first step at which they differ, or 0 if one is a prefix of the other."""
     steps: tuple[ComparedStep, ...]
     ends: tuple[tuple[str, str], ...]
     """The state lines at the end of both, a pair for each member."""
     verdicts: tuple[str, str]
-    """The invariants that each has broken at its end."""
+    """The invariants that each branch has violated by its end."""
 
 
 def compare(left: History, left_branch: str, right: History, right_branch: str) -> Comparison:
     """Compare two branches. This moves both histories, and the caller has to move them back."""
     ours, theirs = left.timeline.decisions(left_branch), right.timeline.decisions(right_branch)
     pairs = enumerate(zip_longest(ours, theirs), start=1)
-    # Branches share the very objects of their common steps: `is` is far quicker than `==`.
+    # Shared steps are the same objects, and `is` is much faster than `==`.
     first = next((step for step, (a, b) in pairs if a is not b and a != b), 0)
     low = max(1, (first or len(ours)) - SHOWN_BEFORE)
     high = min(max(len(ours), len(theirs)), low + SHOWN_BEFORE + SHOWN_AFTER)

@@ -1,14 +1,14 @@
-"""One lock, so that a session may be used from any thread.
+"""The lock that makes a session safe to use from any thread.
 
-A screen draws in one thread while another one runs the cluster, and a notebook's widgets call from
-any thread. Each public method of `Session` holds the lock while it works. The thread that has the
-lock may take it again, because methods call each other:
+A user interface draws in one thread while another runs the cluster, and notebook widgets may call
+from any thread. Each public method of `Session` therefore holds the lock while it runs. The lock is
+reentrant, because these methods call each other:
 
-    session.put(1, "x", "1")        takes the lock
-        session.view()              takes it again: the same thread, so it passes
+    session.put(1, "x", "1")        acquires the lock
+        session.view()              acquires it again, from the same thread
 
-No method holds the lock for longer than one slice of work, so no other thread waits for long. This
-is the only page of the session that knows that threads exist.
+No method holds the lock for more than one slice of work, so other threads never wait long. This is
+the only session module that is aware of threads.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ Owner = TypeVar("Owner", bound=Locked)
 def locked(
     method: Callable[Concatenate[Owner, Parameters], Result],
 ) -> Callable[Concatenate[Owner, Parameters], Result]:
-    """Let one thread at a time into this method, and into all others with the same lock."""
+    """Decorate a method so that it holds its object's lock while it runs."""
 
     @wraps(method)
     def alone(self: Owner, /, *args: Parameters.args, **named: Parameters.kwargs) -> Result:

@@ -1,19 +1,20 @@
-"""Navigation: the user's place in a history, and the ways forward and back.
+"""Navigation: the user's position in a history, and moving forward and backward.
 
     forward(CHANGE)     0 ------------------> 6
     back()              0 <---- 4 <---- 5 <-- 6
     crash(2) at 4       0 ----> 4 ----> 5'            a branch, "crash at 4"; the old one stays
-    undo(), undo()      the crash is taken back, then the step back: at 5 again
+    undo(), undo()      reverts the crash, then the step back: at 5 again
 
-*Back* moves along a history, to the stop before. *Undo* moves along what the user did: acts, steps,
-jumps, another profile, another scene. Both only change the place: no history is ever changed or
-thrown away. After an undo, *forward* does not repeat what was taken back; *redo* does.
+*Back* moves along the history to the previous stop. *Undo* moves along the user's own operations:
+actions, steps, jumps, and changes of profile or scene. Both only change the position; no history is
+ever modified or discarded. After an undo, *forward* does not repeat the undone operation, but
+*redo* does.
 
-In a free run (`advance`), time also passes between two decisions, so that the bars of timers run
-down smoothly. This time belongs to the reader's place. It is recorded, as the decision that time
-passed, only when an act needs it.
+When the cluster runs freely (`advance`), time also passes between decisions, so that timer bars
+shrink smoothly. This extra time is part of the user's position, and is recorded as a `PassTime`
+decision only when an action needs it.
 
-Left out: acts on the cluster (`actions`) and pictures of it (`queries`).
+Left out: acting on the cluster (`actions`) and viewing it (`queries`).
 """
 
 from __future__ import annotations
@@ -36,10 +37,10 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 
 SLICE = 200
-"""Decisions that are carried out before other threads get their turn."""
+"""The number of decisions executed before other threads get a turn."""
 
 MOST_UNDOS = 10_000
-"""Acts that can be taken back; each costs a few numbers."""
+"""The size of the undo stack. Each item costs only a few numbers."""
 
 
 class Reached(NamedTuple):
@@ -54,7 +55,7 @@ STOPPED = Reached(False, "Stopped: another view moved this session.")
 
 
 class Navigation:
-    """A place in one of several histories, with undo and redo."""
+    """A position in one of several histories, with undo and redo."""
 
     def __init__(self, history: History) -> None:
         """Start with one history, at its current step."""
@@ -66,9 +67,9 @@ class Navigation:
         self._undo: list[Position] = []
         self._redo: list[Position] = []
         self._before: World | None = None
-        """The world before the last move: pictures mark what differs from it."""
+        """The world before the last move. Views highlight what differs from it."""
         self._ran_to: Position | None = None
-        """Where the last `advance` ended. One undo takes back all free runs in a row."""
+        """Where the last `advance` ended, so that one undo reverts consecutive free runs."""
 
     # -- where we are ---------------------------------------------------------------------------
 
@@ -97,7 +98,7 @@ class Navigation:
             timeline.switch(position.branch, 0)
         before = self._history.stop_before(position.step, Grain.MESSAGE)
         if before < timeline.step:
-            timeline.back(timeline.step - before)  # quick when done again and again
+            timeline.back(timeline.step - before)  # fast when repeated
         else:
             timeline.seek(before)
         self._before = timeline.world.fork()
@@ -106,9 +107,9 @@ class Navigation:
 
     @contextmanager
     def _move(self, grain: Grain | None) -> Iterator[None]:
-        """Make the block one move that can be undone; if the block fails, nothing has happened.
+        """Make the block a single undoable move, and restore the position if it raises.
 
-        With a grain, the place after it becomes a stop of this grain.
+        If `grain` is given, the resulting position becomes a stop for that step size.
         """
         start, before = self._position, self._world.fork()
         try:
@@ -133,17 +134,17 @@ class Navigation:
 
     @locked
     def forward(self, grain: Grain = Grain.MESSAGE) -> None:
-        """Go on by one press of a key."""
+        """Advance by one step of the given size."""
         with self._move(grain):
             self._later_ms = 0
             self._carry_out(self._plan(grain))
 
     @locked
     def next_change(self) -> Reached:
-        """Go on until the role, term, vote, disk or commit index of a member changes.
+        """Advance until a member's role, term, vote, disk or commit index changes.
 
-        The sentence says what changed, or names the recorded act that happened; or else it says why
-        nothing changed, and what would change something.
+        The result describes the change or the recorded action that occurred. If there was neither,
+        it explains why and suggests what to try.
         """
         before, start_ms = changes.facts(self._world), self._world.now
         follows_a_run = self._steps_ahead > 0
@@ -160,16 +161,16 @@ class Navigation:
 
     @property
     def _steps_ahead(self) -> int:
-        """How many recorded steps lie ahead that are to be followed."""
+        """The number of recorded steps ahead that going forward would follow."""
         return self._timeline.length - self._timeline.step if self._follows else 0
 
     def _plan_change(self) -> tuple[list[Decision], str]:
-        """The decisions up to the next change, or to the end of a recorded run; and the act."""
+        """The decisions up to the next change or the recorded run's end, and any action's text."""
         decisions, act = changes.plan(self._world, self._path_ahead())
         return decisions[: self._steps_ahead or None], act
 
     def _plan(self, grain: Grain) -> list[Decision]:
-        """The decisions of one press of a key; on recorded steps, at most up to the next stop."""
+        """The decisions for one key press. On recorded steps, they end by the next stop."""
         decisions = grains.plan(self._world, grain, self._path_ahead())
         step, length = self._timeline.step, self._timeline.length
         if self._follows and step < length:
@@ -192,17 +193,17 @@ class Navigation:
 
     @locked
     def undo(self) -> None:
-        """Take back the last move; nothing is lost, and `redo` brings it back."""
+        """Undo the last move. Nothing is lost, and `redo` restores it."""
         if not self._undo:
             raise UserError("There is nothing to undo.")
         self._redo.append(self._position)
         self._go_to(self._undo.pop())
-        # Going on does not repeat what was taken back; only `redo` does.
+        # Going forward must not repeat the undone move; only `redo` does that.
         self._follows = False
 
     @locked
     def redo(self) -> None:
-        """Repeat the move that was taken back."""
+        """Redo the last undone move."""
         if not self._redo:
             raise UserError("There is nothing to redo.")
         self._undo.append(self._position)
@@ -210,7 +211,7 @@ class Navigation:
 
     @locked
     def choose(self, choice: Choice | Decision) -> None:
-        """Let exactly this happen next."""
+        """Execute exactly this decision next."""
         decision = choice.decision if isinstance(choice, Choice) else choice
         if not isinstance(decision, Decision):
             raise UserError("Choose one of the things that can happen next.")
@@ -219,12 +220,13 @@ class Navigation:
             self._decide(decision)
 
     def run_until(self, condition_text: str, limit_ms: int = 60_000) -> Reached:
-        """Run until a condition comes true, for at most `limit_ms` of the cluster's time.
+        """Run until a condition holds, for at most `limit_ms` of cluster time.
 
-        The condition is written in words (`S2 leads or time 3 s`, see `language.conditions`) or as
-        a Python expression (`S1.term > 3 and not leader`, see `watch_expression`).
+        The condition is either in the scene language (`S2 leads or time 3 s`, see
+        `language.conditions`) or a Python expression (`S1.term > 3 and not leader`, see
+        `watch_expression`).
 
-        Other threads get their turn in between; if one of them moves the session, the run ends.
+        Other threads can run between slices. If one of them moves the session, the run stops.
         """
         with self.lock:
             condition = self._condition(condition_text)
@@ -232,7 +234,7 @@ class Navigation:
 
     @locked
     def holds(self, condition_text: str) -> bool:
-        """Whether such a condition is true now; the run stays where it is."""
+        """Evaluate a condition at the current position, without advancing."""
         return self._condition(condition_text).holds(self._world)
 
     def _run_to(self, condition: Condition, limit_ms: int) -> Reached:
@@ -254,7 +256,7 @@ class Navigation:
                     return ended
 
     def _condition(self, text: str) -> Condition:
-        """Read a condition in words, or else as a watch expression."""
+        """Parse a scene-language condition, falling back to a watch expression."""
         world = self._world
         try:
             return conditions.parse(world_queries.with_ids(world, text), world.member_ids)
@@ -280,14 +282,14 @@ class Navigation:
                 return Reached(False, f"{condition.text}: not true at {world.now} ms; {why_ended}.")
             self._decide(decision)
         self._history.loosen(first, self._timeline.step)
-        self._history.story.landmarks()  # found slice by slice, so that the next picture is quick
+        self._history.story.landmarks()  # computed per slice to keep the next view fast
         return None
 
     @locked
     def advance(self, ms: int) -> None:
-        """Let the cluster run for `ms` of its time; one undo takes back all such runs in a row.
+        """Run the cluster for `ms` of its time. One undo reverts all consecutive calls.
 
-        Time passes between two decisions, too, but is not recorded before something happens.
+        Time also passes between decisions, but is not recorded until something happens.
         """
         start, before = self._position, self._world.fork()
         until = self._world.now + self._later_ms + ms
@@ -312,7 +314,7 @@ class Navigation:
         return ahead if ahead is not None else self._world.next_decision()
 
     def _next_due(self) -> tuple[int, Decision] | None:
-        """The next decision and its time; a recorded act of the user is due at once."""
+        """The next decision and its time. A recorded user action is due immediately."""
         decision = self._next_decision()
         if decision is None:
             return None
@@ -332,11 +334,11 @@ class Navigation:
             self._decide(decision)
 
     def _decide(self, decision: Decision, verb: str = "") -> None:
-        """Carry out one decision; `verb` names the act that it belongs to."""
+        """Execute one decision. `verb` names the action that it belongs to."""
         self._take_in(decision, verb)
 
     def _take_in(self, decision: Decision, verb: str, tried: World | None = None) -> None:
-        """Record a decision; if it opens a branch, the branch is named by the act."""
+        """Record a decision. If it starts a branch, name the branch after the action."""
         timeline = self._timeline
         branch, step = timeline.branch, timeline.step
         timeline.decide(decision, tried)
@@ -357,7 +359,7 @@ class Navigation:
         )
 
     def _free_name(self, wanted: str) -> str:
-        """The name, with a number behind it if it is taken."""
+        """Return `wanted`, with a number appended if that name is taken."""
         taken, name, number = {branch for branch, _ in self._branch_lengths()}, wanted, 1
         while name in taken:
             number += 1

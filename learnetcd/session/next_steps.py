@@ -1,11 +1,11 @@
-"""Choices: everything that can happen next, in words.
+"""Choices: descriptions of everything that can happen next.
 
     deliver append S1→S2 (3)          in 12 ms
     S1 disk: sync 1 record            in 2 ms
     S3 election timer                 in 640 ms
 
-The world says what is possible and when; this page puts it into words. The list is on the screen
-before anything in it happens, so that a learner can predict the next step.
+The world determines what is possible and when, and this module describes it. The list is displayed
+before anything in it happens, so that a student can predict the next step.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from learnetcd.simulator.world import World
 
 
 def choices(world: World, later_ms: int = 0) -> tuple[Choice, ...]:
-    """All that can happen by itself, the earliest first; then what is held at a gate."""
+    """The upcoming events, earliest first, followed by those blocked at a gate."""
     now = world.now + later_ms
     by_itself = tuple(
         Choice(choice_text(world, due.decision), due.decision, max(0, due.at - now))
@@ -42,7 +42,7 @@ def choices(world: World, later_ms: int = 0) -> tuple[Choice, ...]:
 
 
 def choice_text(world: World, decision: Decision) -> str:
-    """One of the things that can happen, in a few words."""
+    """A short description of one possible event."""
     match decision:
         case Deliver() | Drop() | Duplicate():
             return _message_text(world, decision)

@@ -1,18 +1,18 @@
-"""Predictions: a question about what happens next, and the run itself judges the answer.
+"""Predictions: questions about what will happen next, which the run itself grades.
 
     There is no leader. Which member leads next?        S2 · S3 · none of them within 10 s
     S1 has entry 2, x=A. Will it be committed?          yes · no, another entry replaces it · ...
     c3 asked S1: put x=A. What does it get?             done · refused · a time-out ... · ...
     What comes next?                                    a new term · a commit · neither ...
 
-`question_at` looks only at the present: is there no leader that reaches a quorum, an entry that is
-not committed, a client without an answer? It does not look ahead, so the question gives no hint
-about the answer, and the same run asks the same questions.
+`question_at` examines only the current state, looking for the lack of a leader with a quorum, an
+uncommitted entry, or a client awaiting a response. Because it never looks ahead, the question gives
+no hint of the answer, and the same run always produces the same questions.
 
-To judge an answer, the session goes on until one of the options has come true, or for ten seconds
-of the cluster's time. The right answer is written down nowhere: the members decide it.
+To grade an answer, the session runs until one of the options comes true, or for ten seconds of
+cluster time. The correct answer is not stored anywhere; the members' behavior determines it.
 
-Left out: the score, and the memory of questions that were skipped. The views keep those.
+Left out: the score and the set of skipped questions, which the views keep.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ from learnetcd.simulator.words import payload_text, request_text
 from learnetcd.simulator.world import World
 
 LIMIT_S = 10
-"""Seconds of the cluster's time: clients give up before that, and most elections take less."""
+"""The limit in seconds of cluster time. Clients time out, and most elections end, before it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,10 +43,10 @@ class Prediction:
     """One question."""
 
     key: str
-    """Its name in this run: a question that was asked or skipped is known by it."""
+    """Identifies the question within this run, so that it is not asked twice."""
     question: str
     options: tuple[str, ...]
-    """The last one: nothing of that happens in time."""
+    """The last option is always that none of the others happens in time."""
     outcome: Callable[[World], int | None]
     """The option that has come true; None while the question is open."""
     subject: Callable[[World], Subject]
@@ -66,7 +66,7 @@ class Judgement:
 
 
 def question_at(world: World, known: Collection[str] = ()) -> Prediction | None:
-    """The first open question about this moment that is not `known`; None if there is none."""
+    """The first question about this state whose key is not in `known`, or None."""
     return next((one for one in _questions(world) if one.key not in known), None)
 
 
@@ -82,7 +82,7 @@ def _questions(world: World) -> Iterator[Prediction]:
 
 
 def judge(question: Prediction, answer: int, timeline: Timeline, story: Story) -> Judgement:
-    """Compare an answer with what the run has come to."""
+    """Compare an answer with the actual outcome of the run."""
     world, last = timeline.world, len(question.options) - 1
     outcome = question.outcome(world)
     came_true = last if outcome is None else outcome
@@ -104,7 +104,7 @@ def _who_leads_next(world: World, old: int) -> Iterator[Prediction]:
     ]
     if not able:
         return
-    # If no member can win, terms rise without end; that is one question, not one for each term.
+    # If no member can win, terms rise forever. Ask once rather than once per term.
     can_win = any(world_queries.reaches_a_quorum(world, member) for member in able)
     term = max(world_queries.term(world, member) for member in able) if can_win else "no end"
     now = f"{member_name(old)} leads, but reaches no quorum" if old else "There is no leader"
@@ -130,7 +130,7 @@ def _who_leads_next(world: World, old: int) -> Iterator[Prediction]:
 
 
 def _is_it_committed(leader: Raft) -> Iterator[Prediction]:
-    """About the first entry with contents that this leader has not committed."""
+    """Ask about the leader's first uncommitted entry that has a payload."""
     waiting = leader.log.entries(leader.log.commit_index + 1, leader.log.last_index)
     entry = next((one for one in waiting if one.payload), None)
     if entry is None:
@@ -183,7 +183,7 @@ def _what_the_client_gets(record: ClientRecord) -> Prediction:
 
 
 def what_comes_next(world: World) -> Prediction:
-    """About the next event of the story, for a moment at which nothing else is open."""
+    """Ask about the next major event, for use when no other question applies."""
     before = _story_so_far(world)
 
     def outcome(now: World) -> int | None:
@@ -212,7 +212,7 @@ def what_comes_next(world: World) -> Prediction:
 
 
 def _story_so_far(world: World) -> tuple[int, int]:
-    """The latest term and commit index that a member has had."""
+    """The highest term and the highest commit index among the running members."""
     members = world_queries.living(world)
     terms = (member.raft.term for member in members)
     return max(terms, default=0), max((m.raft.log.commit_index for m in members), default=0)

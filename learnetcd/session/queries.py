@@ -1,6 +1,6 @@
-"""Queries: pictures of the cluster, its story in words, and answers to *why*.
+"""Queries: views of the cluster, its narration, and explanations of why things happened.
 
-None of these calls moves the session, but for `predict`: it goes on until the answer is known.
+None of these methods moves the session except `predict`, which runs until the outcome is known.
 """
 
 from __future__ import annotations
@@ -48,15 +48,15 @@ from learnetcd.simulator.world import World
 
 
 class Queries(Branching):
-    """A session as its views see it."""
+    """The query interface that views use."""
 
     def __init__(self, history: History) -> None:
         """Start with one history."""
         super().__init__(history)
         self._drawn: tuple[object, ClusterView] | None = None
-        """The last picture, and what it depends on."""
+        """The cached view, together with its cache key."""
 
-    # -- looking --------------------------------------------------------------------------------
+    # -- inspection -----------------------------------------------------------------------------
 
     @locked
     def view(self) -> ClusterView:
@@ -102,7 +102,7 @@ class Queries(Branching):
 
     @locked
     def state_lines(self) -> tuple[str, ...]:
-        """The cluster in one line a member."""
+        """Summarize the cluster in one line per member."""
         return state_lines(self._world)
 
     @locked
@@ -122,7 +122,7 @@ class Queries(Branching):
 
     @locked
     def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
-        """The story of some steps of this branch, a sentence for each thing that happened."""
+        """Narrate a range of steps on this branch, with one sentence per event."""
         told = self._history.story.narration(first_step, last_step)
         return class_votes.in_story(told, self._history, first_step, last_step)
 
@@ -133,12 +133,12 @@ class Queries(Branching):
 
     @locked
     def keep_votes(self, votes: Iterable[ClassVote]) -> None:
-        """Keep what a class answered about this run: the story tells it, a recording holds it."""
+        """Store a class's votes on this run, for inclusion in the narration and in recordings."""
         self._history.class_votes = tuple(votes)
 
     @locked
     def span(self, first: int, last: int) -> SpanView:
-        """Some steps of this branch as one picture: each message from end to end, each role."""
+        """A single view of a range of steps, showing each message's journey and each role."""
         title = self._history.beginning.title or "A run"
         return spans.span(self._timeline, self._history.story, title, first, last)
 
@@ -157,12 +157,12 @@ class Queries(Branching):
         )
 
     def _shown_off(self, world: World) -> tuple[str, ...]:
-        """The rules that the views say are off."""
+        """The rules that views should show as disabled."""
         return () if self._history.beginning.hides_rules else _broken_rules(world)
 
     @staticmethod
     def source(symbol: str) -> tuple[str, int, tuple[str, ...]]:
-        """The source of a symbol of learnetcd: path, number of its first line, its lines."""
+        """The source of a learnetcd symbol, as (path, first line number, lines)."""
         return source_of(symbol)
 
     @staticmethod
@@ -172,7 +172,7 @@ class Queries(Branching):
 
     @locked
     def script(self) -> tuple[str, ...]:
-        """The acts of the open scene, to be played line by line with `act`."""
+        """The commands of the open scene, which can be run one at a time with `act`."""
         title = self._history.beginning.title
         is_file = title.endswith(".txt") and Path(title).is_file()
         if title not in library.scene_names() and not is_file:
@@ -193,11 +193,11 @@ class Queries(Branching):
 
     @locked
     def next_event(self) -> Prediction | None:
-        """The question what comes next, for a moment without another one; None if all are down."""
+        """The fallback question "What comes next?", or None if all members are down."""
         return predictions.what_comes_next(self._world) if self._world.alive_ids else None
 
     def predict(self, question: Prediction, answer: int) -> Judgement:
-        """Go on until an option of the question has come true, and judge the answer: its number."""
+        """Run until one of the options comes true, then grade `answer`, an option's index."""
         if not 0 <= answer < len(question.options):
             raise UserError(f"Choose one of the {len(question.options)} answers.")
         is_decided = Condition(question.question, lambda now: question.outcome(now) is not None)
@@ -210,7 +210,7 @@ class Queries(Branching):
 
     @locked
     def why(self, subject: Subject) -> Explanation:
-        """Answer why something is as it is."""
+        """Explain how the subject reached its current state."""
         answers = class_votes.why(self._history, subject)
         return answers or why.why(self._timeline, self._history.story, subject)
 
@@ -221,7 +221,7 @@ class Queries(Branching):
 
     @locked
     def compare_reads(self, member: int, key: str) -> Explanation:
-        """Read a key in each of the three ways from this moment; the run stays as it is."""
+        """Read a key in each of the three read modes, without affecting the run."""
         return reads.compare_reads(self._world, member, key)
 
     @locked

@@ -1,13 +1,13 @@
-"""Reads: the same key, read in each of three ways from the same moment, and what each way costs.
+"""Compare the three read modes by reading the same key from the same state with each.
 
     get x at S1, in three ways from this moment
     - local: 1, after 0 ms. It is old: c3 had put x=2 before. Costs nothing.
     - quorum: no answer within 10 s. Costs 2 messages, 1 log entry, 1 disk write.
     ...
 
-Each way is tried in a copy of the cluster, so the run itself stays as it is. A message or a disk
-write is a cost of the read if the read caused it, directly or by other steps. Heartbeats and other
-clients go on meanwhile, and cost the read nothing.
+Each mode is tried on a fork of the cluster, so the run itself is unaffected. A message or disk
+write counts toward a read's cost if the read caused it, directly or indirectly. Heartbeats and
+other clients continue in the meantime but are not counted.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from learnetcd.simulator.decisions import Deliver, Drop, FireTimer, Submit, Sync
 from learnetcd.simulator.world import World
 
 LIMIT_S = 10
-"""Seconds of the cluster's time: a client gives up before that."""
+"""The limit in seconds of cluster time. A client times out before it."""
 
 CITATIONS = {
     ReadKind.LOCAL: "etcd v2 API",
@@ -32,13 +32,13 @@ CITATIONS = {
 
 
 def compare_reads(world: World, member: int, key: str) -> Explanation:
-    """Read a key at a member in each way, and say what came of it."""
+    """Read a key from a member in each mode, and report the results."""
     lines = tuple(_try(world, member, key, kind) for kind in ReadKind)
     return Explanation(f"get {key} at {member_name(member)}, in three ways from this moment", lines)
 
 
 def _try(world: World, member: int, key: str, kind: ReadKind) -> Line:
-    """One way: its answer and its costs, with `+` for a fresh answer."""
+    """Try one mode and report its response and cost, marked `+` if it returned current data."""
     appended: list[int] = []
 
     def hear(_member: int, event: TraceEvent) -> None:
@@ -74,7 +74,7 @@ def _try(world: World, member: int, key: str, kind: ReadKind) -> Line:
 
 
 def _goes_on(trial: World, caused: set[int]) -> bool:
-    """Whether a message or a disk write that the read caused is still under way."""
+    """Whether any message or disk write caused by the read is still pending."""
     return any(
         due.asked_in in caused and not isinstance(due.decision, FireTimer)
         for due in trial.choices()

@@ -1,16 +1,16 @@
-"""A history: one start, all branches that grew from it, and the steps at which the user stopped.
+"""A history: one initial state, all its branches, and the steps at which the user stopped.
 
     main       0---1---2-------5---6-----------9        stops at 2 (message), 6 (change), 9
     cut at 5                   +---6'---8'               its own stops; before 5 those of main
 
-*Back* leads to the previous stop of the same grain. So stops are written down: if one press of a
-key took three effects, one press takes all three back. A loaded recording and a free run have no
-such stops; there *back* goes message by message.
+*Back* returns to the previous stop of the same step size. Stops are recorded so that if one key
+press advanced by three effects, one key press goes back by the same three. A loaded recording or a
+free run has no recorded stops, so there *back* moves one message at a time.
 
-The `Timeline` keeps the branches themselves. A session may have several histories, because another
-profile or another scene is another start.
+The branches themselves are stored in the `Timeline`. A session can have several histories, because
+a different profile or scene means a different initial state.
 
-Left out: the order in which the user moved. *Undo* keeps that, in `navigation`.
+Left out: the order of the user's moves, which `navigation` keeps for *undo*.
 """
 
 from __future__ import annotations
@@ -31,13 +31,13 @@ from learnetcd.simulator.world_queries import LOCAL_WORK
 
 @dataclass(frozen=True, slots=True)
 class Position:
-    """A place in the histories of a session: *undo* goes back to one."""
+    """A position within a session's histories, to which *undo* can return."""
 
     history: int
     branch: str
     step: int
     later_ms: int = 0
-    """Time that has passed on the screen since the last decision."""
+    """The time that has elapsed in the display since the last decision."""
     follows: bool = True
     """Whether *forward* repeats the recorded steps ahead."""
 
@@ -51,7 +51,7 @@ class Stops:
     """(first, last): steps of free runs and recordings, where the user could not stop."""
 
     def up_to(self, step: int) -> Stops:
-        """The stops that are left for a branch that parts at this step."""
+        """The stops inherited by a branch that diverges at this step."""
         shared = {at: grain for at, grain in self.by_step.items() if at <= step}
         loose = [(first, min(last, step)) for first, last in self.loose if first <= step]
         return Stops(shared, loose)
@@ -64,13 +64,13 @@ class Origin:
     title: str = ""
     """The scene's name, or the recording's title."""
     acts: tuple[Act, ...] = ()
-    """Played before the user sees the cluster."""
+    """The commands that run before the user sees the cluster."""
     grain: Grain = Grain.MESSAGE
-    """At EFFECT, no work of a member's own follows these acts."""
+    """With EFFECT, members' local work does not complete automatically after these commands."""
     watch: str = ""
     """The expression that the scene watches."""
     hides_rules: bool = False
-    """Whether the user is to find out which rule is off: no view names it."""
+    """Whether views hide the disabled rule, so that the user has to work out which it is."""
 
 
 Beginning = Origin
@@ -78,7 +78,7 @@ Beginning = Origin
 
 
 def begin(setup: Setup, beginning: Origin) -> History:
-    """Start a history from a setup, and play the acts of its origin."""
+    """Start a history from a setup, and run its origin's commands."""
     timeline = Timeline(setup, Judge())
     for act in beginning.acts:
         for decision in act.plan(timeline.world, beginning.grain):
@@ -87,18 +87,18 @@ def begin(setup: Setup, beginning: Origin) -> History:
 
 
 class History:
-    """One start, its branches, its story, and the stops on it."""
+    """One initial state with its branches, narration and stops."""
 
     def __init__(self, timeline: Timeline, beginning: Origin) -> None:
-        """Take a timeline; the steps that it has already count as a free run."""
+        """Wrap a timeline. Any steps it already has count as a free run."""
         self.timeline = timeline
         self.beginning = beginning
         self.missing = ""
         """Why a recording could not be played to its end; empty if it could."""
         self.recording: Recording | None = None
-        """The recording that is played little by little."""
+        """The recording that is being replayed incrementally."""
         self.class_votes: tuple[ClassVote, ...] = ()
-        """What a class was asked over the first branch."""
+        """The class votes taken on the first branch."""
         self._times: dict[int, int] = {}
         self.story = Story(timeline)
         self._stops: dict[str, Stops] = {}
@@ -106,7 +106,7 @@ class History:
 
     @staticmethod
     def of(recording: Recording) -> History:
-        """Put a recording ahead: its steps are played when they are needed, or by `play_on`."""
+        """Queue a recording, whose steps are replayed on demand or by `play_on`."""
         history = History(Timeline(recording.setup, Judge()), Origin(recording.title))
         history.recording, history.class_votes = recording, recording.class_votes
         history.story.read(recording)
@@ -115,7 +115,7 @@ class History:
         return history
 
     def play_on(self, steps: int) -> None:
-        """Play more steps of the recording; at its end, find out whether it is whole."""
+        """Replay more of the recording. At its end, determine whether it was complete."""
         timeline = self.timeline
         timeline.play_to(timeline.recorded_to + steps)
         if self.recording is not None and timeline.is_played:
@@ -131,7 +131,7 @@ class History:
         return self._stops[branch]
 
     def stop(self, grain: Grain) -> None:
-        """Note that the user stopped here; the coarsest grain counts."""
+        """Record a stop at the current step, keeping the coarsest step size used here."""
         timeline = self.timeline
         by_step = self.stops(timeline.branch).by_step
         by_step[timeline.step] = max(grain, by_step.get(timeline.step, grain))
@@ -154,7 +154,7 @@ class History:
             return step - 1
         stops = self.stops(self.timeline.branch)
         written = [at for at, of in stops.by_step.items() if at < step and of >= grain]
-        # The end of a free run is a stop too: the start of a scene is one.
+        # The end of a free run, such as a scene's opening commands, is also a stop.
         stood = [last for _, last in stops.loose if last < step]
         stop = max([*written, *stood], default=0)
         loose = next((span for span in stops.loose if span[0] < step <= span[1] + 1), None)
@@ -176,7 +176,7 @@ class History:
         step -= 1
         while step > lowest and isinstance(timeline.decision(step + 1), (*LOCAL_WORK, Drop)):
             step -= 1
-        # Timers go with the message after them: most are heartbeats.
+        # Group a timer with the message that follows it, since most timers send heartbeats.
         while (
             step > lowest
             and isinstance(timeline.decision(step + 1), Deliver)
@@ -186,7 +186,7 @@ class History:
         return step
 
     def votes_here(self) -> tuple[ClassVote, ...]:
-        """Those that the current branch shares with the first one."""
+        """The class votes within the steps that the current branch shares with the first one."""
         if not self.class_votes:
             return ()
         shared = self.timeline.same_until(self.timeline.branches()[0].name)
@@ -199,11 +199,11 @@ class History:
         return self._times[step]
 
     def in_profile(self, profile: str) -> History:
-        """The same start with members of another profile."""
+        """Start a new history from the same origin, with a different profile."""
         return begin(replace(self.timeline.setup, profile=profile), self.beginning)
 
     def rename(self, old: str, new: str) -> None:
-        """Give a branch a better name."""
+        """Rename a branch."""
         self.timeline.rename(old, new)
         self.story.renamed(old, new)
         if old in self._stops:

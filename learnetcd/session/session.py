@@ -1,20 +1,19 @@
-"""A session: one simulated cluster that a user steps, breaks, rewinds and questions.
+"""A session: one simulated cluster that a user steps, breaks, rewinds and queries.
 
     session = Session.open(members=3, seed=7)
-    session.forward(Grain.CHANGE)             # until a member stands for election
+    session.forward(Grain.CHANGE)             # until a member starts an election
     session.put(2, "x", "1")                  # as a client of S2
     session.crash(2); session.back()          # back to before the crash
     print(session.why_not(Subject.entry(2, 1)).title)
 
-Every view (screen, notebook, lesson) works on a session and has no cluster of its own. A view shows
-immutable pictures that come out of the session; each act of the user goes in as one method call.
-Any thread may call, and no call does more than one step's worth of work.
+Every view (user interface, notebook or lesson) works through a session instead of owning a cluster.
+The session returns immutable values to display, and each user action is one method call. Any thread
+may call it, and no call does more than one step's worth of work.
 
-Going back is free. An act in the past opens a branch, named by the act ("cut at 17"), and the old
-future stays where it was. *Undo* takes back the last thing that the user did: an act, a step or a
-jump.
+Going back loses nothing. An action at an earlier step starts a branch named after it ("cut at 17"),
+and the original branch is kept. *Undo* reverts the user's last action, step or jump.
 
-Left out: everything about Raft. This page knows members and messages only by their numbers.
+Left out: everything about Raft. This module knows members and messages only by their numbers.
 """
 
 from __future__ import annotations
@@ -43,13 +42,13 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.text import user_path
 
 AT_ONCE = 10_000
-"""Steps of a recording that are played before it is shown: that takes less than a second."""
+"""The number of steps replayed before a recording is displayed, which takes under a second."""
 
 __all__ = ["Explanation", "Grain", "Reached", "Session", "Subject"]
 
 
 class Session(Queries):
-    """One simulated cluster, and the place of its user in the run."""
+    """One simulated cluster, and the user's position in its run."""
 
     @staticmethod
     def open(
@@ -95,8 +94,9 @@ class Session(Queries):
     ) -> Session:
         """Open a recording or a share code, and go to its end.
 
-        An impatient caller gets a long recording at its first step, and calls `play_on`.
-        With the student's code `own` the run may differ from the recorded one and end sooner.
+        If `is_patient` is false, a long recording opens at its first step, and the caller continues
+        the replay with `play_on`. With the student's code `own`, the run may diverge from the
+        recording and end early.
         """
         recording = opened(str(path))
         if own is None:
@@ -106,7 +106,7 @@ class Session(Queries):
         try:
             for decision in recording.decisions:
                 timeline.decide(decision)
-        except UserError as error:  # it is impossible now, or of a later learnetcd
+        except UserError as error:  # impossible now, or written by a later version
             missing = f"With your own parts, step {timeline.length + 1} is not possible: {error}"
         history = History(timeline, Origin(recording.title))
         history.missing = missing
@@ -141,20 +141,20 @@ class Session(Queries):
 
     @property
     def played_to(self) -> int:
-        """The last step of this branch that can be gone to at once; `play_on` gets further."""
+        """The last step of this branch that has been replayed. `play_on` extends it."""
         return self._timeline.played_to
 
     @property
     def is_played(self) -> bool:
-        """Whether nothing of a recording is left to be played."""
+        """Whether the recording, if any, has been replayed completely."""
         return self._timeline.is_played
 
     @locked
     def play_on(self) -> None:
-        """Play another slice of a long recording; the user stays in place."""
+        """Replay another slice of a long recording, without changing the user's position."""
         is_saved = not self.unsaved
         self._history.play_on(SLICE)
-        if is_saved:  # a recording that ends early has other lengths now
+        if is_saved:  # a recording that ends early changes the branch lengths
             self._saved |= self._branch_lengths(self._history)
 
     @property
@@ -169,7 +169,7 @@ class Session(Queries):
 
     @property
     def is_live(self) -> bool:
-        """Whether its members are real ones, which can't go back."""
+        """Whether the members are real servers, which cannot be rewound."""
         return False
 
     @property
@@ -179,11 +179,11 @@ class Session(Queries):
 
     @property
     def invitation(self) -> tuple[str, ...]:
-        """Commands for another terminal that ask its members; none for a simulated cluster."""
+        """Commands that query the members from another terminal. Empty for a simulation."""
         return ()
 
     def full(self) -> Session:
-        """This session; a read-only one (`read_only`) says here why it can't be stepped."""
+        """Return this session. A read-only one (`read_only`) reports why it can't be stepped."""
         return self
 
     def past(self) -> Session:
@@ -221,5 +221,5 @@ class Session(Queries):
 
     @locked
     def share_code(self) -> str:
-        """The current branch as one line, which the same version of learnetcd opens anywhere."""
+        """Encode the current branch as one line that the same learnetcd version can open."""
         return code_of(self._timeline.setup, self._timeline.decisions())

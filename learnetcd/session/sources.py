@@ -1,9 +1,9 @@
-"""The source of a symbol: learnetcd's code is the textbook, so the screen shows it beside the run.
+"""Source lookup. learnetcd's code is the textbook, so the TUI shows it alongside the run.
 
     source_of("learnetcd.core.raft.election:campaign")  ("learnetcd/core/raft/election.py", 78, ...)
-    source_of("learnetcd.core.raft.rules:GRANT_VOTE")   a value, with all that is written for it
+    source_of("learnetcd.core.raft.rules:GRANT_VOTE")   a value, with its whole definition
 
-A trace event names the symbol in which it happens, and the source pane shows just that symbol.
+Each trace event names the symbol that emitted it, and the source pane shows only that symbol.
 
 Left out: editing.
 """
@@ -54,7 +54,7 @@ def file_of(module_name: str) -> Path:
 
 
 def page_of(module: ModuleType) -> Path:
-    """The file that people read, also where the module is a compiled one."""
+    """A module's Python source file, even if the module is compiled."""
     return _file_named(module.__name__)
 
 

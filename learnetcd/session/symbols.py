@@ -1,10 +1,10 @@
-"""Symbols: the shapes, letters and marks that every screen and every figure uses.
+"""The shapes, letters and marks shared by all user interfaces and figures.
 
     ◆ L leader    ● F follower    ◈ C candidate    ✕ - down
     x=1· stored   x=1▪ durable    x=1▣ committed   x=1█ applied
 
-A symbol means the same in the terminal, in a notebook and in the book. Colour is never the only
-difference: all of them can be told apart in black and white.
+A symbol has the same meaning in the terminal, in a notebook and in the book. Color is never the
+only difference between symbols, so all are distinguishable in black and white.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ LANDMARKS = {
     "fault": "f",
     "violation": "!",
 }
-"""On a timeline, from the weakest to the strongest: where two meet, the later one is shown."""
+"""Timeline symbols in increasing priority. Where two coincide, the later one is shown."""
 
 LANDMARK_MEANINGS = {
     "branch": "another branch parts here",
@@ -73,13 +73,13 @@ SPOKEN = (
     (re.compile(r"\b(\d+)@(\d+)\b"), r"entry \1 of term \2"),
     (re.compile(r"\bt(\d+)\b"), r"term \1"),
 )
-"""Abbreviations on the screen, and the words for a screen reader."""
+"""Abbreviations used in the display, with their expansions for screen readers."""
 
 CRASHED = "crashed: its memory is lost"
 PAUSED = "PAUSED: it receives and sends nothing"
 
 VOTES = {True: "yes", False: "no", None: "–"}
-"""Granted, refused, not yet."""
+"""A vote that was granted, rejected, or not yet received."""
 
 
 def aloud(text: str) -> str:
@@ -90,7 +90,7 @@ def aloud(text: str) -> str:
 
 
 def role_word(member: MemberView) -> str:
-    """The role in words; a learner is one."""
+    """The role's display name, treating "learner" as a role."""
     if member.role == "follower" and member.learner:
         return "learner"
     return "pre-vote" if member.role == "pre-candidate" else member.role
@@ -123,7 +123,7 @@ def knowledge(member: MemberView) -> str:
 
 
 def client_answer(client: ClientView) -> str:
-    """The answer of a client: `✓ done set at 4`."""
+    """The response that a client received: `✓ done set at 4`."""
     words = f"{OUTCOMES.get(client.outcome, '•')} {client.outcome}"
     return f"{words} {client.result}" if client.result not in ("", client.outcome) else words
 

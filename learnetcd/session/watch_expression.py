@@ -1,9 +1,9 @@
-"""Watch expressions: one Python expression over the cluster, shown after each step or waited for.
+"""Watch expressions: Python expressions over the cluster, to display after each step or wait for.
 
     S1.term > 3 and not leader              no leader, and S1 has seen term 4
     leader == S2                            S2 leads
     max(members.term) - S3.term             how many terms S3 is behind
-    count(members.role, "candidate") >= 2   two members stand for election
+    count(members.role, "candidate") >= 2   at least two members are candidates
     S1["x"] != S2["x"]                      clients read different values of x at S1 and S2
 
 | name | value |
@@ -14,19 +14,19 @@
 | `can_commit` | whether a leader reaches a majority |
 | `can_elect` | whether some member can win an election |
 | `now_ms`, `step` | the cluster's clock, and the number of the step |
-| `in_flight` | how many messages are on their way |
+| `in_flight` | the number of messages in flight |
 | `violated` | the names of the violated invariants |
 
 A member has the fields `role`, `term`, `vote` and `leader` (a member or None), `alive`, `paused`,
 `last_index`, `durable_index`, `commit_index`, `applied_index` and `snapshot_index`. The functions
 are `abs`, `count`, `len`, `max`, `min` and `sum`.
 
-`parse` reads the expression with `ast` and refuses everything but names, fields, numbers, texts,
-arithmetic, comparisons, `and`, `or`, `not` and these functions. So an expression can't call other
-code, import, loop or change the run. It has at most 200 characters and no `**`, so it can't take
-long.
+`parse` reads the expression with `ast` and rejects everything except names, fields, numbers,
+strings, arithmetic, comparisons, `and`, `or`, `not` and these functions. An expression therefore
+cannot call other code, import, loop or modify the run. It is limited to 200 characters and may not
+use `**`, so it always evaluates quickly.
 
-Left out: lambdas, comprehensions and f-strings. A field of `members` does what most loops would.
+Left out: lambdas, comprehensions and f-strings. A field of `members` replaces most loops.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
 
 LONGEST = 200
-"""Characters in an expression."""
+"""The maximum length of an expression, in characters."""
 
 EXAMPLE = "Try S1.term > 3 and not leader."
 
@@ -73,7 +73,7 @@ class SeenMember:
 
 @dataclass(frozen=True, slots=True)
 class SeenMembers:
-    """All members: a field of them is a list."""
+    """All members. Accessing a field returns a list with one value per member."""
 
     each: tuple[SeenMember, ...]
 
@@ -134,7 +134,7 @@ NAMES: Mapping[str, Callable[[World], Any]] = {
     "in_flight": lambda world: len(world.network.packets),
     "violated": lambda world: list(world_queries.violated(world)),
 }
-"""All names but those of the members."""
+"""The predefined names, other than those of individual members."""
 
 FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "abs": abs,
@@ -185,14 +185,14 @@ class WatchExpression:
     tree: ast.expr
 
     def value(self, world: World) -> Any:  # noqa: ANN401 (a value of any type)
-        """Its value at this moment; a `UserError` if it has none, as in 1 / 0."""
+        """Evaluate the expression, raising `UserError` if that fails, as for 1 / 0."""
         try:
             return _value(self.tree, world)
         except (TypeError, ValueError, ArithmeticError) as error:
             raise UserError(f"{self.text!r} has no value here: {error}.") from None
 
     def holds(self, world: World) -> bool:
-        """Whether it is true at this moment; without a value it is not."""
+        """Whether the expression is true now. An evaluation error counts as false."""
         try:
             return bool(self.value(world))
         except UserError:
@@ -220,7 +220,7 @@ def is_meant(text: str) -> bool:
 
 
 def _check(node: ast.AST, text: str, world: World) -> None:
-    """Refuse a node that `_value` does not know, and names that don't exist."""
+    """Reject unknown names, and any node that `_value` does not support."""
     match node:
         case ast.Call(func=ast.Name(), keywords=[]) | ast.BoolOp() | ast.Compare():
             pass

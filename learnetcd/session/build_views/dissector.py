@@ -1,4 +1,4 @@
-"""The dissector: the fields of a record on disk or a message on the wire, byte by byte.
+"""The dissector, which breaks a WAL record or a peer message into its fields, byte by byte.
 
     2f 00 00 00 00 00 00 81    length       47 bytes, and 1 of padding
     08 02                      type         entry
@@ -9,12 +9,12 @@
     ...
 
 The bytes come from `learnetcd.etcd.disk.record` and `learnetcd.etcd.peer.streams`, and
-`learnetcd.core.wire.protobuf.spans` finds the fields in the same walk that decodes them. The data
-of a log entry are opened once more: for Raft they are plain bytes, for a user they are the client's
-request. A request that writes to an account holds a secret, and a screen shows neither its text nor
-its bytes.
+`learnetcd.core.wire.protobuf.spans` locates the fields in the same pass that decodes them. A log
+entry's data is decoded one level further, because although Raft treats it as opaque bytes, to a
+user it is the client's request. A request that writes to an account contains a secret, so user
+interfaces show neither its text nor its bytes.
 
-Left out: the bytes of a snapshot in flight, which is as long as the store.
+Left out: the bytes of a snapshot in flight, which is as large as the store.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ def bytes_of(kept: Record) -> tuple[RecordType, bytes]:
     return _entry(kept) if isinstance(kept, Entry) else file_disk.bytes_of(kept)
 
 
-# A screen draws the same log after each step, and most of it stays.
+# The same log is redrawn after every step, and most of it is unchanged.
 @lru_cache(maxsize=4096)
 def _entry(entry: Entry) -> tuple[RecordType, bytes]:
     return file_disk.bytes_of(entry)
@@ -77,7 +77,7 @@ def _entry(entry: Entry) -> tuple[RecordType, bytes]:
 
 @lru_cache(maxsize=4096)
 def sealed(kind: RecordType, data: bytes, running: int) -> tuple[bytes, int]:
-    """The record that follows on the checksum `running`, and the checksum after it."""
+    """Encode a record that continues the checksum `running`. Return it and the new checksum."""
     made = record.sealed(kind, data, running)
     return record.packed(made), made.crc
 
@@ -130,7 +130,7 @@ def wire_view(message: Message) -> WireView:
 
 
 def _opened(span: Span, data: bytes, inside: type[Protobuf] | None = None) -> Iterator[PieceView]:
-    """A field; if it holds a message, its head and then the fields of that message."""
+    """Yield a field, or for a nested message, its header followed by its fields."""
     raw = data[span.offset : span.offset + span.length]
     inner = span.value if isinstance(span.value, bytes) else b""
     is_open = span.name.endswith("data") and not may_hold_password(inner)

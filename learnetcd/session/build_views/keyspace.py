@@ -1,4 +1,4 @@
-"""The key space of one member: its keys, its watchers and its last events.
+"""One member's key space: its keys, watchers and most recent events.
 
     etcd index 9
     msg = hello            modified 7, created 7
@@ -7,11 +7,11 @@
     c12 watches jobs and below
     9 create jobs/1=a      8 delete lock      ...       the newest of at most 1000 events
 
-Clients that read at this member see just this, so the key space of a member that lags is older than
-the others'. The time to live runs by the clock of this member, but only the leader removes an
+This is exactly what clients see when they read from this member, so a lagging member's key space is
+stale. The remaining TTL is computed from this member's clock, but only the leader removes an
 expired key.
 
-A tree may be large and a screen is small. So a view asks for as many keys as it has room for.
+The tree may be large, so a view requests only as many keys as it can display.
 """
 
 from __future__ import annotations
@@ -71,7 +71,7 @@ def watcher_text(watcher: Watcher) -> str:
 
 
 def last_events(store: Store, count: int) -> list[str]:
-    """The newest first; the cluster's own are left out."""
+    """The most recent events, newest first, excluding those for internal keys."""
     history, texts = store.history, []
     for index in range(history.last_index, max(history.start_index, 1) - 1, -1):
         event: Event = history.event(index)

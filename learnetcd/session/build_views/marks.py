@@ -1,15 +1,15 @@
-"""The marks of entries: stored, durable, committed, applied; and what a crash would leave of them.
+"""Entry marks (stored, durable, committed, applied), and which entries would survive a crash.
 
     index     1     2     3     4
-    S1       x=1a  y=2a  x=3c  z=4s       z=4 is in the log and not on the disk for sure
+    S1       x=1a  y=2a  x=3c  z=4s       z=4 is in the log but may not be on the disk yet
     S2       x=1a  y=2c  x=9d             x=9 conflicts: the leader has x=3 there
 
-The four are different moments, and a crash takes away only what is not durable yet. *Stored* and
-*durable* are about this member's disk, *committed* is about the cluster, as far as this member
-knows, and *applied* is about its store, which clients read.
+These are four distinct stages, and a crash loses only what is not yet durable. *Stored* and
+*durable* describe this member's disk. *Committed* describes the cluster, as far as this member
+knows. *Applied* describes its store, which is what clients read.
 
-A log may be long and a screen is small. So these functions return functions, which a view calls
-with the range that it has room for.
+A log may be long, so these functions return functions, which a view calls with the range that it
+can display.
 """
 
 from __future__ import annotations
@@ -26,10 +26,10 @@ from learnetcd.simulator.disks.disk import Disk, DiskRefused
 from learnetcd.simulator.words import hard_state_text, payload_text, record_text
 
 Entries = Callable[[int, int], tuple[EntryView, ...]]
-"""entries(first, last): those of the range that there are."""
+"""entries(first, last) returns the entries that exist in that range."""
 
 ALL = 1 << 60
-"""Records: more than any disk keeps."""
+"""A record count larger than any disk keeps."""
 
 
 def mark_of(log: RaftLog, index: int) -> Mark:
@@ -103,10 +103,10 @@ def _conflicts(
 
 
 def records_of(disk: Disk) -> Callable[[int], tuple[RecordView, ...]]:
-    """A function that returns the last `count` records of a disk, the oldest first.
+    """Return a function that lists a disk's last `count` records, oldest first.
 
-    A simulated disk keeps values, so the bytes are made here. Each checksum covers all records
-    before it, so the sum starts at the oldest record that is still there.
+    A simulated disk stores values, so the bytes are generated here. Each checksum covers all
+    preceding records, so the running sum starts at the oldest record still available.
     """
 
     def records(count: int) -> tuple[RecordView, ...]:

@@ -1,17 +1,17 @@
-"""Narration: the story of a run, one sentence for each event.
+"""Narration: a description of a run, with one sentence per event.
 
     17   S2 votes for itself and stands in term 1: its election timer fired. It needs 2 votes.
     18   S2's disk is done with batch 1: the promises that rest on it may leave.
 
-The sentences are not stored. Members emit trace events, and a run can be replayed: to tell some
-steps, this page replays just those steps with a tracer. The same steps always give the same
-sentences and the same event ids: (member, number of its input, number of the event in that input).
+Sentences are not stored. Members emit trace events and runs are replayable, so to narrate some
+steps, this module replays just those steps with a tracer. The same steps always produce the same
+sentences and the same event ids: (member, input number, event number within that input).
 
-Acts on the world (a cut, a lost message, a crash) emit no trace events. `simulator.sentences` has
-the sentences for those.
+Outside actions, such as a partition, a dropped message or a crash, emit no trace events.
+`simulator.sentences` describes those.
 
-`Story` caches the last sentences and the marks of each branch, because a screen asks for them
-after each step.
+`Story` caches recent sentences and each branch's timeline marks, because user interfaces request
+them after every step.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 
 VIOLATION = 1000
-"""The number of the first violation in an event id: no step has so many other events."""
+"""The base event number for violations. No step has this many other events."""
 
 REMEMBERED = 512
 """The steps whose sentences are cached."""
@@ -72,7 +72,7 @@ class StepStory:
     heard: tuple[tuple[int, TraceEvent], ...]
     """(member, trace event)."""
     cause: int
-    """The step from which this one followed; 0 if it came from outside."""
+    """The step that caused this one, or 0 for an outside action."""
 
 
 Told = StepStory
@@ -91,7 +91,9 @@ class Listener:
         self._heard.append((member, event))
 
     def mark(self, decision: Decision) -> StepStory:
-        """Carry out one decision and return its marks; sentences would take far longer."""
+        """Execute one decision and return only its marks, which is much faster than
+        narrating it.
+        """
         world, self._heard = self.world, []
         violations = len(world.judge.violations) if world.judge else 0
         act = act_sentence(world, decision) if isinstance(decision, FAULTS) else ""
@@ -100,7 +102,7 @@ class Listener:
         return StepStory(decision, (), marks, tuple(self._heard), world.cause)
 
     def tell(self, decision: Decision) -> StepStory:
-        """Carry out one decision and put it into words."""
+        """Execute one decision and narrate it."""
         world = self.world
         inputs = {member: world.machine(member).inputs for member in world.member_ids}
         violations = len(world.judge.violations) if world.judge else 0
@@ -114,7 +116,7 @@ class Listener:
             ordinals[member] += 1
             event_id = (member, inputs.get(member, 0) + 1, ordinals[member])
             if isinstance(decision, Restart | StartMember):
-                event_id = (0, world.step, ordinals[member])  # a start is no input
+                event_id = (0, world.step, ordinals[member])  # a start is not an input
             sentences.append(self._narration(member, event, event_id))
         if not sentences:
             quiet = self._narration(0, silence, (0, world.step, 0))
@@ -177,7 +179,7 @@ FAULTS = (
     *(Crash, Restart, StartMember, Pause, Resume, HoldGate, OpenGate, Skew, Cut, Heal),
     *(SetRule, SetProfile, FailDisk, LoseNext),
 )
-"""Acts that are marked on the timeline."""
+"""The actions that are marked on the timeline."""
 
 
 def landmark_kind(event: TraceEvent) -> str:
@@ -202,7 +204,7 @@ class Election:
     """The election of one term."""
 
     needed: int = 0
-    """The number of votes that wins."""
+    """The number of votes needed to win."""
     leader: int = 0
     votes: dict[int, set[int]] = field(default_factory=dict)
     """By candidate: the members that voted for it."""
@@ -234,7 +236,7 @@ def _count(election: Election, member: int, event: TraceEvent) -> None:
 
 
 def terms_without_leader(ballots: Iterable[Ballot]) -> Iterator[LandmarkView]:
-    """A mark for each term without a leader, where the first member stands in a later term."""
+    """A mark for each leaderless term, placed where the first election of a later term starts."""
     first: dict[int, Ballot] = {}
     led = set()
     for ballot in ballots:
@@ -263,7 +265,7 @@ class BranchStory:
     marks: list[LandmarkView] = field(default_factory=list)
     ballots: list[Ballot] = field(default_factory=list)
     times: dict[int, int] = field(default_factory=dict)
-    """By step: the time at which another branch parts."""
+    """The times at which other branches diverge, by step."""
     drawn: tuple[object, tuple[LandmarkView, ...]] = (None, ())
     """The marks of the whole timeline, and what they depend on."""
     listener: Listener | None = None
@@ -281,22 +283,22 @@ class BranchStory:
 
 
 def _mark_next(story: BranchStory, decision: Decision) -> None:
-    """Carry out the next decision of a recording, and keep its marks."""
+    """Execute a recording's next decision and store its marks."""
     assert story.listener is not None, "it plays the recording"
     story.note(story.listener.mark(decision), story.listener.world)
 
 
 class Story:
-    """The steps of a timeline in words, with a cache."""
+    """A cached narration of a timeline."""
 
     def __init__(self, timeline: Timeline) -> None:
-        """Tell the steps of this timeline."""
+        """Create a narration for this timeline."""
         self.timeline = timeline
         self._branches: dict[str, BranchStory] = {}
         self._told: dict[tuple[str, int], StepStory] = {}
 
     def read(self, recording: Recording) -> None:
-        """Put a recording ahead of a new timeline; as it is played, its marks are noted."""
+        """Queue a recording on a new timeline, collecting its marks as it is replayed."""
         story = self._of_branch(self.timeline.branch)
         story.listener = Listener(self.timeline.world)
         worlds = recording.worlds(story.listener.world, partial(_mark_next, story))
@@ -308,7 +310,7 @@ class Story:
         return tuple(one for told in self._replay(first, last) for one in told.sentences)
 
     def cause(self, step: int) -> int:
-        """The step from which a step of the current branch followed; 0 if it came from outside."""
+        """The step that caused this step of the current branch, or 0 for an outside action."""
         return self._replay(step, step)[0].cause
 
     def heard(self, step: int) -> tuple[tuple[int, TraceEvent], ...]:
@@ -365,7 +367,7 @@ class Story:
         return None
 
     def renamed(self, old: str, new: str) -> None:
-        """A branch has another name now."""
+        """Update the cache after a branch is renamed."""
         if old in self._branches:
             self._branches[new] = self._branches.pop(old)
         self._told.clear()
@@ -390,7 +392,7 @@ class Story:
         """Replay a branch from `told_to` to the step `last`, and note the marks."""
         if story.listener is None:
             world = self.timeline.world_at(story.told_to)
-            story.times[world.step] = world.now  # a new branch parts from its parent here
+            story.times[world.step] = world.now  # a new branch diverges here
             story.listener = Listener(world)
         for step in range(story.told_to + 1, last + 1):
             decision = self.timeline.decision(step)
@@ -402,7 +404,7 @@ class Story:
             story.note(told, story.listener.world)
 
     def _replay(self, first: int, last: int) -> list[StepStory]:
-        """Some steps in words, from the cache or by a replay."""
+        """Narrate a range of steps, from the cache or by replaying them."""
         if last - first >= REMEMBERED:
             listener = Listener(self.timeline.world_at(first - 1))
             return [listener.tell(self.timeline.decision(n)) for n in range(first, last + 1)]

@@ -1,4 +1,4 @@
-"""Why an entry is committed, or why not yet, and what would commit it.
+"""Explanations of why an entry is or is not committed, and what would commit it.
 
     z=4 is not committed.
       - durable at S1: 1 of 2 needed                              Raft §5.3, §5.4.2
@@ -7,9 +7,9 @@
         S2: the append with it is on its way.
         S3: the link is cut.
 
-Only a leader commits by counting, so its rule is applied to what it knows. A follower learns the
-commit index from the leader: there the question is whether the leader has committed the entry, and
-whether the follower has heard of it.
+Only a leader commits by counting replicas, so for a leader we apply its commit rule to what it
+knows. A follower learns the commit index from the leader, so there the questions are whether the
+leader has committed the entry and whether the follower has been informed.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ def why_entry(world: World, member: int, index: int) -> Explanation:
 
 
 def _why_leader_committed(raft: Raft, index: int) -> list[Line]:
-    """By counting, or together with a later entry (Raft §5.4.2), or by an earlier leader."""
+    """Committed by counting, indirectly by a later entry (Raft §5.4.2), or by an earlier leader."""
     verdict = raft.config.rules.commit.verdict(commit_facts(raft, index))
     if verdict.allowed:
         return list(verdict_lines(verdict))
@@ -202,7 +202,7 @@ def _who_must(members: tuple[int, ...], count: int) -> str:
 
 
 def _way_of_an_entry(world: World, leader: int, member: int, index: int) -> Line:
-    """Where the entry, or its acknowledgement, is on its way."""
+    """Describe how far the entry, or its acknowledgement, has traveled."""
     me, boss = member_name(member), member_name(leader)
     if member == leader:
         return (" ", f"{me}: its own disk has not synced it", "Thesis §10.2.1")

@@ -1,11 +1,11 @@
-"""Origins: all steps that led to one step, back to the acts with which they began.
+"""Origins: all the steps that led to a given step, back to the actions that started them.
 
-    step 1  S2 stands  -->  step 2  its disk has its vote  . . . . . . . . . . counted  .
-                       -->  step 3  S1 votes  -->  step 4  its disk  -->  step 5  S2 leads
+    step 1  S2 campaigns  -->  step 2  its vote is synced  . . . . . . . . . . . counted  .
+                          -->  step 3  S1 votes  -->  step 4  its sync  -->  step 5  S2 leads
 
-Each step has one direct cause, and `causes` follows those. But a member that wins has counted
-several votes, and a leader that commits has counted acknowledgements, which it got in earlier
-steps. This page follows both kinds of links, for a picture.
+Each step has one direct cause, and `causes` follows that chain. But an election winner has also
+counted votes from earlier steps, and a leader that commits has counted earlier acknowledgements.
+This module follows both kinds of link to build a graph.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from learnetcd.simulator.decisions import ApplyCommitted, Deliver, FireTimer, Sy
 from learnetcd.simulator.timeline import Timeline
 
 MOST_CAUSES = 24
-"""A picture has no more boxes than this: the nearest steps."""
+"""The maximum number of steps in the graph. The nearest ones are kept."""
 
 
 def origins(
@@ -36,9 +36,9 @@ def origins(
     """The steps that led to a sentence of the story, the earliest first; the last is its own."""
     found: dict[int, CauseView] = {}
     ahead = [find_step(timeline, story, event_id)]
-    story.narration(ahead[0] - NEAR, ahead[0])  # played once, remembered
+    story.narration(ahead[0] - NEAR, ahead[0])  # replay once to fill the cache
     while ahead and len(found) < MOST_CAUSES:
-        step = max(ahead)  # the latest first: what is left out lies furthest back
+        step = max(ahead)  # latest first, so the oldest steps are the ones omitted
         ahead.remove(step)
         found[step] = cause = _cause(timeline, story, step)
         ahead += {cause.follows, *cause.counts} - {0, *found, *ahead}
@@ -64,10 +64,10 @@ def _cause(timeline: Timeline, story: Story, step: int) -> CauseView:
 
 
 def _counted(story: Story, step: int) -> tuple[int, ...]:
-    """The earlier steps of a member whose votes or acknowledgements it counted in this one."""
+    """The earlier steps that delivered the votes or acknowledgements counted in this one."""
     for member, event in story.heard(step):
         if isinstance(event, BecameLeader | EntryCommitted):
-            story.narration(step - NEAR, step)  # played at once, not step by step
+            story.narration(step - NEAR, step)  # replay in one pass to fill the cache
         if isinstance(event, BecameLeader):
             return tuple(dict.fromkeys(_votes(story, step, member)))
         if isinstance(event, EntryCommitted):
@@ -76,7 +76,7 @@ def _counted(story: Story, step: int) -> tuple[int, ...]:
 
 
 def _votes(story: Story, step: int, candidate: int) -> Iterator[int]:
-    """The steps in which it got a vote, back to the one in which it stood for election."""
+    """The steps in which the candidate received a vote, back to the start of its election."""
     for earlier in range(step - 1, max(0, step - NEAR), -1):
         for member, event in story.heard(earlier):
             if member == candidate and isinstance(event, VoteCounted) and event.granted:

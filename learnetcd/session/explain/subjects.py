@@ -7,8 +7,8 @@
       + it is of term 2, the leader's own
         S2 or S3 must acknowledge it.
 
-`-` marks a condition that is not met, `+` one that is met, and a space marks a remark: what it
-would take, what is under way.
+`-` marks an unmet condition and `+` a met one. A space marks a remark, such as what would be needed
+or what is in progress.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ Line = tuple[str, str, str]
 
 @dataclass(frozen=True, slots=True)
 class Subject:
-    """A thing in the cluster to ask about. Make one with the method named like its kind."""
+    """Something in the cluster to ask about. Create one with the static method for its kind."""
 
     kind: str
     """"entry", "role", "vote", "message", "timer", "event", "term", "client", "revision" or
@@ -70,7 +70,7 @@ class Subject:
 
     @staticmethod
     def client(request_id: int) -> Subject:
-        """A request of a client and its answer."""
+        """A client request and its response."""
         return Subject("client", (request_id,))
 
     @staticmethod

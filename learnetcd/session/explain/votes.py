@@ -7,9 +7,9 @@
       - it already voted for S1 in term 2                              Raft §5.2, §5.4.1
       + S3's log ends with 1@1, its own with 1@1: not behind
 
-To explain why a member does *not* vote for a candidate, this page makes the request that the
-candidate would send now and applies the voter's own rule to it. A request of a higher term clears
-the voter's vote first (Raft §5.1), so the rule gets the facts after that.
+To explain why a member does *not* vote for a candidate, this module builds the RequestVote that the
+candidate would send now and applies the voter's own rule to it. A request with a higher term first
+clears the voter's vote (Raft §5.1), so the rule sees the state after that reset.
 """
 
 from __future__ import annotations
@@ -95,7 +95,7 @@ def _lately(raft: Raft) -> str:
 
 
 def why_not_leader(world: World, member: int) -> Explanation:
-    """Explain why a member does not lead."""
+    """Explain why a member is not the leader."""
     me = member_name(member)
     if not world.alive(member):
         return Explanation(f"{me} does not lead: it is down.")
@@ -217,7 +217,7 @@ def _term_asked_for(candidate: Raft) -> int:
 def _ask(world: World, voter: int, candidate: Raft) -> Verdict[VoteFacts] | None:
     """Apply the voter's own rule to the request that the candidate would send now.
 
-    None if the voter would ignore the request because it hears from a leader.
+    Returns None if the voter would ignore the request because it has an active leader.
     """
     raft = world_queries.core(world, voter)
     if voter == candidate.id:

@@ -1,20 +1,20 @@
-"""Why, and why not: explanations from the rules that decided, and from the steps that led there.
+"""Why and why not: explanations based on the rules that applied and the steps that led there.
 
     why_not(entry 4 at S1)    the clauses of COMMIT, applied to S1's present state
     why(S2 leads)             the votes that it counted
     why_not(vote of S2)       the clauses of GRANT_VOTE, applied as if the candidate asked now
     why(a sentence)           the step that caused it, the cause of that step ...
 
-An explanation uses the code by which the member itself decides: a rule is a tuple of clauses
-(`core/raft/rules.py`), and `commit_facts` and `vote_facts` gather its facts. So it can't contradict
-what the member does.
+An explanation runs the same code that the member uses to decide, so it cannot contradict the
+member's behavior. A rule is a tuple of clauses (`core/raft/rules.py`), and `commit_facts` and
+`vote_facts` gather its inputs.
 
-This page only passes each question on:
+This module only dispatches each question:
 
-    entries   is it there, committed, applied, and what is missing?
-    votes     votes, roles, terms
-    causes    sentences, messages, timers, clients
-    v3_causes    what clients of the v3 interface were told; its revisions and leases
+    commits      whether an entry is present, committed and applied, and what is missing
+    votes        votes, roles and terms
+    causes       narration sentences, messages, timers and clients
+    v3_causes    responses to v3 clients, revisions and leases
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from learnetcd.simulator.timeline import Timeline
 
 
 def why(timeline: Timeline, story: Story, subject: Subject) -> Explanation:
-    """Explain why something is as it is."""
+    """Explain how the subject reached its current state."""
     world = timeline.world
     match subject.kind, subject.numbers:
         case "entry", (member, index):
@@ -55,7 +55,7 @@ def why(timeline: Timeline, story: Story, subject: Subject) -> Explanation:
 
 
 def why_not(timeline: Timeline, story: Story, subject: Subject) -> Explanation:
-    """Explain why something has not happened: not committed, not leader, no vote, no answer."""
+    """Explain why something has not happened, such as a commit, election, vote or response."""
     world = timeline.world
     match subject.kind, subject.numbers:
         case "entry", (member, index):
@@ -65,5 +65,5 @@ def why_not(timeline: Timeline, story: Story, subject: Subject) -> Explanation:
         case "vote", (voter, candidate):
             return votes.why_not_vote(world, voter, candidate)
         case _:
-            # For all else, `why` and `why not` have the same answer.
+            # For all other subjects, `why` and `why not` have the same answer.
             return why(timeline, story, subject)

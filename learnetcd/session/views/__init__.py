@@ -1,9 +1,9 @@
-"""Views: immutable pictures of the cluster at one step, from which every screen is drawn.
+"""Views: immutable descriptions of the cluster at one step, which every user interface renders.
 
-A screen (the TUI, a notebook, a scenario) computes nothing about Raft. It draws a `ClusterView`:
-members with their logs, messages in flight, clients, what can happen next.
+A user interface (the TUI, a notebook, a scenario) computes nothing about Raft. It renders a
+`ClusterView`, which holds the members and their logs, the messages in flight, and the clients.
 
-Pages, in reading order: `pieces`, `keyspace`, `v3_store`, `member`, `cluster`, `run`.
+Modules, in reading order: `pieces`, `keyspace`, `v3_store`, `member`, `cluster`, `run`.
 """
 
 from learnetcd.session.views.cluster import (

@@ -38,7 +38,7 @@ class PacketView:
 
 @dataclass(frozen=True, slots=True)
 class ClientView:
-    """A request of a client, and its outcome."""
+    """A client request and its outcome."""
 
     id: int
     text: str
@@ -62,11 +62,11 @@ class ProxyView:
     url: str
     """Its client URL."""
     endpoints: tuple[str, ...]
-    """The members that it would ask, in this order."""
+    """The members that it would try, in order."""
     avoided: tuple[tuple[str, str], ...]
-    """Members that failed lately, and how."""
+    """The members that failed recently, each with the failure."""
     under_way: tuple[tuple[str, str], ...]
-    """Unanswered requests, and the member that it asked: (`PUT /v2/keys/msg`, `S2`)."""
+    """Pending requests, each with the member it was sent to: (`PUT /v2/keys/msg`, `S2`)."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +76,7 @@ class Choice:
     text: str
     """`deliver append S1->S2 (3)`, `S3 election timer in 640 ms`, `S1 disk: sync 1 record`."""
     decision: object
-    """Give it to `Session.choose`."""
+    """The value to pass to `Session.choose`."""
     in_ms: int
 
 
@@ -106,7 +106,7 @@ class RuleView:
 
 @dataclass(frozen=True, slots=True)
 class BranchView:
-    """One history. All branches share the steps before they part."""
+    """One branch of a history. Branches share their steps until they diverge."""
 
     name: str
     parent: str
@@ -126,7 +126,7 @@ class ClusterView:
     now_ms: int
     step: int
     length: int
-    """Steps of this branch, those ahead included."""
+    """The number of steps in this branch, including those after the current one."""
     branch: str
     members: tuple[MemberView, ...]
     packets: tuple[PacketView, ...]
@@ -134,13 +134,14 @@ class ClusterView:
     cuts: tuple[tuple[int, int], ...]
     """Links that are cut, one way each."""
     walls: str
-    """The cut as it was typed: `1|23`; empty when there is none."""
+    """The partition in command syntax (`1|23`), or empty if there is none."""
     broken_rules: tuple[str, ...]
     safe: int
     invariants: int
     violated: tuple[str, ...]
     is_part: bool = False
-    """Whether the view knows the members only, and no messages or cuts. Then the invariants, which
-    are about the whole cluster, can't be judged."""
+    """Whether the view covers only members, without messages or partitions. If so, the cluster-wide
+    invariants cannot be checked.
+    """
     proxy: ProxyView | None = None
-    """A proxy that clients can ask in place of a member."""
+    """A proxy that clients can use instead of contacting a member directly."""

@@ -30,7 +30,8 @@ class KeyspaceView:
     events: tuple[str, ...]
     """The newest first: `9 set x=1`."""
     ring: tuple[int, int] = (0, 0)
-    """The event history that watchers can ask for: the index of its oldest event, and its length.
-    Events of the cluster's own keys count as well."""
+    """The event history available to watchers, as (oldest index, length). It includes events for
+    the cluster's internal keys.
+    """
     ring_size: int = 0
-    """Its capacity: beyond it, the member forgets the oldest event."""
+    """The history's capacity. When it is full, the oldest event is discarded."""

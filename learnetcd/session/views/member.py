@@ -1,7 +1,7 @@
-"""One member: its role and timer, its log, its disk and its stores.
+"""The view of one member: its role and timer, log, disk and stores.
 
-Logs are not copied. A `MemberView` has a function for a range of entries, because a screen shows
-twenty of them and a log may have a million.
+Logs are not copied. Instead, a `MemberView` provides a function that returns a range of entries,
+because a display shows about twenty and a log may have a million.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ class Mark(Enum):
     """The progress of an entry at one member, in four stages that are easily confused."""
 
     STORED = "stored"
-    """Written to the log, not yet on disk for sure."""
+    """Appended to the log, but not yet guaranteed to be on disk."""
     DURABLE = "durable"
     """Survives a crash of this member."""
     COMMITTED = "committed"
     """This member knows that a quorum holds it: it will never be removed."""
     APPLIED = "applied"
-    """The store has it: clients that read at this member see it."""
+    """Applied to the store, so clients that read from this member see it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +52,7 @@ class TimerView:
     fires_in_ms: int
     """From now, on the cluster's clock; 0 when it is due."""
     full_ms: int
-    """Its whole length, for a bar."""
+    """The timer's full duration, for drawing a progress bar."""
     fires_in_ticks: int
 
 
@@ -135,10 +135,10 @@ class MemberView:
     leader: int
     timer: TimerView | None
     votes: tuple[tuple[int, bool | None], ...]
-    """A candidate's tally: (voter, True for yes, False for no, None without an answer)."""
+    """A candidate's tally: (voter, True if granted, False if rejected, None if no response)."""
     votes_needed: int
     peers: tuple[PeerView, ...]
-    """A leader's, sorted by member; empty for others."""
+    """A leader's progress for each peer, sorted by member. Empty for other roles."""
     first_index: int
     last_index: int
     last_term: int
@@ -152,7 +152,7 @@ class MemberView:
     changed: frozenset[str]
     """The names of the fields of this view that changed in the last step."""
     clock_rate: int
-    """Per mille of true time: 1000 is exact."""
+    """The clock's speed in thousandths of real time. 1000 is accurate."""
     own_parts: tuple[str, ...]
     """The parts of it that run the student's code."""
     entries: Callable[[int, int], tuple[EntryView, ...]]

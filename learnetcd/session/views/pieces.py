@@ -1,4 +1,4 @@
-"""Pieces: bytes with their meaning, as a record on disk, a message or an HTTP request has them."""
+"""Annotated bytes: the fields of a WAL record, a peer message or an HTTP request."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ class PieceView:
     text: str
     """Its value."""
     says_nothing: bool = False
-    """The value is 0, no or empty: several such fields may share a line."""
+    """Whether the value is 0, false or empty. Several such fields may share a line."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,12 +25,12 @@ class WireView:
     way: str
     """The connection that it takes."""
     pieces: tuple[PieceView, ...]
-    """Every byte, in order; empty for a snapshot, which is as long as the store."""
+    """Every byte, in order. Empty for a snapshot, which is as large as the store."""
 
 
 @dataclass(frozen=True, slots=True)
 class ExchangeView:
-    """A client's HTTP request and the response; all empty for acts that no client can request."""
+    """A client's HTTP request and response. All fields are empty if there is no HTTP equivalent."""
 
     curl: str
     """The curl command for the same request."""
@@ -39,6 +39,6 @@ class ExchangeView:
     asked: tuple[PieceView, ...]
     """The request, line by line."""
     told: tuple[PieceView, ...]
-    """The response, line by line, as far as it came."""
+    """The response received so far, line by line."""
     silence: str = ""
     """Why no response will ever come."""

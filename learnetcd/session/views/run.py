@@ -1,4 +1,4 @@
-"""A run: its story in sentences, its marks on the timeline, and several steps as one picture."""
+"""Views of a run: its narration, its timeline marks, and diagrams that span several steps."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class Narration:
     event_id: tuple[int, int, int]
     """(member, input number, ordinal)."""
     aside: bool = False
-    """The first to leave out where there is little room."""
+    """Whether this sentence is among the first to omit when space is short."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class LandmarkView:
 
 @dataclass(frozen=True, slots=True)
 class MessageView:
-    """A message with both its ends."""
+    """A message, from when it was sent to when it arrived or was dropped."""
 
     link: tuple[int, int]
     number: int
@@ -49,7 +49,7 @@ class MessageView:
     sent_step: int
     sent_ms: int
     ended_step: int
-    """The step in which it arrived or was lost; 0 while it is on its way."""
+    """The step in which it arrived or was dropped, or 0 while it is in flight."""
     ended_ms: int
     fate: str
     """"delivered", "lost" or "on its way"."""
@@ -89,7 +89,7 @@ class StepView:
     member: int
     """The member that moved; 0: the world."""
     cause: int
-    """The step from which it followed; 0 if it came from outside."""
+    """The step that caused this one, or 0 for an outside action."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,14 +104,14 @@ class CauseView:
     """Its input: `message`, `timer`, `disk`, ... """
     sentences: tuple[str, ...]
     follows: int
-    """The step that sent the message, asked for the sync, ...; 0: an act from outside."""
+    """The step that sent the message, requested the sync, and so on; 0 for an outside action."""
     counts: tuple[int, ...]
     """The steps in which the member got the votes or acknowledgements that it counted here."""
 
 
 @dataclass(frozen=True, slots=True)
 class SpanView:
-    """Some steps in a row as one picture."""
+    """A range of consecutive steps, for display as one diagram."""
 
     title: str
     members: tuple[int, ...]
@@ -120,7 +120,7 @@ class SpanView:
     steps: tuple[StepView, ...]
     stretches: tuple[StretchView, ...]
     messages: tuple[MessageView, ...]
-    """All messages that were sent, arrived or on their way, in the order of sending."""
+    """All messages that were in flight at any point in the span, in sending order."""
     signs: tuple[SignView, ...]
     sentences: tuple[Narration, ...]
 

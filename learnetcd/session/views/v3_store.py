@@ -1,4 +1,4 @@
-"""The v3 store of one member: its keys with their past, its leases and its watchers.
+"""The view of one member's v3 store: its keys and their history, its leases and its watchers.
 
 V3StoreView(revision=4, compacted=3, keys=(V3KeyView("x", ...),), leases=..., ...)
 """
@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class VersionView:
-    """What one change made of a key."""
+    """The state of a key after one change."""
 
     revision: int
     value: str
@@ -25,15 +25,15 @@ class VersionView:
 
 @dataclass(frozen=True, slots=True)
 class V3KeyView:
-    """One key with its past."""
+    """One key and its history."""
 
     key: str
     versions: tuple[VersionView, ...]
-    """The newest first. Of a long past, only these."""
+    """The versions, newest first. A long history is truncated."""
     lease: int
     """0 without one."""
     is_cut: bool
-    """Whether it had older versions, which compaction took."""
+    """Whether older versions have been compacted."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,9 +42,9 @@ class LeaseView:
 
     id: int
     ttl: int
-    """Seconds, from when a client keeps it alive."""
+    """The TTL in seconds, measured from the latest keep-alive."""
     left: int | None
-    """Seconds that are left by the clock of this member; None if it does not lead."""
+    """The seconds remaining on this member's clock, or None if it is not the leader."""
     keys: tuple[str, ...]
 
     @property
@@ -64,7 +64,7 @@ class V3WatcherView:
     keys: str
     """`x`, `a to c`."""
     seen: int
-    """It has had all events up to this revision, or does not want them."""
+    """The watcher has received every relevant event up to this revision."""
 
     def __str__(self) -> str:
         """`c5 watches x, has seen 4`."""
@@ -76,11 +76,11 @@ class V3StoreView:
     """The v3 store at one member."""
 
     revision: int = 0
-    """0 if the member does not tell: a real etcd that is watched from outside."""
+    """0 if unavailable, as for a real etcd that is observed from outside."""
     compacted: int = 0
-    """The oldest revision that can be read, if compaction took what was before; else 0."""
+    """The oldest readable revision if the store has been compacted, otherwise 0."""
     keys: tuple[V3KeyView, ...] = ()
-    """By their names, deleted ones included."""
+    """The keys sorted by name, including deleted ones."""
     leases: tuple[LeaseView, ...] = ()
     watchers: tuple[V3WatcherView, ...] = ()
     branch: str = ""
@@ -100,7 +100,7 @@ class V3StoreView:
         )
 
     def changed_in(self, revision: int) -> tuple[V3KeyView, ...]:
-        """The keys that a revision changed; those of the last one if it is not there."""
+        """The keys changed in `revision`, or in the latest revision if none are found."""
         for wanted in (revision, self.revision):
             found = [
                 key for key in self.keys if any(one.revision == wanted for one in key.versions)
