@@ -56,7 +56,7 @@ def test_etcd3_by_grpc(port):
 
 
 def test_etcd3_of_node_by_grpc(node_modules, port):
-    assert output_of("node", HERE / "by_node.js", port, NODE_PATH=str(node_modules)) == "done\n"
+    assert output_of("node", HERE / "by_node.cjs", port, NODE_PATH=str(node_modules)) == "done\n"
 
 
 def test_patroni_hands_over_its_leader_key_by_json(port):
