@@ -68,9 +68,7 @@ class MonotonicTerms(Invariant):
 
     id = "G2"
     name = "monotonic terms"
-    sentence = (
-        "A member's term never falls, not even by a restart; its commit index falls only by one."
-    )
+    sentence = "A member's term never decreases, and its commit index decreases only on a restart."
     citation = "Raft §5.1; Figure 2, volatile state"
     wakes = TERM | COMMIT | STARTED
 
