@@ -296,3 +296,36 @@ def test_a_file_that_is_no_store_of_etcd_is_not_replaced_in_silence(files):
     files.open(DB, create=True).write(0, b"something else" * 1000)
     with pytest.raises(DataRefused, match="should be the v3 store of etcd, and can't be read"):
         start(files, 0, [])
+
+
+# --- while a member writes it ---------------------------------------------------------------------
+
+
+def commit_during_reads(files, monkeypatch, indexes, *, tears):
+    """Commit once during each read of the database, as a running member may."""
+    save(files, picture_at(40))
+    remaining = iter(indexes)
+
+    def disturbed_read(file):
+        store = read(file)
+        if (index := next(remaining, None)) is not None:
+            save(files, picture_at(index))
+            if tears:
+                raise DataRefused(DB, 0, "a page was reused")
+        return store
+
+    monkeypatch.setattr(v3_recovery.backend, "read", disturbed_read)
+
+
+@pytest.mark.plain("replaces a function of a compiled module")
+@pytest.mark.parametrize("tears", [False, True])
+def test_a_database_that_changes_during_a_read_is_read_again(files, monkeypatch, tears):
+    commit_during_reads(files, monkeypatch, [41, 42], tears=tears)
+    assert content(start(files, 40, []).store) == content(v3_at(42))
+
+
+@pytest.mark.plain("replaces a function of a compiled module")
+def test_a_database_that_never_stops_changing_is_reported(files, monkeypatch):
+    commit_during_reads(files, monkeypatch, range(41, 41 + v3_recovery.MOST_TRIES), tears=False)
+    with pytest.raises(DataRefused, match="Stop the member first"):
+        start(files, 40, [])

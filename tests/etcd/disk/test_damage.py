@@ -1,6 +1,7 @@
 """What is damaged is refused, what a crash tore is repaired, and nothing is lost in silence."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
@@ -415,3 +416,12 @@ def test_what_is_behind_the_log_is_seen_wherever_it_is(at):
     at = max(at, (end // 512 + 1) * 512)
     files = replaced(play.files, FIRST, data[:at] + b"\x21" + data[at + 1 :])
     assert scan(files, Directory(ROOT)).remains == at + 1 - end
+
+
+@pytest.mark.plain("passes an object of the wrong type to a compiled function")
+def test_a_wal_whose_metadata_has_a_valid_checksum_but_cannot_be_decoded_is_rejected():
+    files = MemoryFiles()
+    storage.create(files, ROOT, SimpleNamespace(encode=lambda: b"\xff\xff\xff"), 2048).close()
+    with pytest.raises(DataRefused) as rejected:
+        scan(files, Directory(ROOT), 2048)
+    assert (rejected.value.path, rejected.value.offset) == (FIRST, 16)
