@@ -1,11 +1,12 @@
-"""Spans: some steps in a row, with both ends of each message and the roles of each member.
+"""Spans: a range of steps, with both ends of each message and the roles of each member.
 
     steps 1 to 9      S2: follower, from step 1 candidate in term 1, from step 8 leader
                       vote request S2→S1: sent in step 2, delivered in step 4
                       vote yes     S1→S2: sent in step 6, delivered in step 8
 
-A picture of one step shows a message on its way, but not when it was sent and when it will arrive.
-This page replays the steps on a copy of the world and notes both. The session does not move.
+The view of a single step shows that a message is in flight, but not when it was sent or when it
+will arrive. This module finds both by replaying the steps on a copy of the world, which leaves the
+session unchanged.
 """
 
 from __future__ import annotations
@@ -44,11 +45,11 @@ from learnetcd.simulator.words import (
 from learnetcd.simulator.world import World
 
 NEWEST = 16
-"""No step concerns more clients than this."""
+"""The maximum number of clients that one step can involve."""
 
 
 def span(timeline: Timeline, story: Story, title: str, first: int, last: int) -> SpanView:
-    """The steps first to last of the current branch as one picture."""
+    """Build a single view of steps `first` through `last` of the current branch."""
     if not 1 <= first <= last <= timeline.length:
         raise UserError(
             f"There are no steps {first} to {last}: {timeline.branch} has the steps "
@@ -73,7 +74,7 @@ def span(timeline: Timeline, story: Story, title: str, first: int, last: int) ->
 
 
 class Facts(NamedTuple):
-    """The facts of a member that are compared before and after a step."""
+    """The member state that is compared before and after a step."""
 
     role: str
     term: int
@@ -81,17 +82,17 @@ class Facts(NamedTuple):
 
 
 class Walk:
-    """Replays the steps and notes what begins and ends in each."""
+    """Replays steps and records what begins and ends in each one."""
 
     def __init__(self, world: World) -> None:
-        """Start from this world, which moves along."""
+        """Start from `world`, which is modified as the steps are replayed."""
         self.world = world
         self.steps: list[StepView] = []
         self.stretches: list[StretchView] = []
         self.signs: list[SignView] = []
         self.messages: dict[PacketKey, MessageView] = {}
         self.others: set[int] = set()
-        """Senders and receivers, which a real member's recording may not have as members."""
+        """All senders and receivers; a real member's recording may not list them as members."""
         self._on_their_way: set[PacketKey] = set()
         self._facts: dict[int, Facts] = {}
         self._note_members()
@@ -120,7 +121,7 @@ class Walk:
     # -- messages -------------------------------------------------------------------------------
 
     def _arriving(self, decision: Decision) -> PacketKey | None:
-        """The message that this decision delivers; None if it is lost on arrival."""
+        """Return the message that this decision delivers, or None if it is lost on arrival."""
         if not isinstance(decision, Deliver):
             return None
         key = (decision.sender, decision.receiver, decision.number, decision.copy)
@@ -162,7 +163,7 @@ class Walk:
         self.signs.append(SignView(self.world.step, member, kind, text))
 
     def _note_members(self) -> None:
-        """Note the members whose role, term or commit index changed."""
+        """Record the members whose role, term or commit index changed."""
         for member in self.world.member_ids:
             before, now = self._facts.get(member), self._facts_of(member)
             self._facts[member] = now
@@ -189,9 +190,9 @@ class Walk:
             self._sign(member, "fault", words[0] if member else " ".join(words))
 
     def _note_clients(self, pending: set[int], told: dict[int, int]) -> None:
-        """Note the requests, the answers and the events of this step.
+        """Record this step's requests, responses and watch events.
 
-        `told` has the number of events that each watcher had before it.
+        `told` holds the number of events that each watcher had received before the step.
         """
         clients, step = self.world.clients, self.world.step
         for record in clients.latest(NEWEST):
@@ -216,7 +217,7 @@ class Walk:
 
 
 def label_of(message: Message) -> str:
-    """A message in a word or two, for where there is little room."""
+    """Return a label of one or two words for a message."""
     kind = message_kind(message)
     match message:
         case AppendEntries(entries=entries) if entries:
@@ -230,7 +231,7 @@ def label_of(message: Message) -> str:
 
 
 def label_of_request(request: Request) -> str:
-    """A request; a watch from index 7 on is `watch x ≥7`."""
+    """Return a label for a request; a watch starting at index 7 is `watch x ≥7`."""
     if not isinstance(request, WatchRequest):
         return request_text(request)
     since = f" ≥{request.since_index}" if request.since_index else ""
@@ -238,13 +239,13 @@ def label_of_request(request: Request) -> str:
 
 
 def label_of_answer(record: ClientRecord) -> str:
-    """What became of a request; of a read also what was found: `c2 done x=1`."""
+    """Return a request's outcome, including the value for a read: `c2 done x=1`."""
     is_about_a_key = isinstance(record.request, KeyRequest | WatchRequest)
     return client_line(record) if is_about_a_key else f"c{record.request_id} {record.outcome}"
 
 
 def labels_of_notice(notice: Event | WatchResponse) -> list[str]:
-    """What a watcher is told: `told x=1`, or `told -x` for a key that is gone, as with entries."""
+    """Return labels for a watch notification: `told x=1`, or `told -x` for a deleted key."""
     if isinstance(notice, WatchResponse):
         if notice.canceled:
             return ["too late"]

@@ -1,14 +1,15 @@
-"""Pictures: the `ClusterView` of a world, everything that a screen shows at one step.
+"""Builds the `ClusterView` of a world: everything that a user interface shows at one step.
 
-    painter = Painter(world, before)            # before: the world before the user's last move
-    painter.members()[0].changed                # {"term", "role"}: what that move changed there
-    painter.members()[0].entries(1, 20)         # only what the screen has room for
+    painter = Painter(world, before)            # before: the world before the user's last action
+    painter.members()[0].changed                # {"term", "role"}: what that action changed
+    painter.members()[0].entries(1, 20)         # only as many as fit on the display
 
-A picture belongs to one step and never changes. It is drawn from a fork of the world, which shares
-all members with the original until that moves on. Entries and records are made on demand, because
-a log may be long.
+A view is an immutable picture of one step. It is built from a fork of the world, which shares its
+members with the original until the original advances. Because a log may be long, entries and
+records are built on demand.
 
-A member that is down has no memory, so its disk is drawn: that is what it will know after a start.
+A member that is down has no in-memory state, so its view is built from its disk and shows the state
+that it will recover when it restarts.
 """
 
 from __future__ import annotations
@@ -49,14 +50,14 @@ from learnetcd.simulator.words import (
 from learnetcd.simulator.world import World
 
 MOST_CLIENTS = 60
-"""No screen has room for more requests: the older ones are left out."""
+"""The maximum number of requests in a view; older ones are omitted."""
 
 
 class Painter:
-    """Draws one world, with what changed since the one before."""
+    """Builds the views of one world, marking what changed since the previous one."""
 
     def __init__(self, world: World, before: World | None = None, later_ms: int = 0) -> None:
-        """Draw `world`, as it is `later_ms` after its last decision."""
+        """Show `world` as it is `later_ms` after its last decision."""
         self.world = world
         self.before = before
         self.now = world.now + later_ms
@@ -68,7 +69,7 @@ class Painter:
         return tuple(self.member(member) for member in world_queries.members(self.world))
 
     def member(self, member: int) -> MemberView:
-        """A living member from its memory, a dead one from its disk."""
+        """Build a member's view from memory if it is running, or from its disk if it is down."""
         if self.world.alive(member):
             return self._living(self.world.member(member).raft)
         return self._dead(member)
@@ -147,7 +148,7 @@ class Painter:
         )
 
     def _timer(self, raft: Raft) -> TimerView | None:
-        """The Raft timer that fires next: ticks of the member's clock, made into true time."""
+        """Return the next Raft timer to fire, converting the member's ticks to world time."""
         deadline = raft.deadline()
         if deadline is None:
             return None
@@ -168,7 +169,7 @@ class Painter:
         return disk.written - disk.synced
 
     def _changed(self, member: int) -> frozenset[str]:
-        """The facts in the member's row that differ from the world before."""
+        """Return the fields of the member's row that differ from the previous world."""
         if self.before is None or member not in self.before.member_ids:
             return frozenset()
         was, is_now = _facts(self.before, member), _facts(self.world, member)
@@ -182,7 +183,7 @@ class Painter:
         return self.world.member(leader).raft.log if leader else None
 
     def _entries_of(self, raft: Raft) -> marks.Entries:
-        """The entries of a living member, compared with the log that it had before."""
+        """Return a running member's entries, compared with its previous log."""
         before, member = self.before, raft.id
         log_before = None
         if before is not None and before.alive(member):
@@ -193,7 +194,7 @@ class Painter:
     # -- messages and clients ------------------------------------------------------------------
 
     def packets(self) -> tuple[PacketView, ...]:
-        """Messages in flight, the next to arrive first; held ones last."""
+        """Return the messages in flight in order of arrival, with held messages last."""
         packets = sorted(self.world.packets(), key=lambda p: (p.held, p.arrives_at, p.order))
         seen = self.before.network.packets if self.before is not None else {}
         return tuple(self._packet(packet, packet.key not in seen) for packet in packets)
@@ -216,7 +217,7 @@ class Painter:
         )
 
     def clients(self) -> tuple[ClientView, ...]:
-        """The latest requests of clients, in the order of asking."""
+        """Return the most recent client requests, in the order they were sent."""
         truths = RequestOutcomes(self.world)
         latest = self.world.clients.latest(MOST_CLIENTS)
         return tuple(self._client(record, truths.of(record)) for record in latest)
@@ -236,20 +237,20 @@ class Painter:
 
 
 def tally(raft: Raft, role: Candidate) -> tuple[tuple[int, bool | None], ...]:
-    """Each voter with its answer: True for yes, False for no, None without one."""
+    """Return each voter's response: True if granted, False if rejected, None if pending."""
     configuration = raft.configuration
     voters = sorted({*configuration.voters, *configuration.outgoing})
     return tuple((voter, role.votes.get(voter)) for voter in voters)
 
 
 def votes_needed(raft: Raft) -> int:
-    """The number of votes that wins an election."""
+    """Return the number of votes needed to win an election."""
     configuration = raft.configuration
     return majority(max(len(configuration.voters), len(configuration.outgoing)))
 
 
 def peers(raft: Raft, role: Leader) -> tuple[PeerView, ...]:
-    """A leader's progress records of the others."""
+    """Return the leader's record of each peer's replication progress."""
     return tuple(
         PeerView(
             member=member,
@@ -265,7 +266,7 @@ def peers(raft: Raft, role: Leader) -> tuple[PeerView, ...]:
 
 
 def _facts(world: World, member: int) -> dict[str, object]:
-    """The facts in a member's row, by the names of `MemberView`."""
+    """Return the values in a member's row, keyed by `MemberView` field name."""
     disk = world.disk(member)
     facts: dict[str, object] = {
         "alive": world.alive(member),
@@ -289,7 +290,7 @@ def _facts(world: World, member: int) -> dict[str, object]:
         "term": raft.term,
         "vote": raft.vote,
         "leader": raft.leader,
-        # The timer runs all the time: only a reset counts as a change.
+        # The timer is always counting down, so only a reset counts as a change.
         "timer": (raft.election_started_at, raft.election_timeout),
         "votes": tally(raft, role) if isinstance(role, Candidate) else (),
         "peers": peers(raft, role) if isinstance(role, Leader) else (),
@@ -304,21 +305,21 @@ def _facts(world: World, member: int) -> dict[str, object]:
 
 
 SHOWN_NOTICES = 3
-"""The last events of a watcher that are shown."""
+"""How many of a watcher's most recent events are shown."""
 
 
 def result_text(record: ClientRecord) -> str:
-    """A client's answer: the value, or why there is none."""
+    """Describe the response to a client: the value, or the reason why there is none."""
     answer = record.answer
     if answer is None or answer.outcome is Outcome.WAITING:
         return notices_text(record.notices[-SHOWN_NOTICES:])
     if isinstance(answer, V3Answer):
         words = str(answer.refused) if answer.refused else response_in_words(answer.response)
-        return words.removeprefix("ok ")  # "done" stands beside it
+        return words.removeprefix("ok ")  # "done" is shown next to it
     if answer.error is not None:
         return f"{answer.error.code} {answer.error.message}"
     if answer.outcome is Outcome.UNKNOWN:
-        return "timed out: nobody can say"  # programs compare these words since 0.1.0
+        return "timed out: nobody can say"  # programs rely on this text since 0.1.0
     if answer.outcome is Outcome.REFUSED:
         return "nobody listens there"
     if answer.event is None:

@@ -1,4 +1,4 @@
-"""HTTP exchanges: a client's request and its response, byte by byte and explained.
+"""HTTP exchanges: the bytes of a client's request and its response, with annotations.
 
     PUT /v2/keys/msg HTTP/1.1            put msg=hello
     Host: S1:2379
@@ -13,10 +13,10 @@
     X-Raft-Term: 2                       its term
     {"action":"set", ...}                done at etcd index 9
 
-Simulated clients have no sockets. For them this page makes the bytes that curl would send and that
-a real member would answer. In a live run the bytes were captured at the socket.
+Simulated clients have no sockets, so this module generates the bytes that curl would send and that
+a real member would return. In a live run, the bytes are captured at the socket.
 
-Clients of the v3 API speak gRPC: see `grpc_exchange`.
+Clients of the v3 API use gRPC; see `grpc_exchange`.
 """
 
 from __future__ import annotations
@@ -74,9 +74,10 @@ def exchange_view(
     flags: tuple[str, ...] = (),
     headers: Mapping[str, str] | None = None,
 ) -> ExchangeView:
-    """The exchange of a simulated client with the member at `url`; `flags` are for etcdctl.
+    """Build the exchange between a simulated client and the member at `url`.
 
-    `headers`: those of a call of gRPC, if a real client sent it.
+    `flags` are added to the etcdctl command. `headers` are the gRPC headers, if a real client sent
+    the request.
     """
     if isinstance(record.request, V3Request):
         seen = grpc_view(record, record.request, url, bool(flags), headers)
@@ -97,7 +98,7 @@ def view_of(
     answer_bytes: bytes,
     record: ClientRecord | None = None,
 ) -> ExchangeView:
-    """Request and response line by line, and the commands for the same request."""
+    """Annotate each line of a request and its response, and add the equivalent commands."""
     done = record is not None and record.answer is not None
     answer = what_came_of_it(record) if record is not None and done else ""
     return ExchangeView(
@@ -111,7 +112,7 @@ def view_of(
 
 
 def lines_of(request: Request, url: str, flags: tuple[str, ...]) -> tuple[str, str]:
-    """The same request for curl and for etcdctl."""
+    """Return the curl and etcdctl commands that send this request."""
     if isinstance(request, V3Request):
         return lines_for(request, url, patient=bool(flags))
     made = request_lines.http_request(request)
@@ -120,11 +121,11 @@ def lines_of(request: Request, url: str, flags: tuple[str, ...]) -> tuple[str, s
     return curl, f"ETCDCTL_API=2 {line}" if line else ""
 
 
-# --- what was told --------------------------------------------------------------------------------
+# --- responses ------------------------------------------------------------------------------------
 
 
 def answer_bytes(record: ClientRecord) -> bytes:
-    """The response as a real member would send it; empty while there is none."""
+    """Return the response as a real member would send it; empty if there is none yet."""
     answer = record.answer
     if answer is None or (
         answer.event is None and answer.error is None and answer.outcome is not Outcome.WAITING
@@ -139,7 +140,7 @@ def answer_bytes(record: ClientRecord) -> bytes:
 
 
 def what_came_of_it(record: ClientRecord) -> str:
-    """The answer in words."""
+    """Describe the response in words."""
     assert record.answer is not None, "it was answered"
     if record.answer.outcome is Outcome.WAITING:
         return notices_text(record.notices)
@@ -147,7 +148,7 @@ def what_came_of_it(record: ClientRecord) -> str:
 
 
 def silence(record: ClientRecord | None) -> str:
-    """Why a client that waits no longer got no response."""
+    """Explain why a request ended without a response."""
     assert record is not None, "it was asked"
     who = member_name(record.member)
     if record.answer is not None and record.answer.outcome is Outcome.REFUSED:
@@ -160,7 +161,7 @@ def silence(record: ClientRecord | None) -> str:
 
 
 def pieces(data: bytes, first: str, body: str) -> Iterator[PieceView]:
-    """The lines of a request or of an answer, each with its meaning."""
+    """Yield the lines of a request or response, each with its meaning."""
     head, blank, rest = data.partition(END + END)
     for number, line in enumerate(head.split(END) if head else ()):
         yield PieceView(line + END, "", meaning(line) if number else first or status_text(line))

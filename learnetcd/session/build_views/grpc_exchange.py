@@ -1,4 +1,4 @@
-"""gRPC exchanges: a call of the v3 API, byte by byte and explained.
+"""gRPC exchanges: the bytes of a v3 API call, with annotations.
 
     :path: /etcdserverpb.KV/Put              put x=1
     content-type: application/grpc           the body holds messages of Protocol Buffers
@@ -12,8 +12,8 @@
     ...
     grpc-status: 0                           done
 
-HTTP/2 packs headers (HPACK), so the important ones stand here as both sides read them. The messages
-stand here as they travel.
+HTTP/2 compresses headers with HPACK, so the important ones are shown decoded. Messages are shown as
+they appear on the wire.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ def grpc_view(
     patient: bool,
     headers: Mapping[str, str] | None = None,
 ) -> ExchangeView:
-    """The exchange of a client with the member at `url`; `headers`: those that it sent."""
+    """Build a client's exchange with the member at `url`; `headers` are those the client sent."""
     if isinstance(request.message, AboutAccounts):
         return SECRET
     found = request_lines.call_of(request.message)
@@ -75,7 +75,7 @@ def grpc_view(
 
 
 def lines_for(request: V3Request, url: str, patient: bool) -> tuple[str, str]:
-    """The lines for curl and etcdctl; `patient`: etcdctl waits for minutes."""
+    """Return the curl and etcdctl commands; `patient` gives etcdctl a ten-minute timeout."""
     found = request_lines.call_of(request.message)
     flags = ("--command-timeout", "10m") if patient else ()
     return (
@@ -85,10 +85,10 @@ def lines_for(request: V3Request, url: str, patient: bool) -> tuple[str, str]:
 
 
 def answer_in(record: ClientRecord) -> Iterator[PieceView]:
-    """All that the client was told: headers, messages, and the status at the end."""
+    """Yield everything the client received: headers, messages and the final status."""
     answer = record.answer
     if answer is None or not (isinstance(answer, V3Answer) or answer.error):
-        return  # it waits, or the connection broke
+        return  # the request is pending, or the connection was lost
     messages = [*responses_in(answer), *(one for one in record.notices if isinstance(one, Message))]
     yield from headers_in(dict(BEGIN), "")
     for message in messages:
@@ -98,13 +98,13 @@ def answer_in(record: ClientRecord) -> Iterator[PieceView]:
 
 
 def responses_in(answer: Answer) -> Iterator[Message]:
-    """The message in an answer, if there is one."""
+    """Yield the response message, if there is one."""
     if isinstance(answer, V3Answer) and answer.response is not None:
         yield answer.response
 
 
 def status_of(answer: Answer) -> Status:
-    """How the call ended."""
+    """Return the call's gRPC status."""
     if isinstance(answer, V3Answer):
         return DONE if answer.refused is None else answer.refused.status
     return Status(Code.UNAVAILABLE, "" if answer.error is None else answer.error.cause)
@@ -114,7 +114,7 @@ def status_of(answer: Answer) -> Status:
 
 
 def headers_in(headers: Mapping[str, str], path: str) -> Iterator[PieceView]:
-    """Each header with its meaning; `path`: what the client wants, in words."""
+    """Yield each header with its meaning; `path` describes the request in words."""
     for name, value in headers.items():
         text = HEADERS.get(name, "")
         if name == ":path":
@@ -125,7 +125,7 @@ def headers_in(headers: Mapping[str, str], path: str) -> Iterator[PieceView]:
 
 
 def message_in(message: Message) -> Iterator[PieceView]:
-    """A message in its frame, field by field."""
+    """Yield a message's frame header, followed by each of its fields."""
     frame = framed(message.encode())
     data = frame[HEAD.size :]
     yield PieceView(frame[:1], "compressed", "no")

@@ -1,16 +1,16 @@
-"""Request outcomes: what really became of a client's request, which the client can't see.
+"""Request outcomes: what actually happened to a request, which its client can't see.
 
-    the client was told     the truth
-    unknown (timed out)     "committed at 4"               it happened all the same
-    unknown (timed out)     "overwritten"                  it never will
-    pending                 "stored on 1 of 3"             it may happen yet
+    the client saw          the actual outcome
+    unknown (timed out)     "committed at 4"               it took effect anyway
+    unknown (timed out)     "overwritten"                  it will never take effect
+    pending                 "stored on 1 of 3"             it may still take effect
     done: 1                 "old: c3 had put x=B before"   a stale read
 
-A client gets one of three answers: done, refused, or unknown. After *unknown*, only the logs of the
-members could tell it more, and this page looks into them.
+A client sees one of three outcomes: done, refused or unknown. An unknown outcome can be resolved
+only by inspecting the members' logs, which is what this module does.
 
-Left out: requests of long ago. Only the last entries and records are searched, so that a picture
-of a long run costs no more than one of a short run.
+Left out: old requests. Only the most recent entries and records are searched, so that building a
+view costs no more in a long run than in a short one.
 """
 
 from __future__ import annotations
@@ -45,11 +45,11 @@ from learnetcd.simulator.words import request_text
 from learnetcd.simulator.world import World
 
 SEARCHED = 200
-"""The last entries of a log, and the last records of a disk, that are searched."""
+"""How many of the most recent log entries and disk records are searched."""
 
 
 class RequestOutcomes:
-    """The real outcomes of the requests in one world."""
+    """The actual outcomes of the requests in one world."""
 
     def __init__(self, world: World) -> None:
         """Search the logs once for all requests."""
@@ -57,9 +57,9 @@ class RequestOutcomes:
         self._holders = places_of_entries(world)
 
     def of(self, record: ClientRecord) -> str:
-        """The real outcome of a request, in a few words; empty if the client knows all."""
+        """Describe a request's actual outcome; empty if the client already knows everything."""
         if isinstance(record.request, WatchRequest):
-            return ""  # it is in no log, and what it was told is all there is
+            return ""  # a watch is not logged, and has no outcome beyond its events
         if isinstance(record.request, V3Request) and is_read(record.request):
             return self._of_v3_read(record)
         if is_read(record.request) and not _goes_through_the_log(record):
@@ -72,7 +72,7 @@ class RequestOutcomes:
             if index <= world_queries.commit_index(self.world, holder):
                 return f"committed at {index}"
         if record.answer is not None and record.answer.outcome is Outcome.DONE:
-            return "committed"  # long ago: its entry is behind what was searched
+            return "committed"  # its entry is older than the range that was searched
         if holders:
             index, holder = holders[0]
             if self._is_replaced(index, holder):
@@ -83,20 +83,20 @@ class RequestOutcomes:
 
     @cached_property
     def _written(self) -> set[int]:
-        """The requests that a disk has a record of; a replaced record stays for a while."""
+        """The requests that have a record on some disk; overwritten records remain for a while."""
         disks = [self.world.disk(member) for member in world_queries.members(self.world)]
         records = [record for disk in disks for _, record in disk.last_records(SEARCHED)]
         return {_request_id(record) for record in records if isinstance(record, Entry)}
 
     def waiting_entry(self, record: ClientRecord) -> tuple[int, int] | None:
-        """The place of a request's uncommitted entry: (index, member); None without one."""
+        """Locate a request's uncommitted entry as (index, member); None if there is none."""
         for index, member in self._holders.get(record.request_id, []):
             if self.world.alive(member) and index > world_queries.commit_index(self.world, member):
                 return index, member
         return None
 
     def _of_read(self, record: ClientRecord) -> str:
-        """A read is stale if a newer write of the key was confirmed before the client asked."""
+        """A read is stale if it misses a write that was acknowledged before the read began."""
         answer, read = record.answer, record.request
         if answer is None or answer.outcome is Outcome.UNKNOWN or not isinstance(read, KeyRequest):
             return ""
@@ -111,7 +111,7 @@ class RequestOutcomes:
         return "fresh"
 
     def _of_v3_read(self, record: ClientRecord) -> str:
-        """The same for the v3 store: a client knew a revision with a newer change of the keys."""
+        """A v3 read is stale if it misses a change at a revision that a client had already seen."""
         read = record.request.message  # type: ignore[union-attr]  # see `of`
         revision = revision_of(record.answer)
         if not revision or not isinstance(read, RangeRequest) or read.revision:
@@ -131,7 +131,7 @@ class RequestOutcomes:
         return "fresh"
 
     def _is_replaced(self, index: int, holder: int) -> bool:
-        """Whether a different entry is committed at the index where the holder has this one."""
+        """Whether a different entry is committed at the index of the holder's entry."""
         if not self.world.alive(holder):
             return False
         own_term = self.world.member(holder).raft.log.term_at(index)
@@ -140,12 +140,12 @@ class RequestOutcomes:
 
 
 def _concerns(written: str, read: str) -> bool:
-    """Whether a read of `read` sees a write of `written`: the same key, or one above or below."""
+    """Whether a write affects a read: the keys are equal, or one is an ancestor of the other."""
     return written == read or is_below(written, read) or is_below(read, written)
 
 
 def is_read(request: Request) -> bool:
-    """Whether a request changes nothing; in the v3 interface, whether it makes no log entry."""
+    """Whether a request is read-only; for the v3 API, whether it bypasses the log."""
     if isinstance(request, V3Request):
         message = request.message
         return (
@@ -155,10 +155,10 @@ def is_read(request: Request) -> bool:
 
 
 def is_done_all_the_same(record: ClientRecord) -> bool:
-    """Whether a refused request of the v3 interface did its writes, if it has an entry.
+    """Whether a failed v3 request still performed its writes, given that it has a log entry.
 
-    A read in a transaction may fail after the writes, and a full database refuses only the next
-    ones (see `core.member.api_v3.v3_apply`).
+    A read in a transaction can fail after the writes, and a full database rejects only subsequent
+    writes (see `core.member.api_v3.v3_apply`).
     """
     refused = getattr(record.answer, "refused", None)
     if isinstance(refused, RefusedByRule):
@@ -167,7 +167,7 @@ def is_done_all_the_same(record: ClientRecord) -> bool:
 
 
 def revision_of(answer: Answer | None) -> int:
-    """How far the v3 store was that answered; 0 if there is no answer that says it."""
+    """Return the store revision in a response's header, or 0 if there is none."""
     header = getattr(getattr(answer, "response", None), "header", None)
     return 0 if header is None else header.revision
 
@@ -178,7 +178,7 @@ def _goes_through_the_log(record: ClientRecord) -> bool:
 
 
 def places_of_entries(world: World) -> dict[int, list[tuple[int, int]]]:
-    """For each request, the places of its entry: (index, member)."""
+    """Map each request ID to the locations of its entry, as (index, member) pairs."""
     found: dict[int, list[tuple[int, int]]] = {}
     for member in world_queries.members(world):
         if world.alive(member):
@@ -192,7 +192,7 @@ def places_of_entries(world: World) -> dict[int, list[tuple[int, int]]]:
 
 
 def _request_id(entry: Entry) -> int:
-    """The client request that an entry carries; 0 for none."""
+    """Return the ID of the client request in an entry, or 0 if there is none."""
     if isinstance(entry.payload, ConfigChange):
         return request_id_of(entry.payload)
     command = decode_command(entry.payload) if entry.payload else None

@@ -1,4 +1,4 @@
-"""The v3 store of one member: its keys with their past, its leases, watchers and last transaction.
+"""The view of a member's v3 store: key history, leases, watchers and the last transaction.
 
     revision 5, kept from 3
     x = 3                  version 3 at 4
@@ -9,8 +9,8 @@
     else                   - the version of lock is 1, not equal to 0
     user ann: clerk        may do what the role clerk may
 
-Every member has the same keys and leases, if it is as far. But each has its own watchers, and only
-the leader measures the time of a lease.
+Members that have applied the same entries have the same keys and leases. However, each member has
+its own watchers, and only the leader tracks a lease's remaining TTL.
 """
 
 from __future__ import annotations
@@ -36,11 +36,11 @@ from learnetcd.session.views.v3_store import (
 from learnetcd.text import printable
 
 MOST_VERSIONS = 20
-"""Of one key."""
+"""The maximum number of versions shown per key."""
 
 
 def v3_store_of(member: Member) -> Callable[[int], V3StoreView]:
-    """A function that returns the store with up to `count` keys, leases and watchers."""
+    """Return a function that builds the view with up to `count` keys, leases and watchers."""
 
     def v3_store(count: int) -> V3StoreView:
         v3, keys = member.v3, member.v3.store.keys
@@ -63,7 +63,7 @@ def v3_store_of(member: Member) -> Callable[[int], V3StoreView]:
 
 
 def key_view(keys: KeySpace, key: bytes) -> V3KeyView:
-    """One key with its last versions."""
+    """Build the view of a key and its most recent versions."""
     past = list(islice(keys.past(key), MOST_VERSIONS + 1))
     return V3KeyView(
         shown(key),
@@ -77,14 +77,14 @@ def key_view(keys: KeySpace, key: bytes) -> V3KeyView:
 
 
 def lease_view(member: Member, lease: Lease) -> LeaseView:
-    """One lease, with the time that is left if this member measures it."""
+    """Build the view of a lease, with its remaining TTL if this member tracks it."""
     clock, leases = member.v3.lease_clock, member.v3.store.leases
     left = None if clock is None else max(0, clock.remaining_s(lease.ID, now_ns(member)))
     return LeaseView(lease.ID, lease.TTL, left, tuple(map(shown, leases.keys_of(lease.ID))))
 
 
 def accounts_in_words(accounts: Accounts) -> Iterator[str]:
-    """`user ann: clerk`, `role clerk: write x, read a to c`."""
+    """Describe the users and roles: `user ann: clerk`, `role clerk: write x, read a to c`."""
     if accounts.enabled:
         yield "authentication is on"
     for name, user in accounts.users:
@@ -95,7 +95,7 @@ def accounts_in_words(accounts: Accounts) -> Iterator[str]:
 
 
 def watcher_view(watcher: Watcher, seen: int) -> V3WatcherView:
-    """One watcher, with the last revision that it knows."""
+    """Build the view of a watcher, with the last revision that it has seen."""
     low, high = watcher.keys
     end = b"\0" if high is None else b"" if high == low + b"\0" else high
     return V3WatcherView(watcher.id, keys_in_words(low, end), seen)

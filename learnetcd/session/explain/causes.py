@@ -1,4 +1,4 @@
-"""Causes: the steps that led to a sentence, back to the act with which it began.
+"""Causes: the chain of steps that led to a trace sentence, back to the action that started it.
 
     S3 leads term 2: it has the votes of S1, S3.
       step 41   S3 took vote t2 yes from S1, sent in step 39
@@ -6,12 +6,12 @@
       step 37   S1 votes for S3 in term 2 ...
       step 35   S3 votes for itself and stands in term 2, its election timer fired
 
-Every decision follows from an earlier step: a delivery from the step that sent the message, a sync
-from the step that wrote, a timer from the step that set it. The world knows the number of that step
-for its last decision, so the causes can be followed back one by one.
+Every decision follows from an earlier step. For example, a delivery follows from the step that sent
+the message, and a sync from the step that wrote the record. The world records this cause for its
+latest decision, so the chain can be traced back one step at a time.
 
-This page follows one line of causes. Some steps have several, such as all the votes that a leader
-counted: `origins` follows those.
+This module follows a single chain. Some steps have several causes, such as the votes that a leader
+counted; `origins` traces those.
 """
 
 from __future__ import annotations
@@ -41,13 +41,13 @@ from learnetcd.simulator.words import message_kind, message_text, request_text
 from learnetcd.simulator.world import World
 
 LONGEST_WALK = 16
-"""Sentences in an explanation; a run has thousands."""
+"""The maximum number of sentences in an explanation; a run has thousands."""
 
 NEAR = 100
-"""Most causes are fewer steps back than this."""
+"""Most causes lie within this many steps of their effect."""
 
 SHOWN_BYTES = 32
-"""Bytes of a message that are shown."""
+"""How many bytes of a message are shown."""
 
 PacketKey = tuple[int, int, int, int]
 
@@ -56,7 +56,7 @@ PacketKey = tuple[int, int, int, int]
 
 
 def why_event(timeline: Timeline, story: Story, event_id: tuple[int, int, int]) -> Explanation:
-    """Explain a sentence of the story by the steps before it."""
+    """Explain a trace sentence by listing the steps that led to it."""
     step = find_step(timeline, story, event_id)
     story.narration(step - NEAR, step)  # one replay puts most causes into the cache
     told = story.narration(step, step)
@@ -74,19 +74,19 @@ def _line(narration: Narration) -> Line:
 
 
 HOUSEKEEPING = {event.source for event in (ElectionTimerDrawn, LogWritten, HeartbeatHeard)}
-"""Events that go with many steps and explain few."""
+"""Routine events that accompany many steps but rarely explain them."""
 
 
 def without_housekeeping(told: tuple[Narration, ...]) -> tuple[Narration, ...]:
-    """The sentences of a step that explain it, without the housekeeping."""
+    """Return a step's sentences without the routine ones, keeping at least one."""
     return tuple(one for one in told if one.source not in HOUSEKEEPING) or told[:1]
 
 
 def find_step(timeline: Timeline, story: Story, event_id: tuple[int, int, int]) -> int:
-    """The step in which an event happened.
+    """Return the step in which an event happened.
 
-    An event id names the input of its member by its number. So this is the first step after which
-    the member has had that many inputs.
+    An event ID contains the sequence number of the member's input, so the result is the first step
+    after which the member has processed that many inputs.
     """
     member, number, _ = event_id
 
@@ -114,7 +114,7 @@ def why_message(world: World, story: Story, key: PacketKey) -> Explanation:
         lines += [_line(one) for one in told if not one.aside][:3]
     if copy:
         lines.append((" ", f"it is copy {copy} of message {number}", ""))
-    if not isinstance(packet.message, InstallSnapshot):  # that one is as long as the store
+    if not isinstance(packet.message, InstallSnapshot):  # a snapshot is as large as the store
         lines.append(_on_the_wire(packet.message))
     lines += _what_it_will_do(world, key)
     link = f"{member_name(sender)}→{member_name(receiver)}"
@@ -123,14 +123,14 @@ def why_message(world: World, story: Story, key: PacketKey) -> Explanation:
 
 
 def _on_the_wire(message: Message) -> Line:
-    """A line with the bytes that real members would send."""
+    """Return a line showing the bytes that a real member would send."""
     data = messages.encode(message)
     more = " ..." if len(data) > SHOWN_BYTES else ""
     return (" ", f"{len(data)} bytes: {data[:SHOWN_BYTES].hex(' ')}{more}", "etcd raft/raftpb")
 
 
 def _what_it_will_do(world: World, key: PacketKey) -> list[Line]:
-    """Try it out: the future of one message is one fork away."""
+    """Predict the effect of a message by delivering it in a fork of the world."""
     packet = world.network.packets[key]
     if packet.held:
         return [("-", "it is held until it is released", "")]
@@ -152,7 +152,7 @@ def _what_it_will_do(world: World, key: PacketKey) -> list[Line]:
 
 
 def why_timer(world: World, story: Story, member: int) -> Explanation:
-    """Explain a timer: when it fires, since when it runs, and what resets it."""
+    """Explain a timer: when it fires, when it was started, and what resets it."""
     raft, me = world_queries.core(world, member), member_name(member)
     timer = world.machine(member).timer
     if timer is None:
@@ -184,7 +184,7 @@ def why_timer(world: World, story: Story, member: int) -> Explanation:
 
 
 def why_client(world: World, story: Story, request_id: int) -> Explanation:
-    """Explain a client's answer, and add the real outcome, which the client can't see."""
+    """Explain the response to a client, and add the actual outcome, which the client can't see."""
     record = world.clients.get(request_id)
     if record is None:
         raise UserError(f"There is no request c{request_id}.")
@@ -200,7 +200,7 @@ def why_client(world: World, story: Story, request_id: int) -> Explanation:
         return Explanation(f"{what}. It waits.", (*lines, *reality))
     if record.answer.outcome is Outcome.WAITING:
         return _why_a_watcher_was_told(record, what)
-    words = dict.fromkeys((record.outcome, result_text(record)))  # "done" once
+    words = dict.fromkeys((record.outcome, result_text(record)))  # avoid repeating "done"
     told = f"{what}. The answer: {', '.join(words)}."
     return Explanation(told, (*_how_it_was_answered(story, record), *reality))
 

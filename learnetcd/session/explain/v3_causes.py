@@ -1,11 +1,11 @@
-"""Why things in the v3 store are as they are: answers, revisions, leases.
+"""Explanations for the v3 store: responses, revisions and leases.
 
     c2 asked S3: if version(lock)=0 then put lock=ben else get lock.
       - the version of lock is 1, not equal to 0            etcd 3.4 etcdserver/apply.go
         one comparison does not hold, so it took its else branch
 
-What was refused by a rule keeps the verdict of that rule. How a transaction chose its branch stands
-in the story, because the member says it when it carries the transaction out.
+When a rule rejects a request, the error carries that rule's verdict. A transaction's choice of
+branch comes from the trace, because the member reports it when it applies the transaction.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ REFUSED_UNSEEN = {
     errors.REQUEST_TOO_LARGE: "an entry of the log is larger than --max-request-bytes",
     errors.NO_SPACE: "the database is as large as --quota-backend-bytes allows",
 }
-"""Why a member refuses a request without a look at its keys."""
+"""The reasons why a member rejects a request without examining its keys."""
 
 # --- answers --------------------------------------------------------------------------------------
 
@@ -60,7 +60,7 @@ REFUSED_UNSEEN = {
 def how_it_was_answered(
     story: Story, record: ClientRecord, request: V3Request, answer: V3Answer
 ) -> Iterator[Line]:
-    """The reasons for an answer."""
+    """Yield the reasons for a response."""
     me, message = member_name(record.member), request.message
     if isinstance(message, TxnRequest):
         yield from how_it_chose(story, record)
@@ -84,14 +84,14 @@ def how_it_was_answered(
 
 
 def says_no_lease(response: Message | None) -> bool:
-    """Whether an answer about the time of a lease means that there is no such lease."""
+    """Whether a keep-alive or TTL response means that the lease does not exist."""
     return (isinstance(response, LeaseKeepAliveResponse) and response.TTL == 0) or (
         isinstance(response, LeaseTimeToLiveResponse) and response.grantedTTL == 0
     )
 
 
 def how_it_chose(story: Story, record: ClientRecord) -> Iterator[Line]:
-    """The comparisons of a transaction, as the member that answered found them."""
+    """Yield a transaction's comparisons, as evaluated by the member that responded."""
     branch = None
     for member, event in story.heard(record.answered_in):
         if member != record.member:
@@ -101,7 +101,7 @@ def how_it_chose(story: Story, record: ClientRecord) -> Iterator[Line]:
         elif isinstance(event, RequestAnswered) and event.request_id == record.request_id:
             break
     if branch is None:
-        return  # it was refused before it compared anything
+        return  # the request was rejected before any comparison
     for held, found in sorted(branch.comparisons):
         yield "+" if held else "-", found, COMPARE.citation
     why = "all comparisons hold" if branch.succeeded else "a comparison does not hold"
@@ -109,7 +109,7 @@ def how_it_chose(story: Story, record: ClientRecord) -> Iterator[Line]:
 
 
 def how_to_watch_on(record: ClientRecord) -> Line:
-    """What a client does when its watch has ended, or if it will."""
+    """Explain how a client resumes a watch that has ended or may end."""
     where = "etcd 3.4 mvcc/watchable_store.go"
     last = record.notices[-1] if record.notices else None
     if isinstance(last, WatchResponse) and last.compact_revision:
@@ -123,8 +123,8 @@ def how_to_watch_on(record: ClientRecord) -> Line:
 
 
 def why_revision(world: World, member: int, revision: int) -> Explanation:
-    """What a revision changed, and which reads see it."""
-    world_queries.core(world, member)  # it must be alive
+    """Explain what a revision changed and which reads see it."""
+    world_queries.core(world, member)  # raises if the member is down
     me, keys = member_name(member), world.member(member).v3.store.keys
     changes = list(keys.changes(revision, revision))
     if not changes:
@@ -155,8 +155,8 @@ def why_revision(world: World, member: int, revision: int) -> Explanation:
 
 
 def why_lease(world: World, member: int, lease_id: int) -> Explanation:
-    """How long a lease lives, and by whose clock."""
-    world_queries.core(world, member)  # it must be alive
+    """Explain when a lease expires and whose clock measures its TTL."""
+    world_queries.core(world, member)  # raises if the member is down
     me, found = member_name(member), world.member(member).v3.store.leases.by_id.get(lease_id)
     if found is None:
         return Explanation(f"{me} has no lease {id_text(lease_id)}: it has ended, or never was.")

@@ -1,16 +1,17 @@
-"""Attached sessions: servers that run by themselves, in the same views as any other cluster.
+"""Attached sessions: independently running servers, shown in the same views as other clusters.
 
     learnetcd serve --name a --trace-stream ...            (or `learnetcd cluster --trace-stream`)
     learnetcd tui --attach http://127.0.0.1:2379 http://127.0.0.1:2381 ...
 
-Each server reports its own status and its own events (`learnetcd.server.observe.trace_client`); a
-real etcd reports less (`etcd_status`). One step of this session is one event that arrived.
+Each server reports its own status and events (`learnetcd.server.observe.trace_client`); a real etcd
+reports less (`etcd_status`). Each event received is one step of the session.
 
-An attached session only watches. It has no simulated world to step, rewind or ask why; `past`
-replays the last events. Messages in flight and cut links are missing, because no server sees them.
+An attached session only observes. It has no simulated world to step, rewind or explain, although
+`past` replays the most recent events. Messages in flight and network partitions aren't shown,
+because no server can see them.
 
-A server that was started with `--allow-hold` can be held at a gate, and its inputs let through one
-by one. The gates open when this session ends, even by a crash.
+A server started with `--allow-hold` can be held at a gate, and its inputs admitted one at a time.
+The gates open when the session ends, even if it crashes.
 """
 
 from __future__ import annotations
@@ -39,19 +40,19 @@ from learnetcd.simulator.decisions import Decision
 Json = dict[str, Any]
 
 MOST_LOOKS = 200
-"""Status reports that are kept for `past`; one takes up to 80 kB a member."""
+"""How many status reports are retained for `past`; each takes up to 80 kB per member."""
 
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """The next input that waits at a gate of a server."""
+    """The next input waiting at one of a server's gates."""
 
     place: Place
     gate: str
 
 
 class AttachedSession(ReadOnlySession):
-    """Running servers, watched over HTTP."""
+    """Running servers, observed over HTTP."""
 
     is_live = True
     why_read_only = (
@@ -60,7 +61,7 @@ class AttachedSession(ReadOnlySession):
     )
 
     def __init__(self, urls: Sequence[str], shown: Credentials | None = None) -> None:
-        """Watch these servers; `shown`: the certificate and password to send, if any."""
+        """Attach to these servers; `shown` holds the certificate and password to send, if any."""
         super().__init__(RemoteEvents())
         once_each = dict.fromkeys(url.rstrip("/") for url in urls)
         self._attachment = Attachment(tuple(once_each), shown or Credentials())
@@ -71,7 +72,7 @@ class AttachedSession(ReadOnlySession):
         self._troubles: dict[str, str] = {}
         """The last reported problem of each server, by its URL."""
         self._members: list[tuple[Place, MemberView]] = []
-        """Each server with its current status, in the order of their names."""
+        """Each server with its current status, sorted by name."""
         self._looks: deque[Look] = deque(maxlen=MOST_LOOKS)
         """The status of all members after some of the events."""
         self._thread = ClusterThread(self._attachment)
@@ -85,22 +86,22 @@ class AttachedSession(ReadOnlySession):
     # -- beginning and ending -------------------------------------------------------------------
 
     def close(self) -> None:
-        """Stop watching; the gates open."""
+        """Detach from the servers, which opens their gates."""
         self._thread.close()
 
     @property
     def greeting(self) -> str:
-        """The watched servers."""
+        """A message that lists the attached servers."""
         places = ", ".join(place.url for place in self._attachment.places)
         return f"Attached to {places}. They run by themselves; the story tells what they do."
 
     @locked
     def past(self) -> AttachedReplay:
-        """The last events, as a session that can go back."""
+        """Return the most recent events as a session that can be rewound."""
         self._catch_up()
         return AttachedReplay(self._events.fork(), self._looks)
 
-    # -- what came --------------------------------------------------------------------------------
+    # -- updates ----------------------------------------------------------------------------------
 
     @locked
     def has_news(self) -> bool:
@@ -111,7 +112,7 @@ class AttachedSession(ReadOnlySession):
         return is_new
 
     def _catch_up(self) -> None:
-        """Take over the events that arrived; `view` does not, so one picture stays the same."""
+        """Process newly received events. `view` doesn't do this, so that views remain stable."""
         attachment = self._attachment
         self._news = attachment.news
         self._members = self._look()
@@ -129,7 +130,7 @@ class AttachedSession(ReadOnlySession):
             except (LookupError, TypeError, ValueError, AttributeError):
                 place.trouble = "it says what this learnetcd can't read"
         if self._looks and self._looks[-1].step == self._events.length:
-            self._looks.pop()  # of several status reports after one event, the last one is kept
+            self._looks.pop()  # keep only the latest status report for each event
         self._looks.append(self._now())
 
     def _now(self) -> Look:
@@ -148,7 +149,7 @@ class AttachedSession(ReadOnlySession):
             said = f"{view.name} is watched at {place.url}: it reports all its events."
         self._events.say(said, view.id)
 
-    # -- looking ----------------------------------------------------------------------------------
+    # -- inspecting -------------------------------------------------------------------------------
 
     @locked
     def view(self) -> ClusterView:
@@ -178,16 +179,16 @@ class AttachedSession(ReadOnlySession):
 
     @locked
     def choices(self) -> tuple[Choice, ...]:
-        """The inputs that wait at held gates; and a line for each server, which runs by itself."""
+        """List the inputs waiting at held gates, followed by a line for each running server."""
         seen = [(place, view.name) for place, view in self._members if not place.trouble]
         waiting = [choice for place, name in seen for choice in held_at(place, name)]
         return (*waiting, *(Choice(f"{name} runs by itself", None, 0) for _, name in seen))
 
-    # -- going on ---------------------------------------------------------------------------------
+    # -- stepping ---------------------------------------------------------------------------------
 
     @locked
     def forward(self, grain: Grain = Grain.MESSAGE) -> None:
-        """Let the first input that waits at a held gate through."""
+        """Admit the first input waiting at a held gate."""
         self._catch_up()
         for choice in self.choices():
             if isinstance(choice.decision, Waiting):
@@ -196,13 +197,13 @@ class AttachedSession(ReadOnlySession):
         self.full()
 
     def next_change(self) -> Reached:
-        """Let the first input that waits at a held gate through."""
+        """Admit the first input waiting at a held gate."""
         self.forward()
         return Reached(True, "")
 
     @locked
     def choose(self, choice: Choice | Decision) -> None:
-        """Let the next input at that gate through."""
+        """Admit the next input at the selected gate."""
         waiting = choice.decision if isinstance(choice, Choice) else choice
         if not isinstance(waiting, Waiting):
             self.full()
@@ -210,15 +211,15 @@ class AttachedSession(ReadOnlySession):
 
     @locked
     def advance(self, ms: int) -> None:
-        """Take over what the servers did meanwhile: they run by themselves."""
+        """Catch up with the servers, which run on their own clocks."""
         self._catch_up()
 
     def back(self, grain: Grain = Grain.MESSAGE) -> NoReturn:
-        """Refuse: running servers can't go back. `past` can."""
+        """Raise `UserError`: running servers can't be rewound. Use `past` instead."""
         self.full()
 
     def seek(self, step: int) -> NoReturn:
-        """Refuse: running servers are shown as they are now. `past` has other steps."""
+        """Raise `UserError`: only the current state is shown. Use `past` for earlier steps."""
         self.full()
 
     @locked
@@ -228,7 +229,7 @@ class AttachedSession(ReadOnlySession):
 
     @locked
     def open_gate(self, member: int, gate: str) -> None:
-        """Let a server go on."""
+        """Open a gate so that the server can continue."""
         self._at_gate(self._place_of(member), gate, "open")
 
     def _place_of(self, member: int) -> Place:
@@ -249,14 +250,14 @@ class AttachedSession(ReadOnlySession):
 
 
 def status_at(place: Place) -> Json | None:
-    """The status that a server reports; None if it reports none now."""
+    """Return a server's reported status, or None if it is unavailable."""
     if place.trouble or not place.pages:
         return None
     try:
         status = (
             etcd_status.status_from(place.pages) if place.is_etcd else dict(place.pages[MEMBER])
         )
-        view_of(status, {}).keyspace(0)  # can it be drawn?
+        view_of(status, {}).keyspace(0)  # check that it can be rendered
     except (LookupError, TypeError, ValueError, AttributeError):
         place.trouble = "it says what this learnetcd can't read"
         return None
@@ -264,7 +265,7 @@ def status_at(place: Place) -> Json | None:
 
 
 def held_at(place: Place, name: str) -> Iterator[Choice]:
-    """The choices at the held gates of a server."""
+    """Yield a choice for each of a server's held gates."""
     for gate, state in gates_of(place).items():
         if state.get("held"):
             count = state["waiting"]
@@ -273,5 +274,5 @@ def held_at(place: Place, name: str) -> Iterator[Choice]:
 
 
 def gates_of(place: Place) -> Json:
-    """The gates of a server by name; none of an etcd."""
+    """Return a server's gates by name; a real etcd has none."""
     return dict(place.pages.get(MEMBER, {}).get("gates", {}))

@@ -1,13 +1,13 @@
-"""The replay of an attached session: the last events and status reports, back and forth.
+"""Replay of an attached session: steps back and forth through recent events and status reports.
 
     event       41        42        43        44        45        46
     status       .                   .                             .
     at 45 the replay shows the events up to 45, and the members as of the status report after 43
 
-The replay keeps only the last events and the last status reports of the servers. It simulates
-nothing: so a member may be shown a moment behind the event, and *why*, branches and faults are
-missing. A server that was started with `learnetcd serve --record FILE` records its inputs, and that
-file opens as a full session.
+The replay holds only the servers' most recent events and status reports. Because nothing is
+simulated, a member's status may lag slightly behind the current event, and *why*, branches and
+faults are unavailable. For those, start the server with `learnetcd serve --record FILE`, which
+records its inputs in a file that opens as a full session.
 """
 
 from __future__ import annotations
@@ -26,13 +26,13 @@ from learnetcd.session.views import Choice, ClusterView
 from learnetcd.simulator.decisions import Decision
 
 SENTENCE_MS = 100
-"""The time of one event in a free run: the servers' own clocks can't be compared."""
+"""The playback time per event; the servers' own clocks aren't comparable."""
 
 THE_NEXT = "the next event"
 
 
 class AttachedReplay(ReadOnlySession):
-    """The events of an attached session, to be stepped through."""
+    """Steps through the events of an attached session."""
 
     greeting = (
         "The last events of these servers: step back (,) and forward (.). It can't answer why. "
@@ -44,7 +44,7 @@ class AttachedReplay(ReadOnlySession):
     )
 
     def __init__(self, events: RemoteEvents, looks: Sequence[Look]) -> None:
-        """Go to the end. `looks` are in order, and there is at least one."""
+        """Start at the last event. `looks` must be ordered and non-empty."""
         super().__init__(events)
         self._looks = tuple(looks)
         self._steps = [look.step for look in looks]
@@ -53,10 +53,10 @@ class AttachedReplay(ReadOnlySession):
         self._passed_ms = 0
 
     def past(self) -> NoReturn:
-        """Refuse: it is the past already."""
+        """Raise `UserError`: this session is already a replay."""
         raise UserError("This is the past already: step back with (,).")
 
-    # -- looking ----------------------------------------------------------------------------------
+    # -- inspecting -------------------------------------------------------------------------------
 
     @locked
     def view(self) -> ClusterView:
@@ -74,38 +74,38 @@ class AttachedReplay(ReadOnlySession):
 
     @locked
     def choices(self) -> tuple[Choice, ...]:
-        """To go on."""
+        """Return the only choice, which is to continue."""
         text = THE_NEXT if self._step < self._last else "the last event: v leads to the present"
         return (Choice(text, THE_NEXT, 0),)
 
-    # -- going through it -------------------------------------------------------------------------
+    # -- stepping ---------------------------------------------------------------------------------
 
     @locked
     def seek(self, step: int) -> None:
-        """Go to an event, or to the oldest one that is kept."""
+        """Go to an event, or to the oldest retained event if that one was discarded."""
         if step > self._last:
             raise UserError(f"There is no event {step}: the last one is {self._last}.")
         self._step = max(self._first, step)
 
     @locked
     def forward(self, grain: Grain = Grain.MESSAGE) -> None:
-        """Go on to the next event, or to the next mark."""
+        """Advance to the next event or landmark."""
         self.seek(min(self._stops(grain, +1), default=self._last))
 
     @locked
     def next_change(self) -> Reached:
-        """Go on to the next mark, and repeat its sentence."""
+        """Advance to the next landmark and return its sentence."""
         self.forward(Grain.CHANGE)
         told = self._events.between(self._step, self._step)
         return Reached(True, told[0].text if told else "")
 
     @locked
     def back(self, grain: Grain = Grain.MESSAGE) -> None:
-        """Go back to the event before, or to the mark before."""
+        """Go back to the previous event or landmark."""
         self.seek(max(self._stops(grain, -1), default=self._first))
 
     def _stops(self, grain: Grain, way: int) -> list[int]:
-        """The steps in that direction at which this grain stops."""
+        """Return the steps in direction `way` at which this step size stops."""
         here = self._step
         if grain is not Grain.CHANGE:
             return [here + way] if self._first <= here + way <= self._last else []
@@ -113,20 +113,20 @@ class AttachedReplay(ReadOnlySession):
 
     @locked
     def choose(self, choice: Choice | Decision) -> None:
-        """Go on."""
+        """Advance to the next event."""
         self.forward()
 
     @locked
     def advance(self, ms: int) -> None:
-        """Go on by itself."""
+        """Play back for `ms` milliseconds."""
         self._passed_ms += ms
         sentences, self._passed_ms = divmod(self._passed_ms, SENTENCE_MS)
         self.seek(min(self._step + sentences, self._last))
 
     def hold_gate(self, member: int, gate: str) -> NoReturn:
-        """Refuse: a replay has no gates."""
+        """Raise `UserError`: a replay has no gates."""
         self.full()
 
     def open_gate(self, member: int, gate: str) -> NoReturn:
-        """Refuse: a replay has no gates."""
+        """Raise `UserError`: a replay has no gates."""
         self.full()

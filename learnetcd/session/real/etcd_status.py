@@ -1,14 +1,14 @@
-"""The status of a real etcd, gathered from its HTTP pages in the form of `member_status`.
+"""Collects a real etcd's status from its HTTP endpoints, in the format of `member_status`.
 
-    /v2/stats/self     its name, its id, whether it leads
-    /debug/vars        its Raft: term, vote, commit index; a leader's view of the others
-    /v2/members        who belongs to the cluster
-    /v2/keys           what readers see there
-    /v2/stats/store    how many watch
-    a watch            what happened, as soon as it is applied there
+    /v2/stats/self     name, ID, and whether it is the leader
+    /debug/vars        Raft state: term, vote, commit index, and a leader's view of its peers
+    /v2/members        cluster membership
+    /v2/keys           the keys that clients can read on this member
+    /v2/stats/store    the number of watchers
+    a watch            each change, as soon as this member applies it
 
-An etcd reports no more than that: of its log the commit index and no entry, and nothing about its
-timers, its disk and its messages. Those are missing in the view.
+etcd exposes its commit index, but not its log entries, timers, disk or messages, so the view omits
+those.
 
 Source: etcd 3.4 etcdserver/api/etcdhttp/base.go (raft.status), etcdserver/api/v2stats.
 """
@@ -36,7 +36,7 @@ MOST_KEYS = 60
 
 
 def status_from(pages: Mapping[str, Json]) -> dict[str, Any]:
-    """The status from its pages; a `LookupError` or the like if they can't be read."""
+    """Build the status from the responses; raise `LookupError` or similar if they're malformed."""
     own = pages["/v2/stats/self"]
     status = pages["/debug/vars"]["raft.status"]
     members = [hexadecimal(one["id"]) for one in pages["/v2/members"]["members"]]
@@ -53,7 +53,7 @@ def status_from(pages: Mapping[str, Json]) -> dict[str, Any]:
         "votes": [],
         "votes_needed": majority(len(members)),
         "peers": [peer(*one) for one in status["progress"].items() if one[0] != own["id"]],
-        "first_index": commit + 1,  # it reports no entry
+        "first_index": commit + 1,  # etcd doesn't expose its entries
         "last_index": commit,
         "last_term": int(status["term"]),
         "durable_index": commit,
@@ -70,12 +70,12 @@ def status_from(pages: Mapping[str, Json]) -> dict[str, Any]:
 
 
 def hexadecimal(text: str) -> int:
-    """An id, as etcd writes it."""
+    """Parse an ID in etcd's hexadecimal format."""
     return int(text, 16)
 
 
 def peer(member: str, known: Json) -> dict[str, Any]:
-    """A leader's progress record of another member."""
+    """Convert the leader's record of a peer's replication progress."""
     return {
         "member": hexadecimal(member),
         "next_index": int(known["next"]),
@@ -87,7 +87,7 @@ def peer(member: str, known: Json) -> dict[str, Any]:
 
 
 def keyspace(tree: Json, pages: Mapping[str, Json]) -> dict[str, Any]:
-    """The key space that clients see there."""
+    """Return the key space that clients see on this member."""
     keys = list(nodes(tree.get("node", {}).get("nodes", [])))
     watchers = int(pages.get("/v2/stats/store", {}).get("watchers", 0))
     return NO_KEYS | {
@@ -112,7 +112,7 @@ def nodes(found: list[Json]) -> Iterator[dict[str, Any]]:
 
 
 def line_of(event: Json, name: str) -> dict[str, Any]:
-    """An event from a watch, as a line of the trace stream."""
+    """Convert a watch event to a line of the trace stream."""
     node = event["node"]
     value = "" if "value" not in node else f"={node['value']}"
     told, index = f"{event['action']} {node['key']}{value}", int(node["modifiedIndex"])

@@ -31,31 +31,31 @@ class ForwardOnlySession(Session):
     """A session with a single history that only grows."""
 
     def seek(self, step: int) -> None:
-        """Refuse: real members can't go back."""
+        """Raise `UserError`: real members can't be rewound."""
         no_way_back()
 
     def back(self, grain: Grain = Grain.MESSAGE) -> None:
-        """Refuse: real members can't go back."""
+        """Raise `UserError`: real members can't be rewound."""
         no_way_back()
 
     def undo(self) -> None:
-        """Refuse: real members can't go back."""
+        """Raise `UserError`: real members can't be rewound."""
         no_way_back()
 
     def redo(self) -> None:
-        """Refuse: real members can't go back."""
+        """Raise `UserError`: real members can't be rewound."""
         no_way_back()
 
     def switch(self, name: str) -> None:
-        """Refuse: real members have one history."""
+        """Raise `UserError`: real members have only one history."""
         no_way_back()
 
     def turn_to(self, other: Branching) -> None:
-        """Refuse: real members have one history."""
+        """Raise `UserError`: real members have only one history."""
         no_way_back()
 
     def set_profile(self, name: str) -> None:
-        """Refuse: real members keep their profile."""
+        """Raise `UserError`: real members can't change their profile."""
         refuse_what_no_server_does(SetProfile(name))
 
     def _remember(self, start: object) -> None:
@@ -63,12 +63,12 @@ class ForwardOnlySession(Session):
 
 
 def no_way_back() -> NoReturn:
-    """Raise the error for all moves into the past."""
+    """Raise the error for any attempt to rewind."""
     raise UserError(NO_WAY_BACK)
 
 
 def refuse_what_no_server_does(decision: Decision) -> None:
-    """Raise a `UserError` for a decision that only a simulated cluster can carry out."""
+    """Raise `UserError` for a decision that only a simulated cluster supports."""
     match decision:
         case SetRule():
             raise UserError(

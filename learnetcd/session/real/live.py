@@ -1,27 +1,27 @@
-"""Live sessions: the same views and keys, over members with real sockets and real files.
+"""Live sessions: the usual views and keys, backed by members with real sockets and files.
 
     session = LiveSession(size=3)             # ports are open, nothing happens yet
     session.run_until("leader")
     ...                                       # elsewhere, etcdctl set /msg hello hangs ...
     session.forward(Grain.MESSAGE)            # ... until a step applies and answers it
 
-Every input of a real member waits at a gate (`learnetcd.server.stepped.held_cluster`). Beside the
-members runs a *simulated copy* of them: a simulated world that started from the contents of their
-disks and gets the same inputs in the same order. The copy says what can happen next and when, and
-views draw the copy. The members take each step first, the copy second (`lockstep`), and then the
-two are compared. So a live run has the same pictures, sentences, invariants and recording as a
-simulated one, and each step checks the simulator against real members.
+Every input to a real member waits at a gate (`learnetcd.server.stepped.held_cluster`). Alongside
+the members runs a *simulated copy*: a world that is initialized from their disks and receives the
+same inputs in the same order. The copy determines what can happen next and when, and the views are
+built from it. Each step is applied first to the members and then to the copy (`lockstep`), after
+which the two are compared. As a result, a live run has the same views, trace, invariants and
+recording as a simulated one, and every step checks the simulator against real members.
 
-The network between the members exists only in the copy. A cut, a pause or a slow link is a decision
+Network conditions exist only in the copy. A partition, a pause or a slow link is simply a decision
 not to let a message through the gate.
 
-A proxy in front of the members has no gate and is not in the copy: it runs by the wall clock. The
-requests that it forwards wait at the members' gates like all others.
+A proxy in front of the members has no gate and isn't part of the copy; it runs in real time. The
+requests that it forwards wait at the members' gates like any others.
 
-Time passes only with the steps, so timers stand still until the next step. Real members can't go
-back. `past` opens their run so far as a simulated session, which can.
+Time advances only with steps, so timers are frozen between them. Real members can't be rewound, but
+`past` opens the run so far as a simulated session, which can.
 
-Left out: broken rules (no server runs with one), a change of the profile, and new machines.
+Left out: disabled rules (real servers don't support them), profile changes and new machines.
 """
 
 from __future__ import annotations
@@ -54,11 +54,11 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.timeline import Timeline
 
 MOST_STEPS_TO_BE_READY = 1000
-"""The usual number is about a hundred."""
+"""Startup usually takes about a hundred steps."""
 
 
 class LiveSession(LiveStepping):
-    """Real members that move only when the user steps them."""
+    """Real members that advance only when the user steps them."""
 
     def __init__(
         self,
@@ -71,9 +71,9 @@ class LiveSession(LiveStepping):
         proxy: bool = False,
         wall_ms: int,
     ) -> None:
-        """Start members in a folder, or in a temporary one; with `proxy`, a proxy as well."""
+        """Start members in `folder` or a temporary directory, optionally with a proxy."""
         self._scene = scene
-        """The scene that they start with (see `real_scene`)."""
+        """The initial scene (see `real_scene`)."""
         self._lent: LentFolder | None = None
         if folder is None:
             self._lent = LentFolder()
@@ -93,7 +93,7 @@ class LiveSession(LiveStepping):
         """The client URL of each member."""
         self._in_front = proxy_settings(Path(folder), settings) if proxy else None
         self.proxy_url = self._in_front.listen_client_urls[0] if self._in_front else ""
-        """The URL of the proxy; empty without one."""
+        """The proxy's URL, or an empty string if there is no proxy."""
         self._cluster = HeldCluster(settings, seed=seed, wall_ms=wall_ms)
         stored = {member: self._cluster.stored(member) for member in self._cluster.places}
         self._cluster.count_requests_after(stored.values())
@@ -126,7 +126,7 @@ class LiveSession(LiveStepping):
 
     @locked
     def make_ready(self) -> None:
-        """Go on until there is a leader and all members, and the proxy, accept clients."""
+        """Run until there is a leader, and all members and the proxy accept clients."""
         places = self._cluster.places.values()
         for _ in range(MOST_STEPS_TO_BE_READY):
             if all(place.is_ready for place in places):
@@ -147,7 +147,7 @@ class LiveSession(LiveStepping):
             self._decide(decision)
 
     def close(self) -> None:
-        """Stop the members and close their ports; only a temporary folder is removed."""
+        """Stop the members and close their ports. The directory is removed only if temporary."""
         self._thread.close()
         self._give_back_folder()
 
@@ -158,12 +158,12 @@ class LiveSession(LiveStepping):
 
     @property
     def is_live(self) -> bool:
-        """Whether its members are real ones, which can't go back."""
+        """Always true: the members are real and can't be rewound."""
         return True
 
     @property
     def greeting(self) -> str:
-        """The members' URLs, and why they don't answer yet."""
+        """A message that lists the members' URLs and explains why they don't respond yet."""
         first, *others = self.client_urls
         ports = "".join(f" :{url.rpartition(':')[2]}" for url in others)
         if self.proxy_url:
@@ -175,24 +175,24 @@ class LiveSession(LiveStepping):
 
     @property
     def invitation(self) -> tuple[str, ...]:
-        """Commands for another terminal that write a key."""
+        """Example commands that write a key from another terminal."""
         return self._lookout.invitation
 
     def past(self) -> Session:
-        """The run so far as a simulated session, which can go back."""
+        """Return the run so far as a simulated session, which can be rewound."""
         with self.lock:
             recording = Recording.of(self._timeline, self._history.beginning.title)
         return Session.of(recording)
 
-    # -- looking --------------------------------------------------------------------------------
+    # -- inspecting -----------------------------------------------------------------------------
 
     @locked
     def view(self) -> ClusterView:
-        """The whole cluster, now, with the requests that wait at the members' gates."""
+        """Return the current cluster view, including the requests waiting at the gates."""
         try:
             self._look_for_news()
         except UserError as error:
-            self._trouble = str(error)  # a view never fails: the next act raises it
+            self._trouble = str(error)  # `view` never fails; the next action raises this
         self._is_view_stale = False
         view = replace(super().view(), proxy=self._seen_proxy)
         if not self._at_the_door:
@@ -201,7 +201,7 @@ class LiveSession(LiveStepping):
         return replace(view, clients=view.clients + waiting)
 
     def _draw(self) -> ClusterView:
-        """The picture of the simulated copy, with the details of the real members."""
+        """Build the view of the simulated copy, and add details from the real members."""
         view, world, look = super()._draw(), self._world.fork(), self._lookout
         return replace(
             view,
@@ -214,9 +214,9 @@ class LiveSession(LiveStepping):
 
     @locked
     def has_news(self) -> bool:
-        """Whether a client came or went, or the proxy moved, since the last `view`.
+        """Whether the waiting clients or the proxy's state have changed since the last `view`.
 
-        Raises what went wrong since the last act.
+        Raises any error that has occurred since the last action.
         """
         self._raise_trouble()
         self._look_for_news()
@@ -224,13 +224,13 @@ class LiveSession(LiveStepping):
 
     @locked
     def take_news(self) -> bool:
-        """Like `has_news`, but since the last call, whether or not a view was taken in between."""
+        """Like `has_news`, but relative to the previous call, regardless of calls to `view`."""
         self.has_news()
         has_news, self._has_news = self._has_news, False
         return has_news
 
     def _look_for_news(self) -> None:
-        """Catch up. What a view finds stays news, because a screen does not draw each view."""
+        """Catch up. Updates found by `view` stay pending, since the UI doesn't draw every view."""
         here = self._timeline.step
         self._catch_up()
         door, proxy = [request.request_id for _, request in self._at_the_door], self._proxy()
@@ -245,11 +245,11 @@ class LiveSession(LiveStepping):
         try:
             return self._lookout.proxy(self.proxy_url)
         except UserError:
-            return None  # the members have stopped: the next act raises it
+            return None  # the members have stopped; the next action raises the error
 
     @locked
     def live_mark(self) -> str:
-        """A checksum of the state of the real members; that of the simulated copy is the same."""
+        """Return a checksum of the real members' state, which equals the simulated copy's."""
         return mark_of_members(self._members(), None)
 
     def _members(self) -> list[Member]:

@@ -40,10 +40,10 @@ from learnetcd.simulator.live_recorder import decision_of
 from learnetcd.simulator.words import request_text
 
 MAX_ADMITTED = 8
-"""Steps admit at most this many requests before the messages in flight get their turn."""
+"""At most this many requests are admitted before the messages in flight get their turn."""
 
 MAX_CLUSTER_STEPS = 50
-"""The turn of a cluster that never becomes idle ends after this many messages and timers."""
+"""If the cluster never becomes idle, its turn ends after this many messages and timers."""
 
 
 class LiveStepping(ForwardOnlySession):
@@ -53,17 +53,17 @@ class LiveStepping(ForwardOnlySession):
     _thread: ClusterThread
     _lockstep: Lockstep
     _at_the_door: list[tuple[int, RequestSubmitted]]
-    """The requests that wait at the gates, each with its member, in order of arrival."""
+    """The requests waiting at the gates, each with its member, in order of arrival."""
     _trouble: str
     """An error that occurred between two actions; the next action raises it."""
     _admitted: tuple[tuple[int, Request], ...] = ()
     """The client requests admitted since the cluster was last idle, with their members."""
     _cluster_steps = 0
-    """The messages and timers since the first of those."""
+    """The number of messages and timers since the first of those requests was admitted."""
 
     @locked
     def choices(self) -> tuple[Choice, ...]:
-        """What can happen next: requests whose turn it is first, held ones last."""
+        """List the possible next steps, with admissible requests first and held requests last."""
         first, door = self._admissible(), self._door()
         held = [one for one in self._at_the_door if one not in door and self._world.alive(one[0])]
         return (
@@ -80,7 +80,7 @@ class LiveStepping(ForwardOnlySession):
         return tuple(request for _, request in self._at_the_door)
 
     def _door(self) -> list[tuple[int, RequestSubmitted]]:
-        """The waiting requests whose member can take them."""
+        """Return the waiting requests whose member is able to accept them."""
         world = self._world
         return [
             (member, one)
@@ -90,10 +90,10 @@ class LiveStepping(ForwardOnlySession):
         ]
 
     def _admissible(self) -> list[tuple[int, RequestSubmitted]]:
-        """The waiting requests that the next step may admit.
+        """Return the waiting requests that the next step may admit.
 
-        A client that polls must not starve the cluster. So a repeated request, or one too many,
-        waits until the messages in flight have arrived.
+        A polling client must not starve the cluster, so a request that is repeated or exceeds the
+        limit waits until the messages in flight have arrived.
         """
         door = self._door()
         if self._world.next_decision() is None:
@@ -103,7 +103,7 @@ class LiveStepping(ForwardOnlySession):
         return [(at, one) for at, one in door if (at, one.request) not in self._admitted]
 
     def _count_turn(self, decision: Decision) -> None:
-        """Note an admitted request, or a step of the cluster's turn."""
+        """Count an admitted request or a step of the cluster's turn."""
         if isinstance(decision, Submit) and not isinstance(decision.request, ClusterRequest):
             if any(one.request_id == decision.request_id for _, one in self._at_the_door):
                 self._admitted += ((decision.member, decision.request),)
@@ -115,16 +115,16 @@ class LiveStepping(ForwardOnlySession):
             if not is_busy or self._cluster_steps >= MAX_CLUSTER_STEPS:
                 self._admitted, self._cluster_steps = (), 0
 
-    # -- going on -------------------------------------------------------------------------------
+    # -- advancing ------------------------------------------------------------------------------
 
     @locked
     def advance(self, ms: int) -> None:
-        """Let `ms` of the members' time pass, with all that is due in it."""
+        """Advance the members' time by `ms`, running everything that becomes due."""
         self._raise_trouble()
         super().advance(ms)
 
     def _next_decision(self) -> Decision | None:
-        """A waiting request goes first: its client has waited while the cluster stood still."""
+        """Prefer a waiting request, since its client has been blocked while the cluster paused."""
         self._catch_up()
         for member, one in self._door():
             return Submit(member, one.request_id, one.request)
@@ -139,7 +139,7 @@ class LiveStepping(ForwardOnlySession):
         return super()._plan_change()
 
     def _waiting_request(self, grain: Grain) -> list[Decision]:
-        """The decisions with which a member takes the request that waits first, if there is one."""
+        """Return the decisions that admit the oldest admissible request, if there is one."""
         self._catch_up()
         for member, one in self._admissible():
             taken: Decision = Submit(member, one.request_id, one.request)
@@ -150,7 +150,7 @@ class LiveStepping(ForwardOnlySession):
         return []
 
     def _carry_out(self, decisions: list[Decision]) -> None:
-        """Carry out the decisions; stop at a planned one that has become impossible."""
+        """Apply the decisions, stopping early if a planned one has become impossible."""
         for place, decision in enumerate(decisions):
             try:
                 self._decide(decision)
@@ -161,7 +161,7 @@ class LiveStepping(ForwardOnlySession):
 
     @contextmanager
     def _move(self, grain: Grain | None) -> Iterator[None]:
-        """Make the block one move. Real members have no undo."""
+        """Treat the block as a single move, which can't be undone on real members."""
         self._raise_trouble()
         self._catch_up()
         before, step = self._world.fork(), self._timeline.step
@@ -176,7 +176,7 @@ class LiveStepping(ForwardOnlySession):
             raise UserError(trouble)
 
     def _numbered(self, decisions: list[Decision]) -> list[Decision]:
-        """Give the requests of a scene numbers that no other client has."""
+        """Give a scene's requests IDs that no other client uses."""
         return [
             replace(one, request_id=next(self._cluster.request_ids))
             if isinstance(one, Submit)
@@ -193,7 +193,7 @@ class LiveStepping(ForwardOnlySession):
     # -- one step -------------------------------------------------------------------------------
 
     def _decide(self, decision: Decision, verb: str = "") -> None:
-        """Let the members do it, then the simulated copy."""
+        """Apply a decision to the members, and then to the simulated copy."""
         refuse_what_no_server_does(decision)
         trial, told = self._world.fork(), Noted()
         trial.observer = lambda world, member, input, effects: told.append((member, input))
@@ -215,7 +215,7 @@ class LiveStepping(ForwardOnlySession):
         self._lockstep.compare({member for member, _ in noted}, self._world)
 
     def _catch_up(self) -> None:
-        """Take over what no step decides: clients that left, peers that could not be reached."""
+        """Handle events that no step causes: disconnected clients and unreachable peers."""
         cluster, world = self._cluster, self._world
         for member, place in cluster.places.items():
             if place.failure is not None and world.alive(member):
@@ -226,19 +226,19 @@ class LiveStepping(ForwardOnlySession):
             try:
                 self._decide(decision)
             except Impossible:
-                # The simulated copy does not wait for it: nothing comes of it.
+                # The simulated copy isn't expecting this input, so it has no effect.
                 if not self._world.paused(member):
                     self._thread.do(cluster.forget, member, about)
         self._at_the_door = self._thread.do(cluster.at_the_door)
 
     def _record_what_followed(self) -> None:
-        """Record what members did at their start that the simulated copy does not do by itself."""
+        """Record the members' startup inputs that the simulated copy doesn't generate itself."""
         for decision in followed(self._lockstep.notes()):
             self._take_in(decision, "")
 
 
 def taking(member: int, request: RequestSubmitted) -> Choice:
-    """The choice to let a member take a waiting request."""
+    """Return the choice that admits a waiting request to a member."""
     who, number = member_name(member), request.request_id
     taken = Submit(member, number, request.request)
     return Choice(f"{who} takes c{number}: {request_text(request.request)}", taken, 0)

@@ -1,15 +1,15 @@
-"""Live details: what only real members have, their files, the bytes on their sockets, their tasks.
+"""Live details: the files, socket traffic and tasks that only real members have.
 
-    picture of the copy    members, logs, messages, clients          `cluster_view`
-    + records              as they are in the member's files         `server.observe.log_tail`
-    + exchanges            as they were captured at its socket       `server.http.capture`
-    + tasks                what each task of it waits for            `server.stepped.held_tasks`
+    view of the copy       members, logs, messages, clients          `cluster_view`
+    + records              as stored in the member's files           `server.observe.log_tail`
+    + exchanges            as captured at its socket                 `server.http.capture`
+    + tasks                what each of its tasks is waiting for     `server.stepped.held_tasks`
 
-A real disk is ahead of the steps: what a member wrote is synced before the next step tells the
-member so. So a crash now would leave all records of a live member, even those that the member and
-its simulated copy still count as unsynced.
+A real disk runs ahead of the steps: a write is already synced by the time a step notifies the
+member. All of a live member's records would therefore survive a crash, even those that the member
+and its simulated copy still consider unsynced.
 
-A view fetches these details when it draws them, in the thread of the members.
+These details are fetched in the members' thread, at the time they are drawn.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ class LiveDetails:
     def __init__(
         self, thread: ClusterThread, cluster: HeldCluster, urls: tuple[str, ...], first_url: str
     ) -> None:
-        """`urls`: the client URL of each member; `first_url`: the one that examples ask."""
+        """`urls` holds each member's client URL; `first_url` is the one used in examples."""
         self._thread = thread
         self._cluster = cluster
         self._urls = urls
@@ -72,7 +72,7 @@ class LiveDetails:
 
     @property
     def invitation(self) -> tuple[str, ...]:
-        """The commands with which curl and etcdctl write a key, by the v2 and by the v3 API."""
+        """The curl and etcdctl commands that write a key through the v2 and v3 APIs."""
         v2, v3 = (
             exchange_view(ClientRecord(0, 1, asked, 0, 0), self._first_url, PATIENT)
             for asked in (
@@ -99,9 +99,10 @@ class LiveDetails:
         return member_name(self._urls.index(url) + 1) if url in self._urls else url
 
     def member(self, view: MemberView, disk: Disk, awaits_sync: bool) -> MemberView:
-        """A member with its real files and tasks.
+        """Add a member's real files and tasks to its view.
 
-        Its real disk syncs every write. So records are unsynced only while the member waits.
+        The real disk syncs every write, so records are shown as unsynced only while the member is
+        waiting for a sync.
         """
         everything = disk.written - disk.synced
         return replace(
@@ -169,13 +170,13 @@ class LiveDetails:
         self, member: int, number: int, request: Request, record: ClientRecord | None = None
     ) -> ExchangeView:
         if isinstance(request, V3Request) and isinstance(request.message, AboutAccounts):
-            return SECRET  # also if it came through the gateway, and its answer has a token
+            return SECRET  # also via the gateway, where the response may contain a token
         url, exchange = self._urls[member - 1], self._cluster.capture.exchanges.get(number)
         if exchange is not None:
             return view_of(request, url, PATIENT, exchange.request, exchange.response, record)
         asked = record or ClientRecord(number, member, request, 0, 0)
         headers = self._cluster.capture.calls.get(number)
-        return exchange_view(asked, url, PATIENT, headers)  # gRPC, or it was asked by a key
+        return exchange_view(asked, url, PATIENT, headers)  # gRPC, or sent by a key press
 
     # -- tasks --------------------------------------------------------------------------------
 
@@ -198,11 +199,11 @@ class LiveDetails:
 
 
 Lookout = LiveDetails
-"""Its old name, for programs that import it."""
+"""The former name, kept for programs that import it."""
 
 
 def record_text(placed: Placed) -> str:
-    """A record of a real write-ahead log in one line."""
+    """Describe a real WAL record in one line."""
     match placed.type:
         case RecordType.ENTRY:
             entry = mapping.from_entry(raftpb.Entry.decode(placed.data))
@@ -220,7 +221,7 @@ def record_text(placed: Placed) -> str:
 
 
 def about_text(about: object) -> str:
-    """An input that waits at a gate, in words."""
+    """Describe an input that is waiting at a gate."""
     match about:
         case Message():
             return f"{message_text(about)} from {member_name(about.sender)}"

@@ -1,12 +1,13 @@
-"""Lockstep: real members carry out one decision, so that their simulated copy can do the same.
+"""Lockstep: applies a decision to real members, so that their simulated copy can follow.
 
     decision   Deliver(1, 2, 5)
-    members    set the clocks; let that message in at S2; note the inputs of S2
-    copy       decide the same; the real S2 and the simulated S2 must be equal
+    members    set the clocks; admit the message at S2; record S2's inputs
+    copy       apply the same decision; the real S2 and the simulated S2 must be equal
 
-The simulated copy says what is next, and its clock is the members' clock. But the members have the
-last word: a message whose sender has died may never arrive, and a crash leaves what the real disk
-holds. So the outcome may differ from the decision, and the outcome is recorded.
+The simulated copy determines the next step and drives the members' clocks, but the members are
+authoritative: a message whose sender has crashed may never arrive, and the real disk determines
+what survives a crash. The outcome can therefore differ from the decision, and it is the outcome
+that is recorded.
 """
 
 from __future__ import annotations
@@ -46,35 +47,35 @@ from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 
 Noted = list[tuple[int, Input]]
-"""The inputs of members: (member, input)."""
+"""The members' inputs, as (member, input) pairs."""
 
 
 class Lockstep:
-    """Real members that do what their simulated copy is about to do."""
+    """Makes real members do what their simulated copy is about to do."""
 
     def __init__(self, cluster: HeldCluster, thread: ClusterThread) -> None:
-        """Note the inputs of the members from now on."""
+        """Start recording the members' inputs."""
         self._cluster = cluster
         self._thread = thread
         self._noted: Noted = []
         self._started_in: dict[int, int] = {}
-        """By member: the step before which it was started again."""
+        """For each member, the last step before its most recent restart."""
         cluster.observer = lambda member, input: self._noted.append((member, input))
 
     def notes(self) -> Noted:
-        """The inputs of members since the last call."""
+        """Return the members' inputs since the last call."""
         noted, self._noted = self._noted, []
         return noted
 
     def do(self, decision: Decision, world: World, trial: World, told: Noted) -> Decision:
-        """Let the members carry it out, and return what happened; `trial` is `world` after it."""
+        """Apply a decision to the members and return the outcome; `trial` is `world` afterward."""
         done: Decision = self._thread.do(self._let_happen, decision, world, trial, told)
         return done
 
     async def _let_happen(
         self, decision: Decision, world: World, trial: World, told: Noted
     ) -> Decision:
-        """`do`, in the members' thread."""
+        """The implementation of `do`, which runs in the members' thread."""
         cluster = self._cluster
         for member, place in cluster.places.items():
             place.clock.set(trial.clock(member))
@@ -118,18 +119,19 @@ class Lockstep:
                 await cluster.start(member)
                 self._started_in[member] = world.step
             case _:
-                pass  # it is about the network, which only the simulated copy has
+                pass  # network conditions exist only in the simulated copy
         return decision
 
     def _has_perished(self, packet: Packet) -> bool:
-        """Whether its receiver has restarted since it was sent, which ended the connection.
+        """Whether the receiver has restarted since the packet was sent, closing the connection.
 
-        In the simulated copy it is still in flight; on the real socket nothing will come.
+        Such a packet is still in flight in the simulated copy, but will never arrive on the real
+        socket.
         """
         return packet.sent_in <= self._started_in.get(packet.receiver, -1)
 
     def _is_of_an_earlier_life(self, packet: Packet, world: World) -> bool:
-        """Whether its sender has died since: then it may never have been sent."""
+        """Whether the sender has since crashed, so the packet may never have been sent."""
         is_gone = not world.alive(packet.sender)
         return is_gone or packet.sent_in <= self._started_in.get(packet.sender, -1)
 
@@ -148,14 +150,14 @@ class Lockstep:
 
 
 def as_decisions(decision: Decision, noted: Noted) -> list[Decision]:
-    """The inputs of the members as decisions; if there were none, the decision itself."""
+    """Convert the members' inputs to decisions, or return `decision` if there were none."""
     if isinstance(decision, Deliver | Crash | Restart | Drop):
         return [decision, *followed(noted)]
     return followed(noted) or [decision]
 
 
 def followed(noted: Noted) -> list[Decision]:
-    """The further inputs after a delivery or a start; the copy reads its clock by itself."""
+    """Return the inputs that followed a delivery or start; the copy reads its own clock."""
     return [
         decision_of(member, input)
         for member, input in noted
@@ -164,7 +166,7 @@ def followed(noted: Noted) -> list[Decision]:
 
 
 def kept_by(disk: Disk, left: Stored) -> int:
-    """How many unsynced records of the simulated disk a crash has left on the real one."""
+    """Count the simulated disk's unsynced records that survived a crash on the real disk."""
     for kept in range(disk.written - disk.synced + 1):
         try:
             found = disk.after_crash(kept)
@@ -176,7 +178,7 @@ def kept_by(disk: Disk, left: Stored) -> int:
 
 
 def seen_of(member: Member) -> tuple[object, ...]:
-    """The facts of a member that are compared."""
+    """Return the member state that is compared."""
     raft, log = member.raft, member.raft.log
     role = type(raft.role).__name__
     indexes = (log.last_index, log.durable_index, log.commit_index, log.applied_index)

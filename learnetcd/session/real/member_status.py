@@ -1,14 +1,14 @@
-"""Member status: one running server as JSON, and back to the view that screens draw.
+"""Member status: converts a running server's state to JSON, and that JSON to a view.
 
     status_of(member, at) ->  {"role": "leader", "term": 2, "entries": [[4, 2, "x=1"], ...], ...}
                                  |  over HTTP, from one process to another
     view_of(seen)         <------+
 
-A server with a trace stream answers so at `/debug/member`, and an attached session draws it like
-any other member. The status holds only the last entries and the first keys. So it is small and
-quickly made, however long the log is and however many keys there are.
+A server with a trace stream serves this status at `/debug/member`, and an attached session draws it
+like any other member. The status includes only the last few entries and the first few keys, so it
+is small and cheap to build regardless of the size of the log or the store.
 
-Only learnetcd reads this JSON, and the next version may change it.
+The format is internal to learnetcd and may change in any version.
 """
 
 from __future__ import annotations
@@ -54,12 +54,12 @@ from learnetcd.simulator.words import payload_text
 MOST_ENTRIES = 200
 MOST_KEYS = 60
 MOST_V3_KEYS = 20
-"""Each with its past."""
+"""The maximum number of v3 keys, each of which includes its history."""
 MOST_EVENTS = 20
 MOST_CHILDREN = 500
 """The keys of a larger directory are not shown."""
 LONGEST_PAYLOAD = 4096
-"""A longer entry is not decoded."""
+"""Longer entries are not decoded."""
 
 NO_KEYS: dict[str, Any] = {
     "etcd_index": 0,
@@ -69,13 +69,13 @@ NO_KEYS: dict[str, Any] = {
     "ring": [0, 0],
     "ring_size": 0,
 }
-"""An unknown key space."""
+"""The placeholder for an unknown key space."""
 
 # --- from a member to JSON ----------------------------------------------------------------------
 
 
 def status_of(member: Member, at: int) -> dict[str, Any]:
-    """The status of a member when its clock shows `at`."""
+    """Return a member's status at time `at` on its own clock."""
     raft = member.raft
     log, role = raft.log, raft.role
     first = max(log.first_index, log.last_index - MOST_ENTRIES + 1)
@@ -109,7 +109,7 @@ def status_of(member: Member, at: int) -> dict[str, Any]:
 
 
 def role_of(raft: Raft) -> str:
-    """Its role in a word."""
+    """Return the name of the member's role."""
     match raft.role:
         case Leader():
             return "leader"
@@ -133,7 +133,7 @@ def timer_of(member: Member, at: int) -> dict[str, Any] | None:
 
 
 def entry_text(entry: Entry) -> str:
-    """The contents of an entry, unless it holds a secret or is large."""
+    """Describe an entry's contents, unless it is large or contains a secret."""
     payload = entry.payload
     if isinstance(payload, bytes) and payload:
         if len(payload) > LONGEST_PAYLOAD:
@@ -145,7 +145,7 @@ def entry_text(entry: Entry) -> str:
 
 
 def keyspace_status(member: Member) -> dict[str, Any]:
-    """The key space that clients see there."""
+    """Return the key space that clients see on this member."""
     watchers = tuple(member.watchers)[-MOST_KEYS:]
     item = find(member.store.root, namespace.CLIENTS)
     keys = islice(nodes_of_small_directories(item), 1, MOST_KEYS) if item is not None else ()
@@ -160,9 +160,9 @@ def keyspace_status(member: Member) -> dict[str, Any]:
 
 
 def nodes_of_small_directories(item: Item) -> Iterator[Node]:
-    """All nodes of a tree, in order; a large directory is replaced by its size.
+    """Yield a tree's nodes in order, replacing the contents of a large directory with a count.
 
-    Sorting a hundred thousand keys takes a second, and the status is asked for five times a second.
+    Sorting 100,000 keys takes a second, and the status is polled five times per second.
     """
     node = node_of(item)
     yield node
@@ -177,7 +177,7 @@ def nodes_of_small_directories(item: Item) -> Iterator[Node]:
 
 
 def clipped_node(node: Node) -> Node:
-    """The same node with a long value cut short."""
+    """Return the node with its value truncated if it is long."""
     return node if node.value is None else replace(node, value=clipped(node.value))
 
 
@@ -185,7 +185,7 @@ def clipped_node(node: Node) -> Node:
 
 
 def view_of(seen: Mapping[str, Any], leader_terms: Mapping[int, int]) -> MemberView:
-    """The member, as screens draw it; `leader_terms`: those of the leader's entries, by index."""
+    """Build a member's view; `leader_terms` maps the leader's log indexes to their terms."""
     simple = {
         name: seen[name]
         for name in (
@@ -197,7 +197,7 @@ def view_of(seen: Mapping[str, Any], leader_terms: Mapping[int, int]) -> MemberV
     our_terms = {index: term for index, term, _ in seen["entries"]}
     end = max(leader_terms, default=0)
     gone = {
-        index  # an entry beyond the end of the leader's log goes if the logs differ at that end
+        index  # entries past the leader's last index conflict if the logs differ at that index
         for index in our_terms
         if (at := min(index, end)) in our_terms
         if leader_terms.get(at, our_terms[at]) != our_terms[at]
@@ -223,7 +223,7 @@ def view_of(seen: Mapping[str, Any], leader_terms: Mapping[int, int]) -> MemberV
 
 
 def entry_view(seen: Mapping[str, Any], entry: tuple[int, int, str], conflicts: bool) -> EntryView:
-    """One entry, with its mark."""
+    """Build the view of an entry, including its mark."""
     index, term, text = entry
     return EntryView(
         index=index,
@@ -236,7 +236,7 @@ def entry_view(seen: Mapping[str, Any], entry: tuple[int, int, str], conflicts: 
 
 
 def mark_at(seen: Mapping[str, Any], index: int) -> Mark:
-    """The mark of an entry at this member."""
+    """Return whether an entry is applied, committed, durable or only stored on this member."""
     if index <= seen["applied_index"]:
         return Mark.APPLIED
     if index <= seen["commit_index"]:
@@ -281,11 +281,11 @@ def v3_store_view(seen: Mapping[str, Any], count: int) -> V3StoreView:
     return V3StoreView(**{**seen, **parts})
 
 
-# --- several of them, and none --------------------------------------------------------------------
+# --- multiple servers, and missing ones -----------------------------------------------------------
 
 
 def leader_terms(seen: Sequence[Mapping[str, Any]]) -> dict[int, int]:
-    """The terms of the entries of the leader in the highest term, by index."""
+    """Map log indexes to terms for the leader with the highest term."""
     leaders = [one for one in seen if one["role"] == "leader"]
     newest = max(leaders, key=lambda one: one["term"], default=None)
     return {} if newest is None else {index: term for index, term, _ in newest["entries"]}
@@ -295,7 +295,7 @@ FACTS = (
     *("role", "term", "vote", "leader", "votes", "peers", "last_index", "last_term"),
     *("durable_index", "commit_index", "applied_index", "snapshot_index", "configuration"),
 )
-"""The fields that are marked when they differ from the view before."""
+"""The fields that are highlighted when they differ from the previous view."""
 
 
 def drawn(
@@ -308,7 +308,7 @@ def drawn(
 
 
 def never_seen(number: int) -> MemberView:
-    """A server that has not answered yet."""
+    """Return a placeholder view for a server that has not responded yet."""
     nothing: dict[str, Any] = {
         **dict.fromkeys(("term", "vote", "leader", "votes_needed", "last_index", "last_term"), 0),
         **dict.fromkeys(("durable_index", "commit_index", "applied_index", "snapshot_index"), 0),

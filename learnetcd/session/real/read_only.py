@@ -1,14 +1,16 @@
-"""Read-only sessions: running servers, watched like any cluster, but neither stepped nor rewound.
+"""Read-only sessions: running servers that can be observed, but not stepped or rewound.
+
+    Session            a cluster that we control: step it, rewind it, inject faults, ask why
+    AttachedSession    independently running servers: observe them, or hold them at a gate
+    AttachedReplay     what those servers have reported so far: step back and forth through it
+
+Views depend only on `ReadableSession`, the interface that all three share. Undo, fault injection
+and explanations require a `Session`, which `full()` returns; on a read-only session it raises
+`UserError`.
 
     Session            a cluster of ours: step it, rewind it, break it, ask it why
     AttachedSession    servers that run by themselves: watch them, or hold them at a gate
     AttachedReplay     what those servers told so far: go back and forth in it
-
-Views depend on what the three have in common, a `ReadableSession`. To undo, to break something or
-to ask why takes a `Session`: `full()` returns it, and raises a `UserError` where there is none.
-
-    session.view()               all three
-    session.full().crash(2)      "These servers run by themselves: watch them, or hold them ..."
 """
 
 from __future__ import annotations
@@ -36,59 +38,59 @@ from learnetcd.simulator.decisions import Decision
 
 
 class ReadableSession(Protocol):
-    """Any session: what it shows, and how its reader goes on and back."""
+    """The interface of every session: inspecting the cluster, and stepping forward and back."""
 
     @property
     def is_live(self) -> bool:
-        """Whether its members are real ones."""
+        """Whether the members are real servers."""
 
     @property
     def greeting(self) -> str:
-        """What a user should know first."""
+        """The introductory message for the user."""
 
     @property
     def invitation(self) -> tuple[str, ...]:
-        """Lines for another terminal that ask its members something."""
+        """Example commands that send requests to the members from another terminal."""
 
     @property
     def unsaved(self) -> bool:
-        """Whether leaving it would lose something."""
+        """Whether closing the session would lose unsaved work."""
 
     @property
     def missing(self) -> str:
-        """Why it shows less than its recording holds; empty if it shows all."""
+        """Why part of the recording is not shown; empty if all of it is."""
 
     def full(self) -> Session:
-        """The same session with undo, faults and *why*; a `UserError` if it is read-only."""
+        """Return this session with undo, faults and *why*; raise `UserError` if it is read-only."""
 
     def past(self) -> ReadableSession:
-        """The run so far, as a session that can go back."""
+        """Return the run so far as a session that can be rewound."""
 
     def close(self) -> None:
-        """Release its sockets, threads and files."""
+        """Release the session's sockets, threads and files."""
 
-    # -- what it shows --------------------------------------------------------------------------
+    # -- inspecting -----------------------------------------------------------------------------
 
     def has_news(self) -> bool:
-        """Whether something arrived from outside that the last `view` does not show."""
+        """Whether there are external updates that the last `view` does not reflect."""
 
     def take_news(self) -> bool:
-        """Whether something arrived from outside since the last call."""
+        """Whether there have been external updates since the last call."""
 
     def view(self) -> ClusterView:
-        """The whole cluster, now."""
+        """Return the current view of the whole cluster."""
 
     def state_lines(self) -> tuple[str, ...]:
-        """The cluster in one line a member."""
+        """Summarize the cluster, one line per member."""
 
     def choices(self) -> tuple[Choice, ...]:
         """What can happen next."""
 
     def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
-        """The story of some steps."""
+        """Return the trace sentences for a range of steps."""
 
     def landmarks(self) -> tuple[LandmarkView, ...]:
-        """The marks of the timeline."""
+        """Return the landmarks on the timeline."""
 
     def invariants(self) -> tuple[InvariantView, ...]:
         """The invariants, with their violations in this run."""
@@ -100,33 +102,33 @@ class ReadableSession(Protocol):
         """All branches."""
 
     def script(self) -> tuple[str, ...]:
-        """The acts of the scene that is open."""
+        """Return the commands of the open scene."""
 
-    # -- going on and back ----------------------------------------------------------------------
+    # -- stepping -------------------------------------------------------------------------------
 
     def forward(self, grain: Grain) -> None:
-        """Go on by one press of a key."""
+        """Step forward once, by the given step size."""
 
     def next_change(self) -> Reached:
-        """Go on to the next change of a member, and say what changed."""
+        """Run until a member's state changes, and report the change."""
 
     def choose(self, choice: Choice | Decision) -> None:
-        """Let exactly this happen next."""
+        """Make this choice the next step."""
 
     def advance(self, ms: int) -> None:
-        """Let it run for so many milliseconds."""
+        """Run for `ms` milliseconds."""
 
     def back(self, grain: Grain) -> None:
-        """Go back to the stop before."""
+        """Go back to the previous stop."""
 
     def seek(self, step: int) -> None:
         """Go to any step."""
 
     def hold_gate(self, member: int, gate: str) -> None:
-        """Let one kind of input wait at a member's gate."""
+        """Hold one kind of input at a member's gate."""
 
     def open_gate(self, member: int, gate: str) -> None:
-        """Let the waiting inputs in."""
+        """Open a gate, admitting the inputs that are waiting there."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,22 +136,22 @@ class Look:
     """The status of all servers at one moment."""
 
     step: int
-    """After this sentence of the story."""
+    """The trace step after which this status was taken."""
     members: tuple[MemberView, ...]
     clients: tuple[ClientView, ...]
 
 
 class ReadOnlySession:
-    """The common part of both sessions over running servers: their last status, and their story."""
+    """The base class for sessions over running servers; it holds their trace events."""
 
     why_read_only: str
-    """Why it can't be stepped like a `Session`, and what the user can do instead."""
+    """Why this session can't be stepped like a `Session`, and what the user can do instead."""
 
     is_live = False
     missing = ""
     invitation: tuple[str, ...] = ()
     unsaved = False
-    """There is nothing that could be saved."""
+    """There is never anything to save."""
 
     def __init__(self, events: RemoteEvents) -> None:
         """Start with the events that the servers have sent so far."""
@@ -157,22 +159,22 @@ class ReadOnlySession:
         self._events = events
 
     def full(self) -> NoReturn:
-        """Refuse: no simulated cluster stands behind it."""
+        """Raise `UserError`, because this session has no simulated cluster."""
         raise UserError(self.why_read_only)
 
     def close(self) -> None:
-        """Nothing to release."""
+        """Do nothing, because there are no resources to release."""
 
     def has_news(self) -> bool:
-        """Nothing comes from outside."""
+        """Return False: by default, there are no external updates."""
         return False
 
     def take_news(self) -> bool:
-        """Whether something arrived from outside since the last call."""
+        """Whether there have been external updates since the last call."""
         return self.has_news()
 
     def _picture(self, look: Look, now_ms: int) -> ClusterView:
-        """The cluster as its servers reported it then."""
+        """Build the cluster view from the status that the servers reported in `look`."""
         return ClusterView(
             scene="attached",
             profile="their own",
@@ -195,33 +197,33 @@ class ReadOnlySession:
 
     @locked
     def narration(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
-        """The events of the servers, in words."""
+        """Return the servers' trace sentences for a range of steps."""
         return self._events.between(first_step, last_step)
 
     @locked
     def landmarks(self) -> tuple[LandmarkView, ...]:
-        """The marks of the timeline."""
+        """Return the landmarks on the timeline."""
         return self._events.landmarks()
 
     def invariants(self) -> tuple[InvariantView, ...]:
-        """None: an invariant is about the whole cluster, and a server reports only its own part."""
+        """Return nothing: invariants span the cluster, but a server reports only its own state."""
         return ()
 
     def rules(self) -> tuple[RuleView, ...]:
-        """None: no server can switch a rule off."""
+        """Return nothing: a real server's rules can't be disabled."""
         return ()
 
     def branches(self) -> tuple[BranchView, ...]:
-        """There is one history."""
+        """Return the only branch."""
         return (BranchView("now", "", 0, self._events.length, current=True),)
 
     def script(self) -> tuple[str, ...]:
-        """None: running servers are no scene."""
+        """Return nothing: running servers have no scene."""
         return ()
 
 
 def seen_line(member: MemberView) -> str:
-    """A member in one line, with the end of its log."""
+    """Summarize a member and the tail of its log in one line."""
     log = member.entries(member.last_index - 4, member.last_index)
     shown = f"[{' '.join(f'{entry.text}@{entry.term}' for entry in log)}]" if log else ""
     words = (member.name, member.role, f"t{member.term}", f"c{member.commit_index}")

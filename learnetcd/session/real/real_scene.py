@@ -1,13 +1,13 @@
-"""A scene for real members: which of its setup lines real members can follow.
+"""Scenes for real members, which support only some setup lines.
 
-    setup: link S2 S3 40 40        yes: the simulated copy decides how long a message takes
-    setup: knob keep_entries 1     no: no server has this knob
-    start: elect S2; put S2 x=1    yes: played once all members accept clients
+    setup: link S2 S3 40 40        supported: the simulated copy determines message latency
+    setup: knob keep_entries 1     unsupported: real servers don't have this setting
+    start: elect S2; put S2 x=1    supported: runs once all members accept clients
 
-Real members first write their own names and client URLs into the log. So their terms and indexes
-are higher than in the scene; all else is the same, step by step.
+Real members begin by publishing their names and client URLs through the log, so their terms and
+indexes are higher than in the scene. Otherwise, every step is the same.
 
-Left out: broken rules, knobs, lossy networks, first timers.
+Left out: disabled rules, knobs, lossy networks and initial timer values.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ from learnetcd.simulator.language.scene_file import Scene
 from learnetcd.simulator.setup import Setup
 
 CAN_BE_REAL = {"members", "seed", "profile", "network_ms", "link_ms", "disk_ms", "apply_ms"}
-"""The lines of a setup that are not about knobs, rules and faults."""
+"""The setup fields that don't involve knobs, rules or faults."""
 
 
 def real_scene(name: str) -> Scene:
-    """Load a scene for real members; a `UserError` names a setup line that they can't follow."""
+    """Load a scene for real members; raise `UserError` if a setup line is unsupported."""
     scene, usual = library.load_scene(name), Setup()
     for one in fields(Setup):
         is_usual = getattr(scene.setup, one.name) == getattr(usual, one.name)

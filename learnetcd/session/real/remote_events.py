@@ -1,12 +1,12 @@
-"""Remote events: the trace events of running servers, as the story of a session.
+"""Remote events: turns the trace events of running servers into a session's narration.
 
     {"kind": "EntryApplied", "sentence": "S8e9e applies entry 9: put x=1.", ...}      a step
-    {"kind": "HeartbeatHeard", ...}               left out: heartbeats would hide all else
-    {"missed": 12}                                a step that says that 12 events are missing
+    {"kind": "HeartbeatHeard", ...}               omitted: heartbeats would drown out the rest
+    {"missed": 12}                                a step reporting that 12 events were lost
 
-Each event is one step, in the order of arrival. So two events of different servers that happened
-within a few milliseconds may be in the wrong order. Real request ids have nineteen digits; here the
-first request is c1.
+Each event becomes one step, in order of arrival, so events that happened on different servers
+within a few milliseconds may appear out of order. Real request IDs have nineteen digits; they are
+renumbered here, starting at c1.
 """
 
 from __future__ import annotations
@@ -22,31 +22,31 @@ from learnetcd.text import printable
 
 QUIET = ("HeartbeatsSent", "HeartbeatHeard", "QuorumChecked")
 MOST_STEPS = 5_000
-"""Events that are kept."""
+"""The maximum number of events retained."""
 MOST_CLIENTS = 40
 
 Line = Mapping[str, Any]
 
 
 class RemoteEvents:
-    """The events of all servers, the newest last."""
+    """The events of all servers, oldest first."""
 
     def __init__(self) -> None:
         """Start without events."""
         self._steps: list[Narration] = []
         self._clients: dict[int, ClientView] = {}
         self._numbers: dict[int, int] = {}
-        """By real request id: its number here."""
+        """Maps each real request ID to its short number."""
 
     def fork(self) -> RemoteEvents:
-        """A copy that does not grow: the past of an attached session."""
+        """Return a copy that receives no new events, for replaying an attached session."""
         copy = RemoteEvents()
         copy._steps, copy._clients = list(self._steps), dict(self._clients)
         return copy
 
     @property
     def first(self) -> int:
-        """The first step that is still known."""
+        """The oldest step that is still retained."""
         return self._steps[0].step if self._steps else 0
 
     @property
@@ -56,7 +56,7 @@ class RemoteEvents:
 
     @property
     def now_ms(self) -> int:
-        """The time of the last event, by the clock of its server."""
+        """The time of the last event, according to its server's clock."""
         return self._steps[-1].at_ms if self._steps else 0
 
     @property
@@ -65,12 +65,12 @@ class RemoteEvents:
         return tuple(self._clients.values())
 
     def between(self, first: int, last: int) -> tuple[Narration, ...]:
-        """The steps of this range that are still known."""
+        """Return the steps in this range that are still retained."""
         known = self.length - len(self._steps)
         return tuple(self._steps[max(0, first - known - 1) : max(0, last - known)])
 
     def landmarks(self) -> tuple[LandmarkView, ...]:
-        """The marks of the timeline."""
+        """Return the landmarks on the timeline."""
         return tuple(
             LandmarkView(one.step, one.at_ms, "commit", one.text)
             for one in self._steps
@@ -78,7 +78,7 @@ class RemoteEvents:
         )
 
     def take(self, line: Line, name: str, member: int) -> None:
-        """Make a step of a member's event; a `LookupError` or the like if it can't be read."""
+        """Add a member's event as a step; raise `LookupError` or similar if it is malformed."""
         if "missed" in line:
             said = f"{name} was faster than its event stream: {line['missed']} events are missing."
             self.say(said, member)
@@ -87,7 +87,7 @@ class RemoteEvents:
             self._add(self._told(line, member))
 
     def say(self, sentence: str, member: int) -> None:
-        """Make a step of a sentence of our own."""
+        """Add a locally generated sentence as a step."""
         self._add(self._told({"sentence": sentence, "landmark": True}, member))
 
     def _add(self, step: Narration) -> None:
@@ -112,7 +112,7 @@ class RemoteEvents:
         )
 
     def _note_client(self, line: Line, name: str) -> None:
-        """Keep the requests with their outcomes."""
+        """Track requests and their outcomes."""
         fields = line.get("fields", {})
         request = fields.get("request_id")
         if request is None:
@@ -141,7 +141,7 @@ class RemoteEvents:
 
 
 def known_here(symbol: str) -> str:
-    """A symbol of learnetcd's source; empty if a server of another version names an unknown one."""
+    """Return `symbol` if our source defines it, else ""; the server's version may differ."""
     try:
         source_of(symbol)
     except UserError:
