@@ -1,16 +1,16 @@
 """learnetcd: etcd, written to be read.
 
-| folder | holds |
+| folder | contents |
 |---|---|
 | `tiny/` | the tiny edition: a whole etcd in 800 lines of code; start here |
-| `core/` | the textbook: what one member is, as pure functions (Raft, the store, the member) |
+| `core/` | the textbook: the logic of one member, as pure functions (Raft, the store, the member) |
 | `etcd/` | etcd's own files, peer protocol and HTTP interface, as values |
-| `server/` | sockets, clock, TLS, proxy, discovery: a member for real |
-| `simulator/` | a whole cluster in which nothing happens unless it is decided; its invariants |
-| `session/` | the one model behind all views: going back, asking why, pictures |
-| `verification/` | model checker, random runs, mutants, crash points, real processes killed |
-| `client/`, `recipes/`, `ctl/`, `widgets/` | what users import and type |
-| `cli/` | the command line, one page a command |
+| `server/` | sockets, clock, TLS, proxy, discovery: everything needed to run a real member |
+| `simulator/` | a deterministic simulation of a whole cluster, and its invariants |
+| `session/` | the model that all views share: rewinding, explanations, diagrams |
+| `verification/` | model checker, random runs, mutants, crash points, fault injection |
+| `client/`, `recipes/`, `ctl/`, `widgets/` | the libraries and tools for users |
+| `cli/` | the command line, with one module per command |
 
 `docs/architecture.md` shows the layers and gives a reading order.
 """
@@ -31,5 +31,5 @@ if os.environ.get("LEARNETCD_COMPILED") == "1":
 
 
 def __getattr__(name: str) -> ModuleType:
-    """`import learnetcd.session.session; learnetcd.raft`, as it was possible before pages moved."""
+    """Resolve attributes such as `learnetcd.raft` that refer to modules by their old names."""
     return old_names.module_of(name)

@@ -1,4 +1,4 @@
-"""So that `python -m learnetcd` is the command `learnetcd`."""
+"""Make `python -m learnetcd` equivalent to the `learnetcd` command."""
 
 import sys
 

@@ -1,18 +1,18 @@
-"""The compiled core: the same pages as machine code, two to four times as fast.
+"""The compiled core: the same modules as native code, which runs two to four times as fast.
 
     make fast                     compiles the core into the environment
-    learnetcd serve ...           uses them, as all commands do that compute for long
-    LEARNETCD_COMPILED=0          no command uses them
-    LEARNETCD_COMPILED=1          each program does that imports learnetcd
+    learnetcd serve ...           uses it, as do all CPU-intensive commands
+    LEARNETCD_COMPILED=0          disables it for all commands
+    LEARNETCD_COMPILED=1          enables it for any program that imports learnetcd
 
-Both forms do the same, byte for byte. Where code is shown, edited or replaced, in the screen and in
-lessons, the plain source runs. One process uses one form: that is decided before it imports a page
-of the core.
+The compiled and interpreted forms produce byte-for-byte identical results. The TUI and the lessons,
+which display, edit or replace code, run the Python source. A process uses only one form, which is
+selected before the first core module is imported.
 
-The package `learnetcd_compiled` has a file for each compiled page, and a stamp. When the source has
-changed since, the plain source runs, and a sentence says so.
+The `learnetcd_compiled` package contains an extension for each compiled module, plus a stamp file.
+If the source has changed since compilation, learnetcd prints a warning and runs the source.
 
-`packaging/compile.py` makes that package.
+`packaging/compile.py` builds that package.
 """
 
 from __future__ import annotations
@@ -28,17 +28,17 @@ from pathlib import Path
 from types import ModuleType
 
 SWITCH = "LEARNETCD_COMPILED"
-"""The environment variable."""
+"""The environment variable that enables or disables the compiled core."""
 
 SOURCE = Path(__file__).parent
-"""The folder of the plain pages."""
+"""The directory that contains the Python source."""
 
 COMPILED_FROM = ("core", "etcd", "server", "simulator", "verification")
-"""The folders whose pages are compiled."""
+"""The packages that contain compiled modules."""
 
 
 class CompiledFinder:
-    """Finds the compiled pages, before Python finds their source."""
+    """An import finder that gives compiled modules priority over their source."""
 
     def __init__(self, folder: Path) -> None:
         """`folder` is the package `learnetcd_compiled`."""
@@ -47,7 +47,7 @@ class CompiledFinder:
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Find a page."""
+        """Return the spec for a compiled module, or None if there is no compiled version."""
         if not name.startswith("learnetcd"):
             return None
         file = f"{self._folder.joinpath(*name.split('.'))}{EXTENSION_SUFFIXES[0]}"
@@ -59,7 +59,7 @@ class CompiledFinder:
 
 
 def use() -> None:
-    """Let this process use the compiled core, if there is one and nothing speaks against it."""
+    """Use the compiled core if it is installed, enabled, current and can still be loaded."""
     if os.environ.get(SWITCH) == "0" or in_use() or "learnetcd.core" in sys.modules:
         return
     folder = compiled_folder()
@@ -90,14 +90,15 @@ def compiled_folder() -> Path | None:
     return folder if shared.exists() else None
 
 
-# --- is it as new as the source? ----------------------------------------------------------------
+# --- detecting a stale build --------------------------------------------------------------------
 
 
 def is_current(folder: Path) -> bool:
-    """Whether the source is still what was compiled.
+    """Whether the source is unchanged since it was compiled.
 
-    The times of the files say it at once, nearly always. A page that was copied or checked out is
-    newer than the stamp and may have the same text, so then a digest decides.
+    Comparing modification times is fast and almost always sufficient. However, a file that was
+    copied or checked out is newer than the stamp even if its contents are the same, so in that case
+    we compare digests.
     """
     stamp = folder / "stamp"
     compiled_at = stamp.stat().st_mtime_ns
@@ -105,19 +106,19 @@ def is_current(folder: Path) -> bool:
         return True
     if stamp.read_text() != digest():
         return False
-    with suppress(OSError):  # the folder may belong to another user: then the digest decides again
+    with suppress(OSError):  # if another user owns the folder, compare digests again next time
         os.utime(stamp)
     return True
 
 
 def pages() -> Iterator[Path]:
-    """The plain pages of which one may have changed."""
+    """Iterate over the source files that the compiled core depends on."""
     for folder in COMPILED_FROM:
         yield from (SOURCE / folder).rglob("*.py")
 
 
 def digest() -> str:
-    """One short text for all that they say."""
+    """Return a digest of the contents of those source files."""
     hasher = blake2b(digest_size=16)
     for page in sorted(pages()):
         hasher.update(page.read_bytes())

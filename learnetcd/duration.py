@@ -1,4 +1,4 @@
-"""Durations as Go writes them, which etcd's flags take: `1h2m3.5s`, `100ms`, `0`.
+"""Durations in the Go syntax that etcd's flags accept: `1h2m3.5s`, `100ms`, `0`.
 
 Source: Go's package time, ParseDuration.
 """
@@ -12,7 +12,7 @@ _SECONDS = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "μs": 1e-6, "ms": 1e-3, "s": 1
 
 
 def duration(text: str) -> float | None:
-    """Parse a duration, into seconds; None if it is not one."""
+    """Convert a duration to seconds. Return None if the text is not a valid duration."""
     unsigned = text.lstrip("+-") if len(text) - len(text.lstrip("+-")) <= 1 else ""
     if unsigned == "0":
         return 0.0

@@ -1,9 +1,10 @@
-"""User errors: one clear sentence for a user who asked for something that can't be done.
+"""User errors: clear messages for requests that can't be fulfilled.
 
-A `UserError` is an answer, not a failure of the program: the command line prints its sentence and
-stops, without a traceback; the screens show it in a line. So write a sentence that helps: what was
-found, what was expected, what to type instead. The functions below add the name that the user
-probably meant. Every module may import this one; it imports nothing of learnetcd.
+A `UserError` is an expected outcome rather than a bug. The command line prints its message and
+exits without a traceback, and the interactive interfaces show it on one line. A good message says
+what was found, what was expected and what to type instead. The functions below suggest the name
+that the user probably meant. This module imports nothing from learnetcd, so any module may import
+it.
 """
 
 from collections.abc import Iterable
@@ -11,15 +12,15 @@ from difflib import get_close_matches
 
 
 class UserError(Exception):
-    """One clear sentence for the person at the keyboard."""
+    """An error whose message is written for the user."""
 
     def _render_traceback_(self) -> list[str]:
-        """What a notebook shows instead of a traceback."""
+        """Return the lines that a notebook displays in place of a traceback."""
         return [str(self)]
 
 
 def unknown_name(kind: str, name: str, known_names: Iterable[str]) -> UserError:
-    """A name that we do not know, the one that was probably meant, and all that there are.
+    """Build an error for an unknown name, with the closest match and all valid names.
 
     >>> print(unknown_name("profile", "papr", ["paper", "etcd-3.3"]))
     There is no profile 'papr'. Did you mean 'paper'? There are: etcd-3.3, paper.
@@ -31,7 +32,7 @@ def unknown_name(kind: str, name: str, known_names: Iterable[str]) -> UserError:
 
 
 def would_be_written(words: str, examples: Iterable[str]) -> str:
-    """The examples that begin with the same word, or two; else the word that was probably meant.
+    """Suggest examples that share the first word or two, or else the closest first word.
 
     >>> would_be_written("crash", ["crash S2", "restart S2"])
     'For example: crash S2.'
@@ -48,11 +49,11 @@ def would_be_written(words: str, examples: Iterable[str]) -> str:
 
 
 def did_you_mean(word: str, known_words: Iterable[str]) -> str:
-    """A question with the nearest known word, or nothing if none is near."""
+    """Return a "Did you mean" suggestion, or an empty string if nothing is similar."""
     found = nearest(word, known_words)
     return f"Did you mean {found!r}?" if found else ""
 
 
 def nearest(word: str, known_words: Iterable[str]) -> str:
-    """The known word that is spelt most like this one, or nothing if none is near."""
+    """Return the known word with the closest spelling, or an empty string if none is close."""
     return next(iter(get_close_matches(word, sorted(known_words), n=1)), "")

@@ -1,7 +1,7 @@
-"""Resource limits: what to tell a user when the machine has no more memory, files or threads.
+"""Error messages for running out of memory, file descriptors or threads.
 
-Python reports each of them in its own way, often deep inside a group of exceptions. None of them is
-a mistake in the program, so the command line prints one sentence instead of a traceback.
+Python reports each of these differently, often deep inside an exception group. They are not bugs in
+the program, so the command line prints a short message instead of a traceback.
 """
 
 import errno
@@ -13,7 +13,7 @@ BY_NUMBER = {errno.ENOMEM: NO_MEMORY, errno.EMFILE: NO_FILES, errno.ENFILE: NO_F
 
 
 def what_ran_out(error: BaseException) -> str:
-    """The sentence for an error that means "no more of this"; an empty text for all others."""
+    """Return the message for a resource exhaustion error, or an empty string for other errors."""
     match error:
         case BaseExceptionGroup():
             return next(filter(None, map(what_ran_out, error.exceptions)), "")

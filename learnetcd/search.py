@@ -16,18 +16,18 @@ class Searchable(Protocol):
 
     @property
     def name(self) -> str:
-        """What it is called."""
+        """The item's name."""
 
     @property
     def keywords(self) -> tuple[str, ...]:
-        """Other terms that lead to it."""
+        """Additional search terms for the item."""
 
 
 Item = TypeVar("Item", bound=Searchable)
 
 
 def search(query: str, items: Iterable[Item], describe: Callable[[Item], str]) -> list[Item]:
-    """The items that match, best first; all of them for an empty query."""
+    """Return the matching items, best first. An empty query matches everything."""
     query = query.lower().strip()
     if not query:
         return list(items)
@@ -56,5 +56,5 @@ def keywords_of(name: str, index: Mapping[str, Iterable[str]]) -> tuple[str, ...
 
 
 def compact(text: str) -> str:
-    """Only the letters and digits, in lower case."""
+    """Convert text to lowercase, and remove everything except letters and digits."""
     return re.sub(r"[\W_]", "", text.lower())

@@ -1,15 +1,14 @@
-r"""Text: read files that people wrote, and show text without letting it control a terminal.
+r"""Reading user-written files, and displaying text without letting it control the terminal.
 
     read_text(Path("scene.txt"), "scene")      the same from Notepad, from vim and from `cat`
-    printable("\x1b[2Jgone")                   r'\x1b[2Jgone', which wipes no screen
-    text_to_bytes(bytes_to_text(b"\xff"))      the same bytes, though they are no UTF-8
+    printable("\x1b[2Jgone")                   r'\x1b[2Jgone', which does not clear the terminal
+    text_to_bytes(bytes_to_text(b"\xff"))      the same bytes, even if they are not UTF-8
 
-Some editors put a byte-order mark before a text, and Windows ends lines with two characters.
-Reading removes both. And a key, a value or a title may hold any character, also those that a
-terminal obeys. Showing spells these out.
+Some editors start a file with a byte-order mark, and Windows uses CRLF line endings. The input
+functions normalize both. Keys, values and titles can contain any character, including terminal
+control codes, so the output functions escape those.
 
-Left out: guessing another encoding. A file that is not in UTF-8 is refused, with what to do about
-it.
+Left out: encoding detection. A file that is not UTF-8 is rejected with advice on how to fix it.
 """
 
 from __future__ import annotations
@@ -29,16 +28,16 @@ Given = ParamSpec("Given")
 
 
 def user_path(typed: str | Path) -> Path:
-    """A path that a user typed where no shell expands it: `~/` is the home folder."""
+    """Expand `~/` in a path that was typed somewhere other than a shell."""
     with suppress(RuntimeError):  # `~notes.txt` names no user, so it is an ordinary file name
         return Path(typed).expanduser()
     return Path(typed)
 
 
 def read_text(path: Path, kind: str) -> str:
-    r"""Read a text file, with lines that end in "\n"; a `UserError` if it is no text.
+    r"""Read a text file and normalize line endings to "\n". Raise `UserError` if not UTF-8.
 
-    `kind` is what the file should be: "recording".
+    `kind` describes the expected file in error messages, for example "recording".
     """
     if path.is_dir():
         raise UserError(f"{path} is a folder, not a text file. Name the {kind} itself.")
@@ -60,7 +59,7 @@ def plain(text: str) -> str:
 
 
 def is_utf_16(data: bytes) -> bool:
-    """Whether it is UTF-16: by its byte-order mark, or by the empty half of the first letter."""
+    """Detect UTF-16 from its byte-order mark or from a zero byte in the first character."""
     return data[:2] in (b"\xff\xfe", b"\xfe\xff") or data[:2].count(0) == 1
 
 
@@ -68,15 +67,15 @@ def is_utf_16(data: bytes) -> bool:
 
 
 def bytes_to_text(data: bytes) -> str:
-    """A key or a value as text. It may hold any bytes: those that are no UTF-8 become surrogates.
+    """Decode a key or value, representing any bytes that are not valid UTF-8 as surrogates.
 
-    So does Python with the names of files (PEP 383).
+    Python handles file names in the same way (PEP 383).
     """
     return data.decode("utf-8", "surrogateescape")
 
 
 def text_to_bytes(text: str) -> bytes:
-    """The bytes that `bytes_to_text` read, or the UTF-8 of any other text."""
+    """Encode text as UTF-8, restoring any bytes that `bytes_to_text` escaped."""
     return text.encode("utf-8", "surrogateescape")
 
 
@@ -84,7 +83,7 @@ def text_to_bytes(text: str) -> bytes:
 
 
 def id_text(number: int) -> str:
-    """The id of a lease: a long one, which a member chose, as etcdctl prints it.
+    """Format a lease ID. Large IDs, which members generate, are in hex as in etcdctl.
 
     >>> id_text(7), id_text(0x694DA2A880F33704)
     ('7', '694da2a880f33704')
@@ -93,33 +92,33 @@ def id_text(number: int) -> str:
 
 
 def count(number: int, thing: str) -> str:
-    """1 seed, 2 seeds."""
+    """Format a count with its noun: "1 seed", "2 seeds"."""
     return f"{number:,} {thing}{'' if number == 1 else 's'}"
 
 
 def printable(text: str) -> str:
-    r"""A text on one line, with all control characters spelled out: `\x1b`."""
+    r"""Return text as a single line, with all control characters escaped (`\x1b`)."""
     if text.isprintable():
         return text
     return "".join(one if one.isprintable() else ascii(one)[1:-1] for one in text)
 
 
 def printable_lines(text: str) -> str:
-    """The same for a text of several lines, which stay."""
+    """Like `printable`, but preserve line breaks."""
     return "\n".join(map(printable, text.split("\n")))
 
 
 PASSED_OVER = "\n\t\x00\x01\x02\x03\x04\x06"
-"""Characters that begin a line or a column, and those that a terminal ignores."""
+"""Characters that need no escaping: newline, tab, and control codes that terminals ignore."""
 
 
 def harmless(text: str) -> str:
-    """Spell out only the characters that a terminal obeys. Lines of `replay` have this form."""
+    """Escape only the characters that a terminal interprets. `replay` uses this for its output."""
     return "".join(one if one in PASSED_OVER else printable(one) for one in text)
 
 
 def printed(write: Callable[Given, str]) -> Callable[Given, str]:
-    """Make the text that a function returns printable."""
+    """Decorate a function so that its result is passed through `printable`."""
 
     @wraps(write)
     def in_print(*given: Given.args, **named: Given.kwargs) -> str:

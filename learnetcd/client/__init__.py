@@ -1,4 +1,4 @@
-"""The client: how a program uses a cluster. It goes on at another member when one fails.
+"""A Python client for etcd that fails over to another member when one is unavailable.
 
     async with Client(["http://127.0.0.1:2379", "http://127.0.0.1:22379"]) as etcd:
         await etcd.set("/config/colour", "green")
@@ -7,12 +7,12 @@
 
     Client(["https://..."], shown=Credentials(ca_file="ca.pem", username="alice", password="..."))
 
-It speaks etcd's v2 API, to learnetcd or to a real etcd. The package `learnetcd.client.v3` has a
-client for the v3 API.
+This client uses the v2 API, and works with both learnetcd and etcd. For the v3 API, see
+`learnetcd.client.v3`.
 
-Pages, in reading order: `answer` (results and errors), `client` (the requests), `failover` (which
-member is asked next, and when the client gives up), `http_transport` (sockets), `watch` (changes,
-none missed), `any_client` (what both APIs can do), `mirror` (a local copy of a directory).
+Modules, in reading order: `answer` (results and errors), `client` (the requests), `failover`
+(retries and member selection), `http_transport` (sockets), `watch` (resumable watches),
+`any_client` (the interface common to both APIs), `mirror` (a local copy of a directory).
 """
 
 from learnetcd.client.answer import (

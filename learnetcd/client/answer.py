@@ -1,13 +1,13 @@
-"""Answers: the results and the errors of a request.
+"""The results that a request can return, and the errors that it can raise.
 
-    Change           done: Change("set", Node("/x", "1", modified_index=7), etcd_index=7)
-    Refused          the cluster refuses, and says why (101: the comparison failed); nothing changed
-    NobodyAnswered   no member got the request; nothing changed
-    Unknown          a member got the request, but no answer came: the write may be done, or may
-                     still be done later
+    Change           success: Change("set", Node("/x", "1", modified_index=7), etcd_index=7)
+    Refused          rejected with an error code (101: the comparison failed); nothing changed
+    NobodyAnswered   no member received the request; nothing changed
+    Unknown          the outcome is unknown: the write may have been applied, or may still
+                     be applied later
 
-Programs often get the last one wrong. A write that timed out is not a write that failed. A program
-that repeats it may write twice; a program that forgets it may find it done.
+The last case is easy to get wrong, because a write that timed out has not necessarily failed.
+Retrying it may apply it twice, and a program that abandons it may later find that it took effect.
 
 Source: etcd 3.4 store/event.go, store/node_extern.go (the JSON), error/error.go (the codes).
 """
@@ -29,7 +29,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 
 
 class ClientError(Exception):
-    """The request failed, or it is unknown whether it succeeded."""
+    """Base class for errors: the request failed, or its outcome is unknown."""
 
 
 class NobodyAnswered(ClientError):
@@ -37,18 +37,18 @@ class NobodyAnswered(ClientError):
 
 
 class NotAnEtcd(NobodyAnswered):
-    """The server at this address is not an etcd with the v2 API; nothing changed."""
+    """The server is not an etcd member that serves the v2 API. Nothing changed."""
 
 
 class Unknown(ClientError):
-    """A member got the request but did not answer: a write may be done, or may still be done."""
+    """The outcome is unknown: a write may have been applied, or may be applied later."""
 
 
 class Refused(ClientError):
-    """The cluster refuses the request; nothing changed."""
+    """The cluster rejected the request, and nothing changed."""
 
     def __init__(self, code: int, message: str, cause: str, etcd_index: int) -> None:
-        """Take etcd's error: its code, its message, its cause and the etcd index."""
+        """Initialize the exception from the fields of etcd's error response."""
         super().__init__(f"{code}: {message} ({cause}) [{etcd_index}]")
         self.code = code
         self.cause = cause
@@ -56,23 +56,23 @@ class Refused(ClientError):
 
 
 class KeyMissing(Refused):
-    """There is no such key (error 100)."""
+    """The key does not exist (error 100)."""
 
 
 class KeyTaken(Refused):
-    """The key was to be created, but it exists (error 105)."""
+    """The key cannot be created because it already exists (error 105)."""
 
 
 class Changed(Refused):
-    """The key has another index or value than the request expects (error 101)."""
+    """The key's index or value does not match the request's condition (error 101)."""
 
 
 class TooLate(Refused):
-    """The member has forgotten the events that the watch asks for (error 401)."""
+    """The requested events are no longer in the member's event history (error 401)."""
 
 
 class NotAllowed(Refused):
-    """The user may not do this (error 110)."""
+    """The user does not have permission for this operation (error 110)."""
 
 
 KINDS = {
@@ -82,30 +82,30 @@ KINDS = {
     EVENT_INDEX_CLEARED: TooLate,
     UNAUTHORIZED: NotAllowed,
 }
-"""The errors of etcd that have a class of their own."""
+"""The etcd error codes that have their own exception class."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Node:
-    """A file or a directory of the key space."""
+    """A file or directory in the key space."""
 
     key: str
     value: str | None = None
-    """None: it is a directory."""
+    """The file's value, or None for a directory."""
     created_index: int = 0
     modified_index: int = 0
     ttl_s: int | None = None
-    """The seconds until it expires; None if it does not."""
+    """The remaining time to live (TTL) in seconds, or None if the node never expires."""
     nodes: tuple[Node, ...] = ()
-    """The nodes of the directory, if the request asked for them."""
+    """The directory's children, if the response includes them."""
 
     @property
     def name(self) -> str:
-        """The last part of the key."""
+        """The last component of the key's path."""
         return self.key.rpartition("/")[2]
 
     def files(self) -> Iterator[Node]:
-        """All files here and below."""
+        """Iterate recursively over all files at or below this node."""
         if self.value is not None:
             yield self
         for node in self.nodes:
@@ -114,7 +114,7 @@ class Node:
 
 @fast_dataclass(frozen=True, slots=True)
 class Change:
-    """One change of a key, or one read."""
+    """The result of a read or write, or an event from a watch."""
 
     action: str
     """get, set, create, update, delete, compareAndSwap, compareAndDelete, expire."""
@@ -122,7 +122,7 @@ class Change:
     previous: Node | None
     """The node before the change."""
     etcd_index: int
-    """The etcd index of the member when it answered."""
+    """The member's etcd index at the time of the response."""
 
     @property
     def is_removal(self) -> bool:
@@ -131,7 +131,7 @@ class Change:
 
 
 def change_from(body: bytes, etcd_index: int) -> Change:
-    """Read the JSON of an answer; raise `Refused` if it is an error."""
+    """Parse a JSON response body. Raise `Refused` if it describes an error."""
     fields = json.loads(body)
     if "errorCode" in fields:
         raise refusal_from(fields)
@@ -140,14 +140,14 @@ def change_from(body: bytes, etcd_index: int) -> Change:
 
 
 def refusal_from(fields: Mapping[str, Any]) -> Refused:
-    """Read an error."""
+    """Convert an error response to the matching exception."""
     code = fields["errorCode"]
     kind = KINDS.get(code, Refused)
     return kind(code, fields.get("message", ""), fields.get("cause", ""), fields.get("index", 0))
 
 
 def node_from(fields: Mapping[str, Any]) -> Node:
-    """Read a node, and what is in it."""
+    """Parse a node and its children."""
     return Node(
         fields.get("key", "/"),
         None if fields.get("dir") else fields.get("value"),

@@ -1,9 +1,9 @@
-"""What a mirror and the recipes need of a client: keys in directories, and their changes.
+"""The client interface that mirrors and recipes use: hierarchical keys and watches.
 
-    Client(["http://127.0.0.1:2379"])                   the v2 API has all of it
-    v3.Files(v3.Client(["http://127.0.0.1:2379"]))      by transactions and leases of the v3 API
+    Client(["http://127.0.0.1:2379"])                   supported natively by the v2 API
+    v3.Files(v3.Client(["http://127.0.0.1:2379"]))      built on v3 transactions and leases
 
-`learnetcd.client.client` says what each method does.
+See `learnetcd.client.client` for a description of each method.
 """
 
 from __future__ import annotations
@@ -15,36 +15,36 @@ from learnetcd.client.answer import Change, Node
 
 
 class AnyClient(Protocol):
-    """A client for keys in directories."""
+    """A client for a key space that is organized into directories."""
 
     async def get(self, key: str, *, quorum: bool = False) -> Change:
-        """Read a key; `KeyMissing` if it does not exist."""
+        """Read a key. Raise `KeyMissing` if it does not exist."""
 
     async def files(self, directory: str, *, quorum: bool = False) -> tuple[list[Node], int]:
-        """List all files in a directory and below, with the index of this read."""
+        """List the files under a directory recursively, along with the index of the read."""
 
     async def now(self) -> int:
-        """Read the current index."""
+        """Return the current index."""
 
     def watch(self, key: str, *, after: int) -> AsyncIterator[Change]:
-        """Iterate over the changes of a key, and of all keys below it, after that index."""
+        """Iterate over changes to a key and its descendants after the index `after`."""
 
     async def set(self, key: str, value: str) -> Change:
-        """Write a key, also over another value."""
+        """Write a key, overwriting any existing value."""
 
     async def create(self, key: str, value: str, *, ttl_s: int | None = None) -> Change:
-        """Write a key that must not exist; else `KeyTaken`."""
+        """Create a key. Raise `KeyTaken` if it already exists."""
 
     async def append(self, directory: str, value: str, *, ttl_s: int | None = None) -> Change:
-        """Write a new key in a directory, greater than all keys that were appended before."""
+        """Create a key in a directory that sorts after all previously appended keys."""
 
     async def swap(
         self, key: str, value: str, *, index: int | None = None, ttl_s: int | None = None
     ) -> Change:
-        """Write a key if it was last changed at that index; else `Changed` or `KeyMissing`."""
+        """Write a key if it was last modified at `index`, or raise `Changed` or `KeyMissing`."""
 
     async def refresh(self, key: str, ttl_s: int, *, previous: str | None = None) -> Change:
-        """Let a key that has this value live so long from now on."""
+        """Reset a key's TTL, provided that its value is `previous`, if given."""
 
     async def delete(
         self,
@@ -54,4 +54,4 @@ class AnyClient(Protocol):
         previous: str | None = None,
         recursive: bool = False,
     ) -> Change:
-        """Remove a key, if it was last changed at that index and has this value."""
+        """Delete a key, provided that it matches `index` and `previous`, if given."""

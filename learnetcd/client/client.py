@@ -1,14 +1,14 @@
-"""The client: the requests that a program can send to a cluster.
+"""The v2 client: reading, writing and watching keys.
 
-    await etcd.set("/x", "1")                write the key, also over another value
-    await etcd.create("/x", "1", ttl_s=10)   only if there is no such key; else KeyTaken
-    await etcd.swap("/x", "2", index=7)      only if it has not changed since index 7; else Changed
-    await etcd.delete("/x", index=8)         the same
-    await etcd.append("/jobs", "one")        a new key, in order: /jobs/00000000000000000009
-    await etcd.get("/x")                     from the store of one member, which may be behind
-    await etcd.get("/x", quorum=True)        through the log: the value that the cluster agrees on
+    await etcd.set("/x", "1")                write the key, overwriting any existing value
+    await etcd.create("/x", "1", ttl_s=10)   raises KeyTaken if the key exists
+    await etcd.swap("/x", "2", index=7)      raises Changed unless last modified at index 7
+    await etcd.delete("/x", index=8)         delete, with the same kind of condition
+    await etcd.append("/jobs", "one")        create an in-order key: /jobs/00000000000000000009
+    await etcd.get("/x")                     a local read from one member, which may be stale
+    await etcd.get("/x", quorum=True)        a linearizable read, through the Raft log
 
-Every failure is a `ClientError`; the page `answer` has its kinds.
+A failed request raises a subclass of `ClientError`. The `answer` module describes them.
 
 Source: etcd's Documentation/v2/api.md.
 """
@@ -30,14 +30,14 @@ from learnetcd.server.http.client import NOTHING_SHOWN
 from learnetcd.server.secure.credentials import Credentials
 
 ANSWER_S = 8.0
-"""The limit for one answer. A member that can't commit a write says so after 7 s: 5 s and twice the
-election timeout."""
+"""The timeout for a single response. A member that can't commit a write reports an error after 7 s
+(5 s plus twice the election timeout)."""
 TIMEOUT_S = 10.0
-"""How long the client goes on trying members while none of them answers."""
+"""How long the client keeps retrying when no member responds."""
 
 
 class Client:
-    """A client of one cluster."""
+    """A client for a single cluster."""
 
     def __init__(
         self,
@@ -48,11 +48,11 @@ class Client:
         shown: Credentials = NOTHING_SHOWN,
         patience_s: float | None = None,
     ) -> None:
-        """Take the client URLs of members. With several, the client survives the loss of one.
+        """Create a client from the members' client URLs. Pass several to enable failover.
 
-        `http://` may be left out, and one text may hold several URLs, separated by commas.
-        `shown`: certificates, user name and password, where the cluster asks for them.
-        `patience_s`: old name of `timeout_s`.
+        The `http://` prefix is optional, and a string may contain several comma-separated URLs.
+        `shown` holds the certificates, user name and password, if the cluster requires them.
+        `patience_s` is the old name for `timeout_s`.
         """
         way = transport or HttpTransport(ANSWER_S, shown=shown)
         self._members = Members(
@@ -73,13 +73,13 @@ class Client:
     async def get(
         self, key: str, *, recursive: bool = False, in_order: bool = False, quorum: bool = False
     ) -> Change:
-        """Read a key, or a directory and its nodes; `KeyMissing` if it does not exist."""
+        """Read a key, or a directory and its children. Raise `KeyMissing` if it is absent."""
         return await self._ask(
             "GET", key, {"recursive": recursive, "sorted": in_order, "quorum": quorum}
         )
 
     async def files(self, directory: str, *, quorum: bool = False) -> tuple[list[Node], int]:
-        """List all files below a directory, sorted by key, with the etcd index of this read."""
+        """Return all files under a directory, sorted by key, and the etcd index of the read."""
         try:
             read = await self.get(directory, recursive=True, in_order=True, quorum=quorum)
         except KeyMissing as missing:
@@ -87,26 +87,27 @@ class Client:
         return list(read.node.files()), read.etcd_index
 
     async def now(self) -> int:
-        """Read the current etcd index: a watch after it misses no later change."""
+        """Return the current etcd index. A watch from this index sees every later change."""
         return (await self.get("/")).etcd_index
 
     def watch(self, key: str, *, after: int, recursive: bool = True) -> Watch:
-        """Iterate over the changes of a key, and of all keys below it, after that index."""
-        # A quiet watch goes from member to member. Other requests stay at the member that answers.
+        """Iterate over changes after the index `after` to a key and, by default, its subtree."""
+        # An idle watch rotates through the members, so it gets its own copy. Other requests stay
+        # with the member that last responded.
         return Watch(copy(self._members), address_of(key), after, recursive)
 
     # -- writing ------------------------------------------------------------------------------
 
     async def set(self, key: str, value: str, *, ttl_s: int | None = None) -> Change:
-        """Write a key, also over another value."""
+        """Write a key, overwriting any existing value."""
         return await self._ask("PUT", key, {}, value=value, ttl=ttl_s)
 
     async def create(self, key: str, value: str, *, ttl_s: int | None = None) -> Change:
-        """Write a key that must not exist: if several clients try, one succeeds."""
+        """Create a key, or raise `KeyTaken` if it exists. Only one competing client succeeds."""
         return await self._ask("PUT", key, {"prevExist": False}, value=value, ttl=ttl_s)
 
     async def append(self, directory: str, value: str, *, ttl_s: int | None = None) -> Change:
-        """Write a new key in a directory, greater than all keys that were appended before."""
+        """Create a key in a directory that sorts after all previously appended keys."""
         return await self._ask("POST", directory, {}, value=value, ttl=ttl_s)
 
     async def swap(
@@ -118,14 +119,14 @@ class Client:
         previous: str | None = None,
         ttl_s: int | None = None,
     ) -> Change:
-        """Write a key if it was last changed at that index, or if it holds that value."""
+        """Compare-and-swap: write a key only if it matches `index` and `previous`, if given."""
         condition = {"prevIndex": index, "prevValue": previous}
         return await self._ask("PUT", key, condition, value=value, ttl=ttl_s)
 
     async def refresh(
         self, key: str, ttl_s: int, *, previous: str | None = None, index: int | None = None
     ) -> Change:
-        """Let an existing key live this long from now on; watchers get no event."""
+        """Reset the TTL of an existing key without notifying watchers."""
         condition = {"prevExist": True, "prevValue": previous, "prevIndex": index}
         return await self._ask("PUT", key, condition, ttl=ttl_s, refresh=True)
 
@@ -137,7 +138,7 @@ class Client:
         previous: str | None = None,
         recursive: bool = False,
     ) -> Change:
-        """Remove a key, with or without a condition; or a directory and everything in it."""
+        """Delete a key, optionally with a condition. With `recursive`, delete a directory."""
         query = {"prevIndex": index, "prevValue": previous, "recursive": recursive}
         return await self._ask("DELETE", key, query)
 
@@ -149,13 +150,13 @@ class Client:
 
 
 def read_urls(urls: Sequence[str]) -> list[str]:
-    """Split and check the URLs of members; `UserError` if one can't be an address."""
+    """Split and validate member URLs. Raise `UserError` if any is invalid."""
     text = urls if isinstance(urls, str) else ",".join(urls)
     return [read_url(url.strip()) for url in text.split(",")]
 
 
 def read_url(text: str) -> str:
-    """Check one URL, and put `http://` before it if it has no scheme."""
+    """Validate a URL, adding `http://` if it has no scheme."""
     url = text if "://" in text else f"http://{text}"
     try:
         parts = urlsplit(url)
@@ -170,12 +171,12 @@ def read_url(text: str) -> str:
 
 
 def address_of(key: str) -> str:
-    """Return the path of a key's page. A server would redirect `/a//b`, so it is cleaned here."""
+    """Return a key's URL path, normalized because the server would redirect `/a//b`."""
     return "/v2/keys" + quote(clean(key))
 
 
 def form_of(fields: Mapping[str, object], *, omit_false: bool = False) -> str:
-    """Encode fields for a query or a form, without those that are None."""
+    """URL-encode fields for a query string or form, omitting any that are None."""
     given = {
         name: str(value).lower() if isinstance(value, bool) else value
         for name, value in fields.items()

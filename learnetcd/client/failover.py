@@ -1,18 +1,19 @@
-"""Failover: which member the client asks next, and when it gives up.
+"""Failover: which member the client tries next, and when it gives up.
 
-    PUT  at m1   connection refused    -> m2: m1 did not get the request, so this is safe
-    PUT  at m1   no answer in time     -> Unknown: a second request could write twice
-    GET  at m1   no answer, or a 503   -> m2: a second read does no harm
+    PUT  at m1   connection refused    -> m2: safe, because m1 never received the request
+    PUT  at m1   timeout               -> Unknown: a retry could apply the write twice
+    GET  at m1   timeout, or a 503     -> m2: reads are safe to retry
     the caller cancels a request to m1 -> the next request goes to m2: m1 may be cut off
 
-The client repeats a read after any failure, and a write only if no member can have got it. It stays
-with the member that answered last. While no member answers, it tries all of them again until
-`timeout_s` has passed: an election takes a second or two, and a program should survive it. It does
-not wait when waiting can't help: a wrong certificate, or a web server that is not an etcd.
+The client retries a read after any failure to respond, but retries a write only if no member could
+have received it. It keeps using the member that last responded. If none responds, it cycles through
+them until `timeout_s` has elapsed, so that a program can ride out the second or two that a leader
+election takes. It fails immediately when waiting can't help, as with an untrusted certificate or a
+web server that is not etcd.
 
-Source: etcd 3.4 client/client.go (httpClusterClient). Differs: after any failure, the client of
-etcd repeats a write at the next member, except for one that creates or deletes a key; so the write
-may be done twice. The Python client repeats a write only if no member can have got it.
+Source: etcd 3.4 client/client.go (httpClusterClient). Differs: after any failure, etcd's client
+retries a write on the next member unless it creates or deletes a key, so the write may be applied
+twice. The Python client retries a write only if no member could have received it.
 """
 
 from __future__ import annotations
@@ -38,24 +39,24 @@ from learnetcd.server.http.client import NoAnswer, NotAsked, NotBelieved
 Answer = TypeVar("Answer")
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 PAUSE_S = 0.1
-"""The pause between two rounds in which no member answered."""
+"""The delay before trying all members again after none has responded."""
 
 
 class Body(Protocol):
-    """The body of a response, piece by piece."""
+    """A response body that is read incrementally."""
 
     async def piece(self) -> bytes:
-        """Return the next piece; b"" at the end."""
+        """Return the next chunk, or b"" at the end of the body."""
 
     def close(self) -> None:
-        """Let the member know that no more pieces are wanted."""
+        """Tell the member that the rest of the body is not needed."""
 
 
 class Transport(Protocol):
-    """How a request gets to a member: over sockets, or over a simulated network.
+    """Delivers requests to members, over either sockets or a simulated network.
 
-    Every failure on the way is a `NoAnswer`; it is a `NotAsked` if the member did not get the
-    request. Names of headers are in lower case.
+    All transport failures raise `NoAnswer`, or its subclass `NotAsked` if the member never received
+    the request. Header names are lowercase.
     """
 
     async def request(
@@ -66,17 +67,17 @@ class Transport(Protocol):
         headers: Mapping[str, str] | None = None,
         body: bytes = b"",
     ) -> HttpResponse:
-        """Send a request and read the whole answer, within a time limit."""
+        """Send a request and read the entire response, subject to a timeout."""
 
     def opened(
         self, url: str, path: str, headers: Mapping[str, str]
     ) -> AbstractAsyncContextManager[tuple[HttpResponse, Body]]:
-        """Send a request whose answer may take long: its head, and its body piece by piece."""
+        """Send a long-running request, and provide the response head and a streaming body."""
 
     async def begin(
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
     ) -> tuple[HttpResponse, Body]:
-        """Do the same with any method, and let the caller close the body."""
+        """Like `opened`, but for any HTTP method. The caller must close the body."""
 
     def close(self) -> None:
         """Close all connections."""
@@ -86,7 +87,7 @@ class Members:
     """The members of a cluster, from a client's point of view."""
 
     def __init__(self, urls: Sequence[str], transport: Transport, timeout_s: float) -> None:
-        """Take their URLs; no request is sent yet."""
+        """Record the members' URLs without sending any requests."""
         self.urls = tuple(urls)
         self.transport = transport
         self.timeout_s = timeout_s
@@ -94,16 +95,16 @@ class Members:
 
     @property
     def first(self) -> str:
-        """The member that gets the next request."""
+        """The URL of the member that will receive the next request."""
         return self.urls[self._first]
 
     def turn_away(self, url: str) -> None:
-        """Prefer the next member, unless another request has moved on from this one already."""
+        """Switch from `url` to the next member, unless another request has already done so."""
         if self.first == url:
             self._first = (self._first + 1) % len(self.urls)
 
     async def ask(self, method: str, path: str, body: bytes = b"") -> Change:
-        """Send a request until a member answers; raise a `ClientError` if none does."""
+        """Send a request, retrying where that is safe. Raise a `ClientError` if it fails."""
         ask_at = partial(self._change_at, method, path, body)
         return await self.answered(ask_at, self.timeout_s, may_repeat=method == "GET")
 
@@ -113,9 +114,9 @@ class Members:
     async def answered(
         self, ask_at: Callable[[str], Awaitable[Answer]], timeout_s: float, *, may_repeat: bool
     ) -> Answer:
-        """Ask one member after the other, until one answers or the time is over.
+        """Try each member in turn until one responds or the timeout expires.
 
-        `may_repeat`: whether it does no harm if two members get the request.
+        `may_repeat` says whether it is safe for more than one member to receive the request.
         """
         require_trio()
         give_up_at = trio.current_time() + timeout_s
@@ -141,7 +142,7 @@ class Members:
 
 
 def require_trio() -> None:
-    """Raise an error that explains what to do if another event loop runs the caller."""
+    """Raise a helpful error if the caller is not running under trio."""
     if not trio.lowlevel.in_trio_run():
         raise RuntimeError(
             "learnetcd's client needs trio's event loop, but a notebook's `await` and "
@@ -151,7 +152,7 @@ def require_trio() -> None:
 
 
 async def answer_of(url: str, ask_at: Callable[[str], Awaitable[Answer]]) -> Answer:
-    """Ask one member, and turn a failure on the way into a `ClientError`."""
+    """Send a request to one member, converting transport failures to `ClientError`."""
     try:
         return await ask_at(url)
     except NotAsked as error:
@@ -161,7 +162,7 @@ async def answer_of(url: str, ask_at: Callable[[str], Awaitable[Answer]]) -> Ans
 
 
 def understood(url: str, answer: HttpResponse) -> Change:
-    """Read an answer; `Refused` if the member refuses, `Unknown` if it failed (5xx)."""
+    """Parse a response. Raise `Refused` for an etcd error, or `Unknown` for a 5xx status."""
     if answer.status >= 500:
         raise Unknown(f"{answer.status}: {answer.body.decode(errors='replace').strip()}")
     try:
@@ -174,5 +175,5 @@ def understood(url: str, answer: HttpResponse) -> Change:
 
 
 def etcd_index(answer: HttpResponse) -> int:
-    """The etcd index of the member when it answered."""
+    """Return the member's etcd index at the time of the response."""
     return int(dict(answer.headers).get("x-etcd-index", 0))

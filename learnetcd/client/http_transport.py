@@ -1,12 +1,12 @@
-"""HTTP transport: requests over sockets, and a clear error for an address with the wrong scheme.
+"""The HTTP transport, which sends requests over sockets and diagnoses a wrong URL scheme.
 
     http://10.0.0.1:2379    the member speaks only TLS     "... write https://10.0.0.1:2379"
     https://10.0.0.1:2379   the member speaks plain HTTP   "... write http://10.0.0.1:2379"
 
-A TLS server answers a plain request by closing the connection. A member that crashes does the same,
-so the client cannot tell the two apart, and would try again for ever. Therefore it looks once: it
-begins a TLS handshake at the same address. If that works, the address is wrong, and waiting does
-not help.
+A TLS server closes the connection when it receives a plaintext request. Because that looks exactly
+like a member crashing, the client would keep retrying. To tell the two cases apart, the transport
+attempts a TLS handshake with the same address. If the handshake succeeds, the URL has the wrong
+scheme and retrying is pointless.
 """
 
 from __future__ import annotations
@@ -30,12 +30,12 @@ from learnetcd.server.http.client import (
 )
 
 PROBE_S = 2.0
-"""The limit of the handshake that finds out whether a server speaks TLS. A failure that takes
-longer has another reason: a TLS server closes a plain connection at once."""
+"""The timeout for the handshake that probes for TLS. A request that takes longer than this to fail
+must have another problem, because a TLS server closes a plaintext connection immediately."""
 
 
 class HttpTransport(HttpClient):
-    """An HTTP client that explains why `http://` or `https://` does not work at a member."""
+    """An HTTP client that reports when a URL's scheme does not match the member's."""
 
     async def request(
         self,
@@ -46,7 +46,7 @@ class HttpTransport(HttpClient):
         body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> HttpResponse:
-        """Send a request and read the whole answer."""
+        """Send a request and read the entire response."""
         async with explained(url):
             return await super().request(url, method, path, headers, body, still_s)
 
@@ -59,14 +59,14 @@ class HttpTransport(HttpClient):
         body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> tuple[HttpResponse, ClientConnection]:
-        """Send a request whose answer may never end."""
+        """Send a request whose response may stream indefinitely."""
         async with explained(url):
             return await super().begin(url, method, path, headers, body, still_s)
 
 
 @asynccontextmanager
 async def explained(url: str) -> AsyncIterator[None]:
-    """Turn a failure that comes from the wrong scheme into a `NotBelieved` that says so."""
+    """Convert a failure caused by the wrong scheme to a `NotBelieved` that explains it."""
     scheme, _, address = url.partition("://")
     began = trio.current_time()
     try:
@@ -87,12 +87,12 @@ async def explained(url: str) -> AsyncIterator[None]:
 
 
 def was_closed(error: BaseException | None) -> bool:
-    """Whether the server closed the connection instead of answering the handshake."""
+    """Whether the server closed the connection during the TLS handshake."""
     return isinstance(error and (error.__cause__ or error), ssl.SSLEOFError | ConnectionError)
 
 
 async def speaks_tls(url: str) -> bool:
-    """Begin a TLS handshake, and send nothing else; the certificate does not matter here."""
+    """Probe for TLS with a handshake alone. No data is sent, so any certificate will do."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
@@ -104,7 +104,7 @@ async def speaks_tls(url: str) -> bool:
                 await trio.SSLStream(stream, context).do_handshake()
                 return True
         except trio.BrokenResourceError as error:
-            # An alert is an answer in TLS: this server wants a certificate, say.
+            # An alert also proves that the server uses TLS. It may require a client certificate.
             return "_ALERT_" in str(getattr(error.__cause__, "reason", ""))
         except OSError:
             return False

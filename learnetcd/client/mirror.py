@@ -4,13 +4,14 @@
         backends = await Mirror.of(etcd, "/services/web")
         nursery.start_soon(backends.follow)
         ...
-        print(backends.values())      at once, without a request
+        print(backends.values())      returns immediately, without a request
 
-The mirror reads the directory once, then watches from the index of that read, so it misses no
-change in between. If the watch falls too far behind (`TooLate`), the mirror reads again.
+The mirror reads the directory once and then watches from the index of that read, so no intervening
+change is lost. If the watch falls too far behind (`TooLate`), the mirror reloads the directory.
 
-A mirror is as old as its last event. A member that is cut off from the cluster sends no events; so
-after 10 s without one the watch asks the next member (`watch`).
+A mirror can be stale, since it is only as current as the last event it received. A member that is
+partitioned from the cluster sends no events, so the watch switches to the next member after 10 s of
+silence (see `watch`).
 """
 
 from __future__ import annotations
@@ -24,38 +25,38 @@ from learnetcd.client.any_client import AnyClient
 
 
 class Mirror:
-    """The files of a directory, by key."""
+    """A local copy of the files in a directory, indexed by key."""
 
     def __init__(self, client: AnyClient, directory: str) -> None:
-        """Start empty."""
+        """Create an empty mirror."""
         self.files: dict[str, Node] = {}
         self.etcd_index = 0
-        """The etcd index that the files show."""
+        """The etcd index that `files` reflects."""
         self._client = client
         self._directory = directory
         self._changed = trio.Condition()
 
     @classmethod
     async def of(cls, client: AnyClient, directory: str) -> Self:
-        """Read a directory."""
+        """Create a mirror and load the directory's current contents."""
         mirror = cls(client, directory)
         await mirror.read()
         return mirror
 
     async def read(self, *, quorum: bool = False) -> None:
-        """Read all of it."""
+        """Reload the entire directory."""
         files, self.etcd_index = await self._client.files(self._directory, quorum=quorum)
         self.files = {file.key: file for file in files}
         await self._notify()
 
     async def follow(self) -> None:
-        """Apply all changes as they come, until cancelled."""
+        """Apply changes as they arrive, until cancelled."""
         while True:
             try:
                 async for change in self._client.watch(self._directory, after=self.etcd_index):
                     await self.take_in(change)
             except TooLate:
-                await self.read(quorum=True)  # one member alone may know no more than we do
+                await self.read(quorum=True)  # a local read might be as stale as the mirror
 
     async def take_in(self, change: Change) -> None:
         """Apply one change."""
@@ -72,7 +73,7 @@ class Mirror:
         await self._notify()
 
     async def changed(self) -> None:
-        """Wait for the next change of the mirror."""
+        """Wait until the mirror next changes."""
         async with self._changed:
             await self._changed.wait()
 
@@ -81,5 +82,5 @@ class Mirror:
             self._changed.notify_all()
 
     def values(self) -> list[str]:
-        """The values of all files, in the order of their keys."""
+        """Return the values of all files, ordered by key."""
         return [self.files[key].value or "" for key in sorted(self.files)]

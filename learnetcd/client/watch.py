@@ -1,21 +1,22 @@
-"""Watches: every change of a key, in order, and none missed.
+"""Watches that deliver every change to a key, in order and without gaps.
 
-    read the directory          answered at index 41
+    read the directory          the response has index 41
     wait for index 42 or later  ... /jobs/7 set, at 45
-    wait for index 46 or later  ... no event for 10 s; the member was at index 90 when we asked
+    wait for index 46 or later  ... no event for 10 s; the member was at index 90 at the start
     wait for index 91 or later  ...
 
-A naive loop waits for "the next change" again and again, and misses the changes between two of its
-requests. A watch names the index from which it wants the changes. So it can ask again at any time
-and at any member, also after a connection broke.
+A naive loop that repeatedly waits for "the next change" misses any changes that occur between its
+requests. A `Watch` includes a start index in each request, so it can resume at any time and on any
+member, even after a connection failure.
 
-A member remembers the last 1000 changes of all keys. A watch that is further behind gets `TooLate`,
-and the program must read again. A watch of a quiet key must not fall behind because other keys
-change: after 10 s without an event it asks again, from the index that the member had before.
+Each member retains the last 1,000 changes across all keys. A watch that falls further behind raises
+`TooLate`, and the program must read the current state again. To keep changes to other keys from
+pushing an idle watch out of that window, the watch restarts after 10 s without an event, from the
+index that the member reported when the previous request began.
 
-This request goes to the next member. A member that is cut off from the cluster sends no events and
-does not know why. So a watch reports a change at the latest 10 s after it, if the next member is
-part of the cluster.
+The new request goes to the next member, because a member that is partitioned from the cluster sends
+no events and cannot tell that it is missing any. As long as the next member is connected, a change
+is therefore reported within 10 s.
 
 Source: etcd's Documentation/v2/api.md, "Watch from cleared event index".
 """
@@ -32,25 +33,25 @@ from learnetcd.client.failover import Members, etcd_index, understood
 from learnetcd.server.http.client import NoAnswer
 
 ASK_ANEW_S = 10.0
-"""How long to wait at one member before asking the next one."""
+"""How long to wait for an event from one member before trying the next."""
 
 
 class Watch:
-    """Changes, one after the other; `TooLate` if the member has forgotten some of them."""
+    """An async iterator of changes. Raises `TooLate` if the member has discarded any of them."""
 
     def __init__(self, members: Members, address: str, after: int, recursive: bool) -> None:
-        """Watch for changes after that etcd index."""
+        """Watch for changes after the etcd index `after`."""
         self.after = after
         self._members = members
         self._address = address
         self._recursive = "true" if recursive else "false"
 
     def __aiter__(self) -> Self:
-        """Iterate over the changes, without an end."""
+        """Iterate over the changes indefinitely."""
         return self
 
     async def __anext__(self) -> Change:
-        """Wait for the next change. After a cancellation the caller can go on and misses none."""
+        """Wait for the next change. If cancelled, iteration can resume without losing events."""
         while True:
             change = await self._members.answered(self._next_at, inf, may_repeat=True)
             if change is not None:
@@ -58,7 +59,7 @@ class Watch:
                 return change
 
     async def _next_at(self, url: str) -> Change | None:
-        """Wait at one member; None if it sent no event for `ASK_ANEW_S`."""
+        """Wait for an event from one member. Return None if none arrives in `ASK_ANEW_S`."""
         wanted = f"wait=true&waitIndex={self.after + 1}&recursive={self._recursive}"
         async with self._members.transport.opened(url, f"{self._address}?{wanted}", {}) as (
             head,
@@ -69,7 +70,7 @@ class Watch:
                 while piece := await body.piece():
                     pieces.append(piece)
         if waiting.cancelled_caught:
-            # The member has looked through all changes up to this index.
+            # The member found no matching change up to this index.
             self.after = max(self.after, etcd_index(head))
             self._members.turn_away(url)
             return None

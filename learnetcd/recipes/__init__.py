@@ -1,26 +1,26 @@
-"""Recipes: seven common uses of etcd, each with the mistake of its naive form.
+"""Recipes for seven common uses of etcd, each contrasted with a naive version that fails.
 
-    recipe       purpose                             the naive form fails because
+    recipe       purpose                             the naive version fails because
     discovery    list the running services           a dead service stays in the list
     pubsub       send messages to all subscribers    a message between two requests is missed
     balance      spread requests over services       the list is read only once
-    coordinate   wait for a condition                it came true before the watch began
+    coordinate   wait for a condition                it became true before the watch began
     lock         one holder at a time                a paused holder wakes up late, and writes
     queue        do each job once                    a job is lost with its worker
-    election     one program leads a group           two programs believe that they lead
+    election     one program leads a group           two programs both act as leader
 
-A cluster keeps small values in order and reports their changes. The rest is the work of the
-programs that use it, and programs crash, pause for seconds and lose connections. So each page says
-what its recipe guarantees, and what it can't guarantee.
+The cluster only stores small values, orders the writes and reports changes. Everything else is up
+to its clients, which can crash, pause for seconds or lose their connections. Each module therefore
+states what its recipe does and does not guarantee.
 
-`learnetcd demo lock --naive --fault paused` shows the failure; without `--naive` it shows the
-recipe under the same fault.
+Run `learnetcd demo lock --naive --fault paused` to see a failure, then omit `--naive` to see how
+the recipe handles the same fault.
 
-A recipe needs only a few methods of a client (`learnetcd.client.any_client`), so it runs on both
-APIs of etcd: `queue.put(v3.Files(etcd), "mail", "hello")`. Locks and elections also take a
-`v3.Client` itself, and then share their keys with `etcdctl lock` and `etcdctl elect`.
+The recipes use only a few client methods (`learnetcd.client.any_client`), so they work with both of
+etcd's APIs: `queue.put(v3.Files(etcd), "mail", "hello")`. Locks and elections also accept a
+`v3.Client` directly, in which case they interoperate with `etcdctl lock` and `etcdctl elect`.
 
-Pages, in reading order: `discovery`, `pubsub`, `balance`, `coordinate`, `lock`, `queue`,
-`election`; `presence` (a key that its owner keeps alive, which several recipes use); `place`
-(such a key in a v3 queue).
+Modules, in reading order: `discovery`, `pubsub`, `balance`, `coordinate`, `lock`, `queue`,
+`election`; `presence` (a key that its owner keeps alive, used by several recipes); `place` (the
+same for a key in a v3 wait queue).
 """

@@ -1,22 +1,22 @@
-"""Load balancing: requests go to the running instances of a service in turn.
+"""Load balancing: distribute requests across a service's running instances in turn.
 
     /services/web/a   10.0.0.1:80 weight=2        a b a   a b a   a b a ...
-    /services/web/b   10.0.0.2:80                 c comes: a b a c   ...  b dies: a c a   ...
+    /services/web/b   10.0.0.2:80                 c joins: a b a c   ...  b dies: a c a   ...
 
-**Naive**: the program reads the list once, at its start. It goes on sending requests to instances
-that have died since.
+**Naive**: the program reads the list once at startup, and keeps sending requests to instances that
+have since died.
 
-**The recipe**: a mirror of the list (`discovery`), so that a dead instance disappears within its
-time to live. The balancer also sets aside an instance as soon as a request to it fails, until the
-list is up to date.
+**The recipe**: the balancer mirrors the list (`discovery`), so a dead instance disappears once its
+TTL expires. To cover the interval until then, it also excludes an instance as soon as a request to
+it fails.
 
-etcd does not check the health of an instance. An instance can refresh its key and still fail at its
-work. So it must remove its key when it can't work, and callers must report failures.
+etcd does not run health checks, and an instance can keep refreshing its key while failing to serve
+requests. An unhealthy instance must therefore remove its own key, and callers must report failures.
 
-Weights are spread evenly: `a b a`, not `a a b`, which would send two requests in a row to the same
-instance (nginx calls this smooth weighted round robin).
+Weighted instances are interleaved: `a b a` rather than `a a b`, which would send consecutive
+requests to the same instance. nginx calls this smooth weighted round robin.
 
-`examples/round_robin.py` shows it with real sockets and processes.
+`examples/round_robin.py` demonstrates the recipe with real sockets and processes.
 """
 
 from __future__ import annotations
@@ -28,12 +28,12 @@ import trio
 from learnetcd.client import Mirror, Node
 
 SET_ASIDE_S = 10.0
-"""How long a failed instance gets no requests: longer than its key can live."""
+"""How long a failed instance is excluded. This is longer than its key's TTL."""
 
 
 @dataclass(frozen=True, slots=True)
 class Backend:
-    """An instance that takes requests."""
+    """An instance that serves requests."""
 
     address: str
     weight: int = 1
@@ -47,10 +47,10 @@ def backend(node: Node) -> Backend:
 
 
 class Balancer:
-    """Chooses the instance for the next request."""
+    """Selects an instance for each request."""
 
     def __init__(self, instances: Mirror) -> None:
-        """Choose from this mirror; the caller runs its `follow` to keep it up to date."""
+        """Balance across a mirror's instances. The caller must run its `follow` method."""
         self._instances = instances
         self._credit: dict[str, int] = {}
         self._failed_at: dict[str, float] = {}
@@ -62,7 +62,7 @@ class Balancer:
         return [one for one in known if now >= self._failed_at.get(one.address, -1e9) + SET_ASIDE_S]
 
     def choose(self) -> Backend | None:
-        """Return the next instance; None if there is none."""
+        """Return the next instance, or None if none is available."""
         backends = self.backends()
         if not backends:
             return None
@@ -73,5 +73,5 @@ class Balancer:
         return chosen
 
     def failed(self, backend: Backend) -> None:
-        """Set an instance aside for `SET_ASIDE_S`: a request to it failed."""
+        """Report a failed request, which excludes the instance for `SET_ASIDE_S`."""
         self._failed_at[backend.address] = trio.current_time()

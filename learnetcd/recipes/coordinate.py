@@ -1,17 +1,19 @@
-"""Coordination: wait for a condition, also if it is true already.
+"""Coordination: wait for a condition that may already be true.
 
-    barrier     each of three writes "1" into /barriers/start/NAME; when there are three, all go on;
-                the next time they write "2"
+    barrier     three parties each write "1" to /barriers/start/NAME, and proceed once all have;
+                in the next round they write "2"
     condition   wait until /config/mode is "on"
 
-**Naive**: the program reads the key; if the condition is false, it waits for the next change. It
-misses a change between the read and the watch, and waits for ever for something that has happened.
+**Naive**: the program reads the key and, if the condition is false, waits for the next change. If
+the change occurs between the read and the watch, the program waits forever for something that has
+already happened.
 
-**The recipe**: the program reads, and watches from the index of that read; a mirror does both. It
-checks the condition on the state after each change, not on the change itself. So it does not matter
-whether the condition came true by one change or by ten, or before the program looked.
+**The recipe**: the program uses a mirror, which reads the key and then watches from the index of
+that read. After each change, it evaluates the condition against the current state rather than the
+event. It then makes no difference whether the condition became true after one change, after ten, or
+before the first read.
 
-**Not guaranteed**: the condition may be false again when the program goes on.
+**Not guaranteed**: the condition may be false again by the time the program continues.
 """
 
 from __future__ import annotations
@@ -23,7 +25,7 @@ from learnetcd.recipes.presence import in_background
 
 
 async def until(client: AnyClient, directory: str, is_so: Callable[[Mirror], bool]) -> Mirror:
-    """Wait until `is_so` is true of the files of a directory, or of one file."""
+    """Wait until the predicate `is_so` holds for a mirror of a directory or a single file."""
     mirror = await Mirror.of(client, directory)
     async with in_background(mirror.follow):
         while not is_so(mirror):
@@ -34,7 +36,7 @@ async def until(client: AnyClient, directory: str, is_so: Callable[[Mirror], boo
 async def until_naively(
     client: AnyClient, key: str, value: str, meanwhile: Callable[[], Awaitable[None]]
 ) -> None:
-    """Wait until a key has this value, and miss a change between the read and the watch."""
+    """Wait until a key has this value. This misses changes between the read and the watch."""
     while True:
         try:
             if (await client.get(key)).node.value == value:
@@ -46,10 +48,11 @@ async def until_naively(
 
 
 async def meet(client: AnyClient, barrier: str, name: str, parties: int) -> None:
-    """Wait at a barrier until all parties have arrived. A program may do so again and again.
+    """Wait at a barrier until all parties have arrived. The barrier is reusable.
 
-    Each party writes how many times it has arrived. Nothing removes these keys: a slow party must
-    still see that all were there, even if the others have arrived once more.
+    Each party records how many times it has arrived. These keys are never deleted, because a slow
+    party must still be able to see that everyone arrived, even after the others have reached the
+    next round.
     """
     directory = f"/barriers/{barrier}"
     files, _ = await client.files(directory, quorum=True)
@@ -61,6 +64,6 @@ async def meet(client: AnyClient, barrier: str, name: str, parties: int) -> None
 def times_met(files: Iterable[Node], parties: int) -> int:
     """Count how many times at least `parties` parties have arrived."""
     values = [file.value or "" for file in files]
-    # Programs of an earlier version write "here", and arrive once.
+    # Earlier versions write "here", which counts as one arrival.
     turns = sorted((int(value) if value.isdecimal() else 1 for value in values), reverse=True)
     return turns[parties - 1] if len(turns) >= parties else 0

@@ -1,20 +1,19 @@
 """Service discovery: services publish their addresses, and clients look them up.
 
-    /services/web/a   10.0.0.1:80      lives 6 s, refreshed every 2 s by the service itself
+    /services/web/a   10.0.0.1:80      6 s TTL, refreshed every 2 s by the service itself
     /services/web/b   10.0.0.2:80
 
-**Naive**: the service writes its address once. When it dies, the address stays in the list for
-ever.
+**Naive**: the service writes its address once. If it dies, the address stays in the list forever.
 
-**The recipe**: the address is a key with a time to live (`presence`), which the service refreshes.
-After a crash the key expires; when the service stops in order, it removes the key. Clients keep a
-mirror of the list, which follows each change.
+**The recipe**: the service stores its address in a key with a time to live (TTL), and keeps
+refreshing it (`presence`). The key expires after a crash, and is deleted on a clean shutdown.
+Clients keep a mirror of the list, which tracks every change.
 
-**Not guaranteed**: a listed service was alive some seconds ago and may be dead now, so a caller
-must cope with a failed call. A member that is cut off from the cluster goes on listing dead
-services, because only the leader expires keys. A mirror asks another member after 10 s without an
-event. A program that needs the current list reads it through the log (`files(..., quorum=True)`); a
-member that is cut off can't answer that.
+**Not guaranteed**: a listed service was alive a few seconds ago but may have died since, so callers
+must handle failed calls. Because only the leader expires keys, a member that is partitioned from
+the cluster keeps listing dead services. A mirror switches to another member after 10 s without an
+event. If you need the current list, use a linearizable read (`files(..., quorum=True)`), which a
+partitioned member cannot serve.
 """
 
 from __future__ import annotations
@@ -37,24 +36,24 @@ def service(name: str) -> str:
 async def registered(
     client: AnyClient, name: str, instance: str, address: str, ttl_s: int = TTL_S
 ) -> AsyncIterator[None]:
-    """List this instance while the block runs."""
+    """Register this instance for the duration of the block."""
     presence = Presence(client, f"{service(name)}/{instance}", address, ttl_s)
     await presence.begin()
 
     async def stay() -> None:
         while True:
             await presence.keep()
-            await presence.begin()  # the key had expired: list the instance again
+            await presence.begin()  # the key expired, so register again
 
     async with presence.beside(stay):
         yield
 
 
 async def register_naively(client: AnyClient, name: str, instance: str, address: str) -> None:
-    """List this instance for ever, also after its death."""
+    """Register this instance permanently, so that it stays listed even after it dies."""
     await client.set(f"{service(name)}/{instance}", address)
 
 
 async def instances(client: AnyClient, name: str) -> Mirror:
-    """Read the list of instances; run its `follow` to keep it up to date."""
+    """Return a mirror of a service's instances. Run its `follow` method to keep it current."""
     return await Mirror.of(client, service(name))

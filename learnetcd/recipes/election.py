@@ -1,22 +1,24 @@
-"""Elections: one program of a group leads, and all others know which one.
+"""Leader election: one program in a group leads, and the others know which one it is.
 
     /elections/web   a     created at 41: a leads in term 41, as long as it refreshes the key
                            b and c wait until the key is gone
     /elections/web   c     created at 57: c leads in term 57
 
-This is the leader of your programs. It has nothing to do with the leader of the etcd cluster, which
-Raft elects among the members.
+This recipe elects a leader among your own programs. It is unrelated to the leader that Raft elects
+among the members of the etcd cluster.
 
-**Naive**: the program that created the key leads until it hears that the key is gone. A leader that
-is cut off from the cluster hears nothing: it goes on leading, together with its successor.
+**Naive**: the program that created the key leads until it is notified that the key is gone. A
+leader that is partitioned from the cluster never receives that notification, and keeps leading at
+the same time as its successor.
 
-**The recipe**: a leader acts only while it is sure that its key exists (`presence`): by its own
-clock it stops before the key can expire. A clock is no proof, so the leader also sends its term
-with each order, and the receiver refuses an order of an older term, as a storage does (`lock`).
+**The recipe**: a leader works only while it is sure that its key exists (`presence`), using its own
+clock to stop before the key can expire. Since a clock alone can't guarantee this, the leader also
+includes its term in every command, and receivers reject commands from older terms. The term serves
+as a fencing token (see `lock`).
 
-With a `v3.Client`, the election is the queue of keys that `etcdctl elect` uses (`place`).
+With a `v3.Client`, the election uses the same queue of keys as `etcdctl elect` (`place`).
 
-To know which programs of the group are running, register them and keep a mirror (`discovery`).
+To track which programs in the group are running, register them and keep a mirror (`discovery`).
 """
 
 from __future__ import annotations
@@ -36,7 +38,7 @@ TTL_S = 6
 async def leading(
     client: v3.Client | AnyClient, group: str, name: str, ttl_s: int = TTL_S
 ) -> AsyncIterator[Presence]:
-    """Wait until this program leads, and lead while the block runs; its `index` is the term.
+    """Become leader for the duration of the block. The yielded object's `index` is the term.
 
     The block must check `is_sure` before each action that only a leader may take.
     """

@@ -1,29 +1,28 @@
-"""Locks: one holder at a time, and a number that tells an old holder from a new one.
+"""Distributed locks, with fencing tokens that distinguish the current holder from earlier ones.
 
     a   creates /locks/db      holds the lock with fence 41 and a time to live of 6 s
     b   gets KeyTaken          waits until the key is gone
     a   is paused for 10 s     (garbage collection, a closed laptop, a busy machine)
         the key expires        b creates it, and holds the lock with fence 57
     b   writes with fence 57   the storage accepts it and remembers 57
-    a   wakes up and writes    with fence 41 < 57: the storage refuses
+    a   wakes up and writes    with fence 41 < 57: the storage rejects
 
-**Naive**: the holder of the key writes. When `a` wakes up in the middle of its work, it does not
-know that it was paused, and overwrites what `b` wrote. A longer time to live does not help. A look
-at the clock before the write does not help either: the pause may come between the look and the
-write.
+**Naive**: whoever holds the key writes. When `a` resumes in the middle of its work, it has no idea
+that it was paused, and overwrites `b`'s data. A longer TTL doesn't solve this. Neither does
+checking the clock before writing, because the pause can occur between the check and the write.
 
-**The recipe**: the index at which the key was created is a fencing token: it is higher for each new
-holder. The holder sends it with every write, and the storage refuses a write with a lower token
-than it has seen. The lock keeps the holders apart; the token protects the data when that fails.
+**The recipe**: the key's creation index increases with each new holder, so it can serve as a
+fencing token. The holder includes it in every write, and the storage rejects any token lower than
+the highest it has seen. The lock provides mutual exclusion, and the token protects the data when
+mutual exclusion fails.
 
-**Not guaranteed**: two programs may believe at the same time that they hold the lock. If the
-storage can't compare tokens, no lock of this kind protects it. (Jepsen showed this for etcd's own
-locks in 2020.)
+**Not guaranteed**: two programs may both believe that they hold the lock. No lock of this kind can
+protect storage that is unable to compare tokens, as Jepsen showed for etcd's own locks in 2020.
 
-With a `v3.Client`, the lock is the queue of keys that `etcdctl lock` uses (`place`), and the token
-is the revision at which the holder's key was created.
+With a `v3.Client`, the lock uses the same queue of keys as `etcdctl lock` (`place`), and the token
+is the creation revision of the holder's key.
 
-Source: M. Kleppmann, "How to do distributed locking" (2016), for the fence.
+Source: M. Kleppmann, "How to do distributed locking" (2016), for fencing tokens.
 """
 
 from __future__ import annotations
@@ -40,14 +39,14 @@ TTL_S = 6
 
 
 class TooOld(Exception):
-    """A later holder of the lock has written already."""
+    """The write was rejected because a later lock holder has already written."""
 
 
 @asynccontextmanager
 async def locked(
     client: v3.Client | AnyClient, name: str, owner: str, ttl_s: int = TTL_S
 ) -> AsyncIterator[Presence]:
-    """Wait for a lock, and hold it while the block runs; its `index` is the fencing token."""
+    """Hold a lock for the duration of the block. The yielded `index` is the fencing token."""
     if isinstance(client, v3.Client):
         async with first_in_queue(client, name, owner, ttl_s) as place:
             yield place
@@ -59,9 +58,9 @@ async def locked(
 
 
 async def acquire(client: AnyClient, lock: Presence) -> None:
-    """Create the key as soon as it is free.
+    """Create the lock's key, waiting for any current holder to release it.
 
-    A member that is cut off does not report that; after 10 s the watch asks the next member.
+    A partitioned member won't report the release, but the watch switches members after 10 s.
     """
     while True:
         try:
@@ -71,22 +70,22 @@ async def acquire(client: AnyClient, lock: Presence) -> None:
 
 
 class Storage:
-    """What the lock protects: a value, and the fencing token of its last writer."""
+    """The resource that the lock protects: a value, and its last writer's fencing token."""
 
     def __init__(self) -> None:
-        """Start empty."""
+        """Create empty storage."""
         self.value = ""
         self.fence = 0
         self.writes: list[tuple[int, str]] = []
-        """All writes: the fencing token and the value."""
+        """Every accepted write, as a pair of fencing token and value."""
 
     def write(self, value: str, fence: int) -> None:
-        """Write a value; `TooOld` if a later holder has written already."""
+        """Write a value. Raise `TooOld` if a later holder has already written."""
         if fence < self.fence:
             raise TooOld(f"fence {fence} is lower than {self.fence}, which has written already")
         self.write_naively(value, fence)
 
     def write_naively(self, value: str, fence: int) -> None:
-        """Write a value without a look at the token."""
+        """Write a value without checking the token."""
         self.value, self.fence = value, fence
         self.writes.append((fence, value))

@@ -1,4 +1,4 @@
-"""Places: a program's key in the queue that etcd's own locks and elections use on the v3 API.
+"""A place in the wait queue that etcd's own v3 locks and elections are built on.
 
     db/7a    created at revision 5    holds the lock `db`
     db/7b    created at revision 6    watches db/7a, and waits until it is deleted
@@ -23,15 +23,15 @@ from learnetcd.client import NobodyAnswered, TooLate, Unknown, v3
 from learnetcd.recipes.presence import PAUSE_S, Presence, now
 
 WATCH_S = 3.0
-"""A waiter reads the queue again this often: a frozen member sends no events."""
+"""How often a waiter rereads the queue, in case its member is frozen and sends no events."""
 
 
 @asynccontextmanager
 async def first_in_queue(
     etcd: v3.Client, name: str, value: str, ttl_s: int
 ) -> AsyncIterator[Place]:
-    """Wait to be first in a queue, and stay there while the block runs."""
-    while True:  # again if the lease expires during the wait
+    """Wait to reach the head of a queue, and stay there for the duration of the block."""
+    while True:  # start over if the lease expires while waiting
         place = await Place.granted(etcd, name, value, ttl_s)
         async with place.beside(place.keep):
             if await place.wait_to_be_first():
@@ -40,10 +40,10 @@ async def first_in_queue(
 
 
 class Place(Presence):
-    """A key in a queue. Its lease is kept alive from before the key exists."""
+    """A key in a wait queue. Keep-alives for its lease start before the key is created."""
 
     def __init__(self, etcd: v3.Client, name: str, value: str, lease: v3.Lease) -> None:
-        """Describe the key of a lease, without creating it."""
+        """Prepare a key for this lease, without creating it yet."""
         super().__init__(v3.Files(etcd), f"{name}/{lease.id:x}", value, lease.ttl_s)
         self.lease = lease
         self._etcd = etcd
@@ -58,7 +58,7 @@ class Place(Presence):
         return place
 
     async def begin(self) -> None:
-        """Create the key, unless an earlier attempt has; `LeaseMissing` if the lease has ended."""
+        """Create the key if it does not exist yet. Raise `LeaseMissing` if the lease is gone."""
         create = v3.put(self.key, self.value, lease=self.lease)
         done = await self._etcd.txn(
             when=[v3.Key(self.key).version == 0], then=[create], otherwise=[v3.get(self.key)]
@@ -66,7 +66,7 @@ class Place(Presence):
         self.index = done.revision if done else done.answers[0].pairs[0].create_revision
 
     async def wait_to_be_first(self) -> bool:
-        """Join the queue, and wait until no key is older; False if this one has expired."""
+        """Join the queue and wait until this key is the oldest. Return False if it expires."""
         while True:
             try:
                 if not self.index:

@@ -1,24 +1,24 @@
 """Presence: a key that exists as long as its owner refreshes it.
 
-    0 s    create /services/web/a, to live 6 s     the owner is sure of the key until 6 s
+    0 s    create /services/web/a with a 6 s TTL    the owner is sure of the key until 6 s
     2 s    refresh                                 sure until 8 s
-    4 s    refresh: no answer                      still sure until 8 s
+    4 s    refresh: no response                     still sure until 8 s
            the owner is paused for 10 s
     8.5 s  the leader expires the key              all watchers get an event
-    14 s   the owner wakes up                      not sure any more; its next refresh fails
+    14 s   the owner wakes up                      no longer sure; its next refresh fails
 
-The cluster does not contact the owner: it only expires keys that were not refreshed. So a death
-shows after the time to live, and up to half a second later.
+The cluster never contacts the owner; it simply expires keys that have not been refreshed. A dead
+owner is therefore detected once the TTL has elapsed, plus up to half a second.
 
-The owner measures by its own clock, from the moment *before* it sent the request. While it is sure,
-the key exists, provided that its clock and the cluster's run equally fast. While it is not sure,
-the key may exist or not. The clock must go on while the machine is suspended, as the cluster's
-does.
+The owner measures the TTL on its own clock, starting just *before* it sends the request. Within
+that window it can be sure that the key exists, provided that its clock runs at the same rate as the
+cluster's. Outside it, the key may or may not exist. The owner's clock must keep running while its
+machine is suspended, because the cluster's clock does.
 
-The cluster recognises the owner by the value of the key: two programs that write the same value
-share one key. That is right for a service, whose value is its address, also after a restart. It is
-wrong for a lock: two programs may have the same name, or a program may be restarted while its old
-process is only paused. So the owner of a lock adds a random token to the value (`only_one`).
+Ownership is determined by the key's value, so two programs that write the same value share the key.
+That suits a service, whose value is its address and stays the same across restarts. It is unsafe
+for a lock, because two programs may have the same name, or a program may be restarted while its old
+process is merely paused. A lock owner therefore adds a random token to the value (`only_one`).
 
 Source: etcd's Documentation/v2/api.md, "Refreshing key TTL".
 """
@@ -45,27 +45,27 @@ from learnetcd.client import (
 from learnetcd.core.store.errors import COMPARE_FAILED, MESSAGES
 
 BEATS = 3
-"""How often a key is refreshed within its time to live. If a member does not answer, the next
-refresh goes to another one, still in time."""
+"""The number of refreshes per TTL. If a member does not respond, there is still time to send the
+next refresh to another member."""
 PAUSE_S = 0.2
-"""The pause before a request is repeated."""
+"""The delay before retrying a request."""
 
 
 def only_one(name: str) -> str:
-    """Return a value with this name that no other program has, not even one of the same name."""
+    """Add a random suffix to a name, so that programs with the same name get different values."""
     return f"{name} {secrets.token_hex(4)}"
 
 
 class Presence:
-    """A key with a time to live, and what its owner knows of it."""
+    """A key with a TTL, and its owner's knowledge of whether it still exists."""
 
     def __init__(self, client: AnyClient, key: str, value: str, ttl_s: int) -> None:
-        """Describe a key, without creating it; two owners must not use the same value."""
+        """Prepare a key without creating it yet. Each owner must use a different value."""
         self.key = key
         self.value = value
         self.ttl_s = ttl_s
         self.index = 0
-        """The index at which the key was created: higher for each new owner."""
+        """The key's creation index, which increases with each new owner."""
         self._client = client
         self._sure_until = 0.0
         self._modified_index = 0
@@ -76,18 +76,18 @@ class Presence:
         return now() < self._sure_until
 
     async def begin(self) -> None:
-        """Create the key; `KeyTaken` if another owner has it."""
+        """Create the key. Raise `KeyTaken` if it belongs to another owner."""
         while True:
             asked_at = now()
             if node := await self._created():
                 self.index, self._sure_until = node.created_index, asked_at + self.ttl_s
                 self._modified_index = node.modified_index
-                if self.is_sure:  # else the response took so long that the key may have expired
+                if self.is_sure:  # otherwise, it may have expired while we awaited the response
                     return
             await trio.sleep(PAUSE_S)
 
     async def _created(self) -> Node | None:
-        """Create the key, or find that it is ours already; None if no answer says so."""
+        """Create the key, or refresh it if we already own it. Return None if unconfirmed."""
         try:
             return (await self._client.create(self.key, self.value, ttl_s=self.ttl_s)).node
         except Unknown:
@@ -102,7 +102,7 @@ class Presence:
                 return None
 
     async def _refresh(self) -> Node:
-        """Restart the TTL; `KeyMissing` or `Changed` if the key is no longer ours."""
+        """Reset the TTL. Raise `KeyMissing` or `Changed` if we no longer own the key."""
         client, key = self._client, self.key
         if not isinstance(client, Client):  # on v3, a renewal never shortens a lease
             return (await client.refresh(key, self.ttl_s, previous=self.value)).node
@@ -139,7 +139,7 @@ class Presence:
             self._sure_until = asked_at + self.ttl_s
 
     async def _extend(self) -> bool:
-        """Restart the TTL; False if the key is gone."""
+        """Reset the TTL. Return False if the key is gone."""
         try:
             await self._refresh()
         except (KeyMissing, Changed):
@@ -147,7 +147,7 @@ class Presence:
         return True
 
     async def end(self) -> None:
-        """Remove the key if it is still ours. If no member answers, it will expire."""
+        """Delete the key if we still own it. If no member responds, leave it to expire."""
         self._sure_until = 0.0
         with trio.move_on_after(self.ttl_s) as farewell, suppress(ClientError):
             farewell.shield = True
@@ -158,7 +158,7 @@ class Presence:
 
     @asynccontextmanager
     async def beside(self, keep: Callable[[], Awaitable[None]]) -> AsyncIterator[None]:
-        """Keep the key while the block runs, and remove it at the end."""
+        """Keep the key alive for the duration of the block, then delete it."""
         try:
             async with in_background(keep):
                 yield
@@ -167,8 +167,8 @@ class Presence:
 
 
 CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
-"""The clock that goes on while the machine is suspended: the first on Linux, the second on a
-Mac."""
+"""A clock that keeps running while the machine is suspended: `CLOCK_BOOTTIME` on Linux, and
+`CLOCK_MONOTONIC` on macOS."""
 
 
 def now() -> float:
@@ -178,10 +178,11 @@ def now() -> float:
 
 @asynccontextmanager
 async def in_background(work: Callable[[], Awaitable[None]]) -> AsyncIterator[None]:
-    """Run some work while the block runs.
+    """Run `work` in a background task for the duration of the block.
 
-    An exception of the block leaves it as it is; a nursery alone would wrap it in a group, and the
-    caller's `except KeyError` would miss it. If the work fails, the block ends with that exception.
+    Exceptions from the block propagate unchanged. A bare nursery would wrap them in an exception
+    group, which the caller's `except KeyError` would not catch. If `work` fails, the block is
+    cancelled and that exception is raised.
     """
     raised: BaseException | None = None
     failure: BaseException | None = None
@@ -200,4 +201,4 @@ async def in_background(work: Callable[[], Awaitable[None]]) -> AsyncIterator[No
             _, failures = group.split(trio.Cancelled)
             failure = (failures or group).exceptions[0]
     if failure is not None:
-        raise failure  # out here, where Python adds nothing to it
+        raise failure  # outside the handler, so that Python does not chain the group to it

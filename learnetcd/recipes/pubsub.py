@@ -1,19 +1,19 @@
 """Publish and subscribe: each subscriber gets every message, in order.
 
-    publish     POST /topics/news "a"     -> /topics/news/00000000000000000041, lives 60 s
+    publish     POST /topics/news "a"     -> /topics/news/00000000000000000041 (60 s TTL)
     subscribe   after 40: "a" (41), "b" (44), "c" (45) ...
 
-**Naive**: the subscriber waits for the next change, handles it, and waits for the next change
-again. It never sees a message that comes while it handles another one.
+**Naive**: the subscriber waits for the next change, handles it, and then waits again. It misses any
+message that is published while it is handling another.
 
-**The recipe**: the subscriber watches from the index after its last message. Each message is a key
-of its own, in order, and stays for a while. If the subscriber falls so far behind that the cluster
-has forgotten the changes, it reads the keys and goes on after the last of them.
+**The recipe**: the subscriber resumes its watch from the index of its last message, plus one. Each
+message is stored in its own in-order key for a limited time. If the subscriber falls so far behind
+that the cluster has discarded the events, it reads those keys instead and resumes from there.
 
-**Not guaranteed**: a message disappears when its time to live is over, even if a subscriber missed
-it. A publisher that gets no answer must publish again, so the message may be there twice. The
-cluster does not record which subscriber has read which message. Ten messages a second are fine, a
-hundred thousand are not.
+**Not guaranteed**: a message disappears when its TTL expires, even if a subscriber has not seen it.
+A publisher that receives no response has to retry, which may duplicate the message. The cluster
+does not track which messages each subscriber has read. The recipe is suitable for ten messages per
+second, but not for a hundred thousand.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from collections.abc import AsyncIterator
 from learnetcd.client import AnyClient, Node, TooLate
 
 WINDOW_S = 60
-"""How long a message stays."""
+"""How long a message is retained."""
 
 
 def topic(name: str) -> str:
@@ -32,18 +32,18 @@ def topic(name: str) -> str:
 
 
 async def publish(client: AnyClient, name: str, message: str) -> int:
-    """Send a message to all subscribers; return its index."""
+    """Publish a message to all subscribers, and return its index."""
     change = await client.append(topic(name), message, ttl_s=WINDOW_S)
     return change.node.created_index
 
 
 async def next_message_naively(client: AnyClient, name: str) -> Node:
-    """Wait for the first message that is published from now on."""
+    """Wait for the next message, ignoring any that were published before this call."""
     return (await anext(client.watch(topic(name), after=await client.now()))).node
 
 
 async def messages(client: AnyClient, name: str, *, after: int) -> AsyncIterator[Node]:
-    """Iterate over all messages after that index, each once and in order, without an end."""
+    """Yield each message after the index `after` once and in order, indefinitely."""
     while True:
         try:
             async for change in client.watch(topic(name), after=after):

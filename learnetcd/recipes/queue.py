@@ -1,23 +1,23 @@
-"""Queues: jobs in order, each done once, also if a worker crashes.
+"""Work queues: jobs are taken in order and completed once, even if a worker crashes.
 
     put     POST /queues/mail/jobs "to ann"           -> .../jobs/00000000000000000041
     claim   create .../claims/00000000000000000041    by w1, with a time to live that w1 refreshes
     done    write "done by w1" into .../jobs/...41    by compare-and-swap: then w1's work counts
 
-**Naive**: a worker takes a job by deleting it (compare-and-delete, so only one worker gets it). If
-this worker dies, the job is lost.
+**Naive**: a worker takes a job by deleting it, using compare-and-delete so that only one worker
+succeeds. If that worker then dies, the job is lost.
 
-**The recipe**: a job stays until it is done. To claim it, a worker creates a key with a time to
-live (`presence`); only one worker can. If the worker dies, the claim expires, and another worker
-can take the job. A worker finishes a job by writing a note into it with compare-and-swap; again
-only one worker can. A worker that was paused for longer than its claim lived finds the note of
-another worker and discards its own work. The note stays for a while, so that a worker that got no
-answer can read whether its write succeeded.
+**The recipe**: a job stays in the queue until it is done. A worker claims it by creating a key with
+a TTL (`presence`), which only one worker can do. If the worker dies, its claim expires and another
+worker can take over. To complete the job, the worker replaces it with a completion note using
+compare-and-swap, which again only one worker can do. A worker that was paused until after its claim
+expired may find another worker's note, and then discards its own work. The note is retained for a
+while so that a worker that received no response can check whether its write succeeded.
 
-**Not guaranteed**: two workers may *begin* the same job. Only the note is written once; a worker
-that sends a mail before it writes the note may send the mail a second time. No queue can do better.
+**Not guaranteed**: two workers may *start* the same job. Only the note is written exactly once, so
+an email that is sent before the note is written may be sent twice. No queue can prevent this.
 
-The numbers of jobs have gaps: they are indexes of the whole cluster.
+Job numbers are not consecutive, because they are cluster-wide indexes.
 """
 
 from __future__ import annotations
@@ -36,12 +36,12 @@ from learnetcd.recipes.presence import PAUSE_S, Presence, only_one
 TTL_S = 6
 DONE_BY = "done by "
 NOTE_TTL_S = 60
-"""How long a job that is done stays, with the name of its worker."""
+"""How long a completed job is retained, along with its worker's name."""
 
 
 def jobs(queue: str) -> str:
     """Return the directory that holds the jobs of a queue."""
-    return clean(f"/queues/{queue}/jobs")  # as it stands in answers
+    return clean(f"/queues/{queue}/jobs")  # normalized to match the keys in responses
 
 
 def claims(queue: str) -> str:
@@ -63,7 +63,7 @@ class Claimed:
     claim: Presence
 
     async def done(self) -> bool:
-        """Mark the job as done; False if another worker was faster."""
+        """Mark the job as done. Return False if another worker completed it first."""
         note = f"{DONE_BY}{self.claim.value}"
         while True:
             try:
@@ -83,7 +83,7 @@ class Claimed:
 async def claimed(
     client: AnyClient, queue: str, worker: str, ttl_s: int = TTL_S
 ) -> AsyncIterator[Claimed]:
-    """Wait for a job that no worker has claimed, and claim it while the block runs."""
+    """Wait for an unclaimed job, and hold a claim on it for the duration of the block."""
     while True:
         mirror = await until(client, f"/queues/{queue}", lambda now: bool(unclaimed(now, queue)))
         for job in unclaimed(mirror, queue):
@@ -99,7 +99,7 @@ async def claimed(
 
 
 def unclaimed(mirror: Mirror, queue: str) -> list[Node]:
-    """List the jobs that are neither done nor claimed, the oldest first."""
+    """List the jobs that are neither done nor claimed, oldest first."""
     taken = {file.name for key, file in mirror.files.items() if key.startswith(claims(queue))}
     found = [file for key, file in sorted(mirror.files.items()) if key.startswith(jobs(queue))]
     return [job for job in found if job.name not in taken and not is_done(job)]
