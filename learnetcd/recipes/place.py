@@ -40,7 +40,7 @@ async def first_in_queue(
 
 
 class Place(Presence):
-    """A key in a wait queue. Keep-alives for its lease start before the key is created."""
+    """A key in a wait queue. Its lease is kept alive even before the key is created."""
 
     def __init__(self, etcd: v3.Client, name: str, value: str, lease: v3.Lease) -> None:
         """Prepare a key for this lease, without creating it yet."""

@@ -1,8 +1,8 @@
 """Presence: a key that exists as long as its owner refreshes it.
 
-    0 s    create /services/web/a with a 6 s TTL    the owner is sure of the key until 6 s
+    0 s    create /services/web/a with a 6 s TTL   the owner is sure of the key until 6 s
     2 s    refresh                                 sure until 8 s
-    4 s    refresh: no response                     still sure until 8 s
+    4 s    refresh: no response                    still sure until 8 s
            the owner is paused for 10 s
     8.5 s  the leader expires the key              all watchers get an event
     14 s   the owner wakes up                      no longer sure; its next refresh fails

@@ -1,4 +1,4 @@
-"""The client for etcd's v3 API, which keeps its keys apart from those of the v2 API.
+"""A client for etcd's v3 API, whose key space is separate from that of the v2 API.
 
     async with Client(["http://127.0.0.1:2379", "http://127.0.0.1:22379"]) as etcd:
         await etcd.put("/config/colour", "green")
@@ -6,11 +6,11 @@
         async for change in etcd.watch("/config/", prefix=True, after=found.revision):
             ...
 
-It sends JSON to the gateway, which learnetcd and every etcd from 3.4 on have at `/v3/`.
+The client sends JSON to the gRPC gateway, which learnetcd and etcd 3.4 or later serve at `/v3/`.
 
-Pages, in reading order: `answer` (results and errors), `requests` (what a transaction is made of),
-`client`, `calls` (requests as JSON), `lease` (keys that end with their program), `watch` (changes,
-none missed), `files` (the methods of the v2 client, for the recipes).
+Modules, in reading order: `answer` (results and errors), `requests` (the operations and conditions
+in a transaction), `client`, `calls` (requests as JSON), `lease` (keys that expire when their owner
+dies), `watch` (resumable watches), `files` (the v2 client's interface, for the recipes).
 """
 
 from learnetcd.client.answer import (

@@ -1,4 +1,4 @@
-"""Answers of the v3 API: the results and the errors of a request.
+"""The results that a v3 request can return, and the errors that it can raise.
 
     found = await etcd.get("/config/", prefix=True)
     found.revision               41: a watch after it misses nothing
@@ -7,10 +7,11 @@
     found = await etcd.get("/config/colour")
     found.value                  "green"; None if there is no such key
 
-The errors are those of the v2 client (`learnetcd.client.answer`), and one more: `LeaseMissing`.
+This client raises the same errors as the v2 client (`learnetcd.client.answer`), plus
+`LeaseMissing`.
 
-etcd's keys and values are bytes. Here they are text, in UTF-8. Bytes that are not UTF-8 become
-single surrogates, as in names of files: `in_bytes` gives them back.
+etcd stores keys and values as bytes, which this client decodes as UTF-8. Invalid bytes become lone
+surrogates, as they do in Python file names, and `in_bytes` restores them.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ from learnetcd.text import bytes_to_text, text_to_bytes
 
 
 def in_bytes(text: str | bytes) -> bytes:
-    """Write a key or a value as etcd has it."""
+    """Encode a key or value as the bytes that etcd stores."""
     if isinstance(text, str):
         return text_to_bytes(text)
     if isinstance(text, bytes):
@@ -46,22 +47,22 @@ def in_bytes(text: str | bytes) -> bytes:
 
 @fast_dataclass(frozen=True, slots=True)
 class Pair:
-    """A key and its value, as they were at one revision."""
+    """A key-value pair as of a particular revision."""
 
     key: str
     value: str = ""
     create_revision: int = 0
-    """The first put since the key last did not exist."""
+    """The revision at which the key was most recently created."""
     mod_revision: int = 0
-    """The last change."""
+    """The revision at which the key was last modified."""
     version: int = 0
     """The number of puts since the key was created."""
     lease: int = 0
-    """The id of the lease that the key ends with; 0 for none."""
+    """The ID of the lease that the key is attached to, or 0 if there is none."""
 
     @classmethod
     def of(cls, found: KeyValue) -> Self:
-        """Read a message."""
+        """Convert a protocol message to a `Pair`."""
         return cls(
             bytes_to_text(found.key),
             bytes_to_text(found.value),
@@ -74,22 +75,22 @@ class Pair:
 
 @fast_dataclass(frozen=True, slots=True)
 class Answer:
-    """What a get has found, or what a put or a delete has replaced; iterate over its pairs."""
+    """An iterable of the pairs that a get found, or that a put or delete replaced."""
 
     revision: int
     """The revision of the store after the request."""
     pairs: tuple[Pair, ...] = ()
     count: int = 0
-    """All keys that a get could have found without its limit, or that a delete has removed."""
+    """The number of keys that a get matched, ignoring its limit, or that a delete removed."""
 
     @property
     def pair(self) -> Pair | None:
-        """The first pair; None if there is none."""
+        """The first pair, or None if there are no pairs."""
         return self.pairs[0] if self.pairs else None
 
     @property
     def value(self) -> str | None:
-        """The value of the first pair; None if there is none."""
+        """The value of the first pair, or None if there are no pairs."""
         return self.pairs[0].value if self.pairs else None
 
     def __iter__(self) -> Iterator[Pair]:
@@ -103,28 +104,28 @@ class Answer:
 
 @fast_dataclass(frozen=True, slots=True)
 class Transacted:
-    """What a transaction did."""
+    """The result of a transaction."""
 
     succeeded: bool
-    """Whether all its conditions held."""
+    """Whether all of the transaction's conditions held."""
     revision: int
     """The revision of the store after the transaction."""
     answers: tuple[Answer, ...]
-    """The answers to `then` or to `otherwise`, in their order."""
+    """The results of the operations in `then` or `otherwise`, in order."""
 
     def __bool__(self) -> bool:
-        """Whether all its conditions held."""
+        """Whether all of the transaction's conditions held."""
         return self.succeeded
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Change:
-    """One change of one key."""
+    """A watch event for a single key."""
 
     pair: Pair
-    """The key after the change; of a key that was removed, only its name and this revision."""
+    """The pair after the change. For a deletion, only the key and revision are set."""
     previous: Pair | None
-    """The key before the change, if the watch asks for it."""
+    """The pair before the change, if the watch requested it."""
     is_removal: bool
 
 
@@ -132,10 +133,10 @@ class Change:
 
 
 class V3Refused(Refused):
-    """The cluster refuses the request; nothing changed."""
+    """The cluster rejected the request, and nothing changed."""
 
     def __init__(self, sentence: str, status: Status) -> None:
-        """Take a sentence for the user, and etcd's own error: `code` and `cause`."""
+        """Store a message for the user, along with etcd's original `code` and `cause`."""
         ClientError.__init__(self, sentence)
         self.code = status.code
         self.cause = status.message
@@ -143,15 +144,15 @@ class V3Refused(Refused):
 
 
 class LeaseMissing(V3Refused):
-    """The lease has ended, and its keys are gone."""
+    """The lease has expired or been revoked, and its keys are gone."""
 
 
 class Compacted(V3Refused, TooLate):
-    """The cluster has forgotten what the request asks for."""
+    """The requested revision has been compacted."""
 
 
 class Forbidden(V3Refused, NotAllowed):
-    """The user may not do this."""
+    """The user does not have permission for this operation."""
 
 
 KINDS: dict[str, tuple[type[V3Refused], str]] = {
@@ -161,11 +162,11 @@ KINDS: dict[str, tuple[type[V3Refused], str]] = {
     USER_EMPTY.message: (Forbidden, "the cluster wants a user name and a password"),
     AUTH_FAILED.message: (Forbidden, "the user name or the password is wrong"),
 }
-"""The errors that have a class or a sentence of their own, by etcd's text."""
+"""The errors that have their own class or explanation, indexed by etcd's error message."""
 
 
 def refused(status: Status) -> Refused:
-    """Return the exception for an error that can't be mended by asking again."""
+    """Return the exception for an error that retrying can't fix."""
     said = status.message.removeprefix("etcdserver: ").removeprefix("mvcc: ")
     kind, sentence = KINDS.get(status.message, (V3Refused, f"the cluster refuses: {said}"))
     return kind(sentence, status)

@@ -1,15 +1,15 @@
-"""Calls: a message of the v3 API becomes an HTTP request, and the response a message.
+"""Calls: translating between v3 API messages and HTTP requests and responses.
 
     POST /v3/kv/put    {"key":"YQ==","value":"MQ=="}      200  {"header":{"revision":"2",...}}
-    POST /v3/watch     {"create_request":{...}}           200  {"result":{...}}     a line for each
-                                                               {"result":{...}}     answer
+    POST /v3/watch     {"create_request":{...}}           200  {"result":{...}}     one line per
+                                                               {"result":{...}}     response
 
-A member may fail after it has got a request. Then its error says nothing about a write: it may be
-done, or may still be done (`Unknown`). All other errors mean that nothing was done.
+If a member fails after receiving a request, its error does not reveal the outcome: a write may have
+been applied, or may be applied later (`Unknown`). Any other error means that nothing changed.
 
-A user gives the password once, for a token that goes with each request from then on.
+The client sends the password once, in exchange for a token that accompanies later requests.
 
-Source: etcd 3.4 clientv3/retry.go, for the errors after which a client may ask again.
+Source: etcd 3.4 clientv3/retry.go, for the errors that a client may retry.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ Some = TypeVar("Some", bound=Message)
 
 JSON = {"Content-Type": "application/json"}
 WITH_LEADER = {"Grpc-Metadata-hasleader": "true"}
-"""The member shall end the call when it has lost its leader: it would send no more events."""
+"""Asks the member to end the call if it loses its leader, since it would send no more events."""
 PERHAPS_DONE = {
     Code.CANCELED,
     Code.UNKNOWN,
@@ -46,29 +46,29 @@ PERHAPS_DONE = {
     Code.INTERNAL,
     Code.UNAVAILABLE,
 }
-"""Errors of a member that failed. Another one may answer."""
+"""Error codes that indicate a failed member. Another member may still respond."""
 
 NEW_TOKEN_WANTED = {INVALID_TOKEN.message, "auth: invalid auth token", AUTH_OLD_REVISION.message}
-"""Nothing was done, and a new token will help: the old one has expired, or users have changed.
-The service Maintenance has words of its own."""
+"""Errors that change nothing and require a new token, because the old one has expired or the users
+have changed. The Maintenance service uses its own error text."""
 
 
 class Caller:
-    """Sends the requests of one client, in the name of its user."""
+    """Sends a client's requests, authenticated as its user."""
 
     def __init__(self, members: Members, shown: Credentials) -> None:
-        """Take the members to ask, and the name and password that they may want."""
+        """Store the members, and the user name and password in case they are required."""
         self.members = members
         self._shown = shown
         self._token: str | None = None
-        """What the cluster gives for the password; None: not known yet; "": it wants none."""
+        """The authentication token: None if not yet requested, or "" if none is required."""
 
     async def ask(
         self, path: str, request: Message, response: type[Some], *, may_repeat: bool = False
     ) -> Some:
-        """Send a request until a member answers; raise a `ClientError` if none does.
+        """Send a request, retrying where that is safe. Raise a `ClientError` if it fails.
 
-        `may_repeat`: whether it does no harm if two members get the request.
+        `may_repeat` says whether it is safe for more than one member to receive the request.
         """
         while True:
             headers = await self._headers()
@@ -98,8 +98,8 @@ class Caller:
     async def listen(
         self, url: str, path: str, request: Message, response: type[Some]
     ) -> Stream[Some]:
-        """Send one member a request that has many answers; the caller closes the stream."""
-        self._token = None  # of an old one the member would only say "permission denied"
+        """Start a streaming call to one member. The caller must close the stream."""
+        self._token = None  # a stale token would only produce "permission denied"
         headers, body = {**await self._headers(), **WITH_LEADER}, to_json(request).encode()
         begin = self.members.transport.begin
         head, rest = await begin(url, "POST", f"/v3/{path}", headers, body)
@@ -127,10 +127,10 @@ class Caller:
 
 
 class Stream(Generic[Some]):
-    """The answers of a call that has no end."""
+    """The responses to a streaming call."""
 
     def __init__(self, url: str, status: int, body: Body, response: type[Some]) -> None:
-        """Read them from the response of a member."""
+        """Read responses from the body of a member's HTTP response."""
         self.url = url
         self._status = status
         self._body = body
@@ -138,7 +138,7 @@ class Stream(Generic[Some]):
         self._unread = bytearray()
 
     async def next(self) -> Some:
-        """Wait for the next answer. After a cancellation the caller can go on and misses none."""
+        """Wait for the next response. If cancelled, reading can resume without losing any."""
         seen = 0
         while (end := self._unread.find(b"\n", seen)) < 0:
             seen = len(self._unread)
@@ -159,13 +159,13 @@ class Stream(Generic[Some]):
 
 
 def message_in(url: str, status: int, body: bytes, response: type[Some]) -> Some:
-    """Read an answer; raise a `ClientError` if it is an error."""
+    """Parse a response. Raise a `ClientError` if it describes an error."""
     try:
         told = json.loads(body)
         if status == 200 and "error" not in told:
             return read_message(response, told.get("result", told), response.__name__)
     except (ValueError, TypeError, AttributeError):
-        pass  # so this is no answer of an etcd
+        pass  # the response did not come from etcd
     raise failure(url, status, body)
 
 

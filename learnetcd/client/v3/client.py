@@ -1,20 +1,19 @@
-"""The client: the requests that a program can send to the v3 keys of a cluster.
+"""The v3 client: key-value operations, transactions, watches and leases.
 
-    await etcd.put("/x", "1")                      write a key, also over another value
-    await etcd.get("/x")                           the value that the cluster agrees on
-    await etcd.get("/x", revision=7)               and what it was then
-    await etcd.get("/", prefix=True, limit=100)    all keys that begin so, the first 100 of them
+    await etcd.put("/x", "1")                      write a key, overwriting any existing value
+    await etcd.get("/x")                           a linearizable read
+    await etcd.get("/x", revision=7)               the value at an earlier revision
+    await etcd.get("/", prefix=True, limit=100)    the first 100 keys with this prefix
     await etcd.delete("/x")
 
-    done = await etcd.txn(                         all at once, or nothing
+    done = await etcd.txn(                         executes atomically
         when=[Key("/lock").version == 0],
         then=[put("/lock", "me", lease=lease)],
         otherwise=[get("/lock")],
     )
     print("it is mine" if done else f"{done.answers[0].value} has it")
 
-Keys are no paths: `/x` and `/x/y` have nothing to do with each other but that one begins as the
-other does.
+The key space is flat. `/x` and `/x/y` are unrelated, except that one is a prefix of the other.
 
 Source: etcd's Documentation/learning/api.md.
 """
@@ -57,7 +56,7 @@ Response: TypeAlias = RangeResponse | PutResponse | DeleteRangeResponse
 
 
 class Client:
-    """A client of one cluster."""
+    """A client for a single cluster."""
 
     def __init__(
         self,
@@ -67,7 +66,7 @@ class Client:
         timeout_s: float = TIMEOUT_S,
         shown: Credentials = NOTHING_SHOWN,
     ) -> None:
-        """Take the client URLs of members, as the v2 client does."""
+        """Create a client from the members' client URLs. The arguments are as for v2."""
         way = transport or HttpTransport(ANSWER_S, shown=shown.certificates)
         self._caller = Caller(Members(read_urls(urls), way, timeout_s), shown)
 
@@ -77,7 +76,7 @@ class Client:
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        """Close all connections that wait for a request."""
+        """Close all idle connections."""
         self._caller.members.transport.close()
 
     # -- keys ---------------------------------------------------------------------------------
@@ -94,7 +93,7 @@ class Client:
         order_by: Order = "key",
         descending: bool = False,
     ) -> Answer:
-        """Read a key, or all keys that begin so; `requests.get` explains the words."""
+        """Read a key, or all keys with a prefix. See `requests.get` for the options."""
         request = requests.get(
             key,
             prefix=prefix,
@@ -112,12 +111,12 @@ class Client:
     async def put(
         self, key: Text, value: Text, *, lease: Lease | int = 0, previous: bool = False
     ) -> Answer:
-        """Write a key; it ends with the lease. `previous`: answer with what was there before."""
+        """Write a key, optionally with a lease. With `previous`, return the replaced pair."""
         request = requests.put(key, value, lease=lease, previous=previous)
         return answer_in(await self._caller.ask("kv/put", request, PutResponse))
 
     async def delete(self, key: Text, *, prefix: bool = False, previous: bool = False) -> Answer:
-        """Remove a key, or all keys that begin so; `count` says how many there were."""
+        """Delete a key, or all keys with a prefix. `count` is the number of keys deleted."""
         request = requests.delete(key, prefix=prefix, previous=previous)
         return answer_in(await self._caller.ask("kv/deleterange", request, DeleteRangeResponse))
 
@@ -128,7 +127,7 @@ class Client:
         then: Sequence[Request] = (),
         otherwise: Sequence[Request] = (),
     ) -> Transacted:
-        """Do `then` if all conditions hold, else `otherwise`, with nothing in between."""
+        """Atomically execute `then` if all conditions hold, and `otherwise` if they don't."""
         request = TxnRequest(
             tuple(when), tuple(map(operation, then)), tuple(map(operation, otherwise))
         )
@@ -140,18 +139,18 @@ class Client:
     def watch(
         self, key: Text, *, after: int, prefix: bool = False, previous: bool = False
     ) -> Watch:
-        """Iterate over the changes of a key, or of all keys that begin so, after that revision."""
+        """Iterate over changes to a key, or all keys with a prefix, after revision `after`."""
         return Watch(self._caller, requests.span(key, prefix), after, previous)
 
     async def compact(self, revision: int) -> None:
-        """Let the cluster forget what the keys were before a revision."""
+        """Compact the store, discarding its history before a revision."""
         await self._caller.ask("kv/compaction", CompactionRequest(revision), CompactionResponse)
 
     # -- leases -------------------------------------------------------------------------------
 
     async def grant(self, ttl_s: int) -> Lease:
-        """Make a lease that lives so long; the cluster may give it more, but not less."""
-        # A second lease does no harm: it has no keys, and ends by itself.
+        """Grant a lease. The cluster may choose a longer TTL, but never a shorter one."""
+        # Retrying is safe, because a duplicate lease has no keys and will simply expire.
         granted = await self._caller.ask(
             "lease/grant",
             LeaseGrantRequest(ttl_s),
@@ -161,12 +160,12 @@ class Client:
         return self.lease(granted.ID, granted.TTL)
 
     def lease(self, number: int, ttl_s: int) -> Lease:
-        """Name a lease that was granted before, perhaps to another program."""
+        """Return a handle for an existing lease, which another program may have created."""
         return Lease(number, ttl_s, self._caller)
 
 
 def operation(request: Request) -> RequestOp:
-    """Put a request into a transaction."""
+    """Wrap a request as a transaction operation."""
     match request:
         case PutRequest():
             return RequestOp(request_put=request)
@@ -177,14 +176,14 @@ def operation(request: Request) -> RequestOp:
 
 
 def answer_of(operation: ResponseOp) -> Answer:
-    """Take the answer to a request out of that to its transaction."""
+    """Extract one operation's result from a transaction response."""
     told = operation.response_range or operation.response_put or operation.response_delete_range
     assert told is not None, "an answer to nothing"
     return answer_in(told)
 
 
 def answer_in(response: Response) -> Answer:
-    """Read a message."""
+    """Convert a protocol message to an `Answer`."""
     found: tuple[KeyValue, ...]
     match response:
         case PutResponse():

@@ -1,15 +1,15 @@
-"""Leases: keys that end with the program that wrote them.
+"""Leases: keys that expire when the program that wrote them dies.
 
     lease = await etcd.grant(6)
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(lease.keep)                                  each 2 s: 6 s more
+        nursery.start_soon(lease.keep)                                  renews every 2 s
         await etcd.put("/services/web/a", "10.0.0.1:80", lease=lease)
         ...                                                             the program dies
                                                                         6 s later the key is gone
 
-One lease may have any number of keys; they end together. The leader alone counts the time. A new
-leader gives each lease its whole time again, so a lease may live longer than it should, and never
-shorter.
+Any number of keys can be attached to a lease, and they all expire together. Only the leader tracks
+the remaining time. Because a new leader resets every lease to its full time to live (TTL), a lease
+can outlast its TTL but never expires early.
 
 Source: etcd 3.4 clientv3/lease.go.
 """
@@ -33,21 +33,21 @@ from learnetcd.core.wire.rpcpb.lease import (
 )
 
 BEATS = 3
-"""How often a lease is kept alive within its time: if a member does not answer, the next request
-goes to another one, still in time."""
+"""The number of renewals per TTL. If a member does not respond, there is still time to send the
+next renewal to another member."""
 
 
 @dataclass(frozen=True, slots=True)
 class Lease:
-    """A lease of a cluster; `grant` of a client makes one."""
+    """A lease in a cluster. Use `Client.grant` to create one."""
 
     id: int
     ttl_s: int
-    """How long it lives after each `renew`."""
+    """How long the lease lasts after each `renew`."""
     _caller: Caller = field(repr=False)
 
     async def keep(self) -> None:
-        """Keep it alive until cancelled; `LeaseMissing` when it has ended all the same."""
+        """Keep the lease alive until cancelled. Raise `LeaseMissing` if it ends anyway."""
         next_at = trio.current_time() + self.ttl_s / BEATS
         while True:
             await trio.sleep_until(next_at)
@@ -58,10 +58,10 @@ class Lease:
             except LeaseMissing:
                 raise
             except (ClientError, trio.TooSlowError):
-                continue  # it still has the rest of its time
+                continue  # the rest of the TTL remains
 
     async def renew(self) -> int:
-        """Give it its whole time again, and return that; `LeaseMissing` if it has ended."""
+        """Reset the lease to its full TTL and return that. Raise `LeaseMissing` if it is gone."""
         kept = await self._caller.ask(
             "lease/keepalive",
             LeaseKeepAliveRequest(self.id),
@@ -73,7 +73,7 @@ class Lease:
         return kept.TTL
 
     async def end(self) -> None:
-        """End it, and its keys with it."""
+        """Revoke the lease, which deletes its keys."""
         request = LeaseRevokeRequest(self.id)
-        with suppress(LeaseMissing):  # perhaps by an earlier request, whose answer was lost
+        with suppress(LeaseMissing):  # an earlier attempt may have succeeded
             await self._caller.ask("lease/revoke", request, LeaseRevokeResponse, may_repeat=True)

@@ -1,4 +1,4 @@
-"""Requests: what is done with keys, alone or together in a transaction.
+"""Key-value operations and conditions, for use on their own or in a transaction.
 
     put("/lock", "me")      get("/jobs/", prefix=True, limit=10)      delete("/lock")
 
@@ -6,13 +6,13 @@
     Key("/lock").value == "me"
     Key("/jobs/", prefix=True).mod_revision < 42       no job has changed since revision 41
 
-The client's methods take the same words. Each comparison makes a condition for a transaction, and
-does not ask the cluster. Of a key that does not exist all numbers are 0, and no comparison of its
-value holds, not even `!=`.
+The client's methods take the same arguments. A comparison does not contact the cluster; it only
+builds a condition for a transaction. If a key does not exist, its version and revisions are 0, and
+every comparison of its value is false, even `!=`.
 
 Source: etcd 3.4 clientv3/op.go, clientv3/compare.go.
 
-Left out: ranges that are no prefix, and transactions inside of transactions.
+Left out: ranges other than prefixes, and nested transactions.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 
 Text: TypeAlias = str | bytes
 Request: TypeAlias = RangeRequest | PutRequest | DeleteRangeRequest
-"""What a transaction can do."""
+"""An operation in a transaction."""
 
 ORDERS = {
     "key": SortTarget.KEY,
@@ -61,11 +61,11 @@ def get(
     order_by: Order = "key",
     descending: bool = False,
 ) -> RangeRequest:
-    """Read a key, or all keys that begin so.
+    """Read a key, or all keys with a prefix.
 
-    `after`: leave out this key and those before it, to go on after a `limit`.
-    `revision`: read what the keys were then; 0 for now.
-    `serializable`: read from the store of one member, which may be behind.
+    `after`: skip keys up to and including this one, to fetch the next page after a `limit`.
+    `revision`: read the keys as of this revision, or the latest if 0.
+    `serializable`: read from one member's local store, which may be stale.
     """
     if order_by not in ORDERS:
         raise unknown_name("order", order_by, ORDERS)
@@ -82,18 +82,18 @@ def get(
 
 
 def put(key: Text, value: Text, *, lease: Lease | int = 0, previous: bool = False) -> PutRequest:
-    """Write a key; it ends with the lease. `previous`: answer with what was there before."""
+    """Write a key, optionally with a lease. With `previous`, return the replaced pair."""
     number = lease if isinstance(lease, int) else lease.id
     return PutRequest(in_bytes(key), in_bytes(value), number, previous)
 
 
 def delete(key: Text, *, prefix: bool = False, previous: bool = False) -> DeleteRangeRequest:
-    """Remove a key, or all keys that begin so. `previous`: answer with what was there before."""
+    """Delete a key, or all keys with a prefix. With `previous`, return the deleted pairs."""
     return DeleteRangeRequest(*span(key, prefix), previous)
 
 
 def span(key: Text, prefix: bool) -> tuple[bytes, bytes]:
-    """Return the key and the range end of a message."""
+    """Return the key and range end to put in a request."""
     low = in_bytes(key)
     if not prefix:
         return low, b""
@@ -104,10 +104,10 @@ def span(key: Text, prefix: bool) -> tuple[bytes, bytes]:
 
 
 class Key:
-    """A key whose present state is a condition; with `prefix`, that of each key that begins so."""
+    """The subject of a condition: a single key or, with `prefix`, every key with that prefix."""
 
     def __init__(self, key: Text, *, prefix: bool = False) -> None:
-        """Name the key."""
+        """Select the key or prefix to compare."""
         self.value = Side(key, prefix, "value")
         self.version = Side(key, prefix, "version")
         self.create_revision = Side(key, prefix, "create_revision")
@@ -127,7 +127,7 @@ TARGETS = {
 class Side:
     """The left side of a comparison."""
 
-    __hash__ = None  # type: ignore[assignment]  # `==` says nothing about two of them
+    __hash__ = None  # type: ignore[assignment]  # `==` builds a condition instead
 
     def __init__(self, key: Text, prefix: bool, name: str) -> None:
         self._key = key

@@ -1,18 +1,18 @@
-"""Watches of the v3 API: every change of some keys, in order, and none missed.
+"""Watches that deliver every change to a range of v3 keys, in order and without gaps.
 
     after revision 41, at m1    ... /jobs/7 put at 45, deleted at 52
                                 m1 is killed
     after revision 52, at m2    ... /jobs/8 put at 53
 
-A watch is one call that has no end. It names the revision from which it wants the changes, so it
-can go on at another member after a failure.
+A watch is a single streaming call. Because the request includes a start revision, the watch can
+resume on another member after a failure.
 
-A cluster can forget old revisions (`compact`). If a watch needs one of them after a failure, it
-raises `TooLate`, and the program must read the keys again.
+Compaction (`compact`) discards old revisions. If a watch needs one of those to resume, it raises
+`TooLate`, and the program must read the keys again.
 
-A member that is cut off from the cluster hears of no changes. It ends the call when it has had no
-leader for some seconds. A member that does not run any more may end nothing; so after 10 s without
-a word, the watch asks whether it is there.
+A member that is partitioned from the cluster receives no changes, and ends the call after several
+seconds without a leader. A frozen or dead member may never end the call, so the watch probes its
+member after 10 s of silence.
 
 Source: etcd 3.4 clientv3/watch.go.
 """
@@ -35,20 +35,20 @@ from learnetcd.core.wire.rpcpb.values import Event, EventType
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
 
 QUIET_S = 10.0
-"""How long a member may say nothing before the watch asks whether it is there."""
+"""How long a member may be silent before the watch probes it."""
 
 
 class Watch:
-    """Changes, one after the other; `TooLate` if the cluster has forgotten some of them."""
+    """An async iterator of changes. Raises `TooLate` if any of them have been compacted."""
 
     def __init__(
         self, caller: Caller, span: tuple[bytes, bytes], after: int, previous: bool
     ) -> None:
-        """Watch these keys for changes after that revision."""
+        """Watch these keys for changes after the revision `after`."""
         self.after = after
-        """All changes up to this revision have come."""
+        """The revision up to which all changes have been received."""
         self._caller = caller
-        # A watch goes on at another member. Other requests stay at the one that answers.
+        # A watch fails over independently, so that other requests stay with their member.
         self._members = copy(caller.members)
         self._span = span
         self._previous = previous
@@ -56,32 +56,32 @@ class Watch:
         self._stream: Stream[WatchResponse] | None = None
 
     def __aiter__(self) -> Self:
-        """Iterate over the changes, without an end."""
+        """Iterate over the changes indefinitely."""
         return self
 
     async def __anext__(self) -> Change:
-        """Wait for the next change. After a cancellation the caller can go on and misses none."""
+        """Wait for the next change. If cancelled, iteration can resume without losing events."""
         while not self._changes:
             self._take_in(await self._members.answered(self._next_at, inf, may_repeat=True))
         return self._changes.popleft()
 
     def close(self) -> None:
-        """End the watch; it would go on with the next change that the program asks for."""
+        """Close the watch's stream. Requesting another change reopens it."""
         if self._stream is not None:
             self._stream.close()
             self._stream = None
 
     def __del__(self) -> None:
-        """End the watch of a loop that was left.
+        """Close a watch that was abandoned, for example by breaking out of a loop.
 
-        Python may call this in the middle of anything, so the connection is closed a moment later.
+        Python can call this at any point, so the connection is closed slightly later.
         """
         if self._stream is not None:
-            with suppress(trio.RunFinishedError):  # all connections have ended with trio
+            with suppress(trio.RunFinishedError):  # the connections closed when trio exited
                 self._trio.run_sync_soon(self._stream.close)
 
     async def _next_at(self, url: str) -> WatchResponse:
-        """Wait for the next response of the member at which the watch is, or at this one."""
+        """Wait for a response on the open stream, or open one to this member first."""
         if self._stream is None:
             self._trio = trio.lowlevel.current_trio_token()
             key, range_end = self._span
@@ -111,18 +111,18 @@ class Watch:
         if response.events:
             self.after = self._changes[-1].pair.mod_revision
         elif response.header:
-            self.after = response.header.revision  # so far nothing else has happened
+            self.after = response.header.revision  # no other events so far
 
 
 def change(event: Event) -> Change:
-    """Read a message."""
+    """Convert a protocol event to a `Change`."""
     assert event.kv is not None, "an event of no key"
     previous = Pair.of(event.prev_kv) if event.prev_kv else None
     return Change(Pair.of(event.kv), previous, event.type is EventType.DELETE)
 
 
 def why_canceled(response: WatchResponse, after: int) -> Refused:
-    """Return the error of a watch that the member has ended."""
+    """Return the exception for a watch that the member canceled."""
     if response.compact_revision:
         return Compacted(
             f"the cluster has forgotten the changes before revision {response.compact_revision}, "
