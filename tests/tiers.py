@@ -24,6 +24,8 @@ SLOW = (
     "lab/",
     "oracle/",
     # These need a system package.
+    "ctl/test_v3.py::test_a_command_line_prints_what_was_recorded[snapshot]",
+    "ctl/test_v3_locks.py::test_a_client_that_does_not_lead_is_told_so",
     "recipes/test_performance.py",
     "tui/test_live.py",
     "tui/test_stage.py::test_learnetcd_tui_opens_on_the_stage",
