@@ -1,10 +1,10 @@
-"""The command line: `commands` is the table of all commands; most of them have a page here.
+"""The command line. `commands` is the table of all commands, most of which have a module here.
 
 `learnetcd tui` and `learnetcd export` live in the package `learnetcd_tui`; `learnetcd lesson` and
 `learnetcd lab` live in `learnetcd_lessons`, `learnetcd book` in `learnetcd_book`.
 
-Pages, in reading order: `entry_point`, `parser`, `streams` (for all commands); `simulate`, `serve`,
-`ctl`, `check`, `check_cluster`, `check_tiny`, `exercise`, `differences` (a command each).
+Modules, in reading order: `entry_point`, `parser`, `streams` (shared by all commands); `simulate`,
+`serve`, `ctl`, `check`, `check_cluster`, `check_tiny`, `exercise`, `differences` (one per command).
 """
 
 from learnetcd.cli.entry_point import main

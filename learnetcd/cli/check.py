@@ -1,10 +1,10 @@
-"""`learnetcd check`: the output of the mutants, the swarm, the crash points and the scenes.
+"""`learnetcd check`: run the mutant, swarm, crash and scene checks, and print their results.
 
     B02 second-vote          G1 election safety             seed 1, 812 steps      0.4 s
     B03 any-log-wins         G5 leader completeness         seed 2, 5,031 steps    0.6 s
 
-Exit code 1 if a mutant survives, an invariant is broken, a record is lost, or a scene does not show
-its claim.
+The exit code is 1 if a mutant survives, an invariant is violated, a record is lost, or a scene does
+not demonstrate its claim.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from learnetcd.verification.mutation.mutants import MUTANTS
 from learnetcd.verification.random_runs.verdict import LINEARIZABILITY
 
 SECONDS_A_MUTANT = 8.0
-"""The CPU time of random runs, before scenes and unit tests run."""
+"""The CPU time spent on random runs before trying scenes and unit tests."""
 
 
 # -- mutants -------------------------------------------------------------------------------------
@@ -127,7 +127,7 @@ def run_swarm(args: Namespace) -> int:
 
 
 def tally_line(tally: runner.Tally) -> str:
-    """The numbers of the swarm so far."""
+    """Summarize the swarm's progress so far."""
     violations = 0 if tally.found is None else 1
     return (
         f"{count(tally.seeds, 'seed')} ({tally.on_files:,} on files), {tally.steps:,} steps, "
@@ -159,7 +159,7 @@ def report_finding(found: Report, own: str | None = None) -> None:
 
 
 def draw_history(recording: Recording, path: Path) -> None:
-    """Write a picture of the answers that are not linearizable beside the recording."""
+    """Draw the non-linearizable history in a file next to the recording."""
     histories = histories_of(*witnessed(recording.setup, recording.decisions))
     for key, operations, verdict in judged(histories):
         if verdict.stuck is not None:
@@ -193,7 +193,7 @@ def run_crashes(args: Namespace) -> int:
 
 
 def crash_line(tally: runner.CrashTally) -> str:
-    """The numbers of the crashes so far."""
+    """Summarize the crash tests so far."""
     workloads = "1 workload" if tally.workloads == 1 else f"{tally.workloads:,} workloads"
     losses = "1 loss" if tally.loss else "no loss"
     points = count(tally.points, "crash point")

@@ -68,7 +68,7 @@ def show(line: str) -> None:
 
 
 def summary(outcome: FaultTestResult) -> str:
-    """The numbers of the run, and the result of the checks."""
+    """Summarize the run's statistics and the results of its checks."""
     faults = ", ".join(f"{name} {number} x" for name, number in sorted(outcome.faults.items()))
     real = f" ({outcome.etcd_leader_kills} real etcds)" if outcome.etcd_leader_kills else ""
     lines = [

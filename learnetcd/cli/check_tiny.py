@@ -58,7 +58,7 @@ def show(edition: editions.Edition, seed: int, page: Path) -> int:
 
 
 def describe(error: Exception, folder: Path) -> str:
-    """An exception, with the innermost line of the folder that it passed through."""
+    """Describe an exception, citing the innermost traceback line that lies in `folder`."""
     frames = traceback.extract_tb(error.__traceback__)
     inside = [frame for frame in frames if Path(frame.filename).parent == folder.resolve()]
     places = [f"{Path(frame.filename).name}, line {frame.lineno}: " for frame in inside]

@@ -1,13 +1,13 @@
-"""`learnetcd differences`: where learnetcd differs from etcd or the paper on purpose, and why.
+"""`learnetcd differences`: list the intentional differences from etcd or the Raft paper.
 
     $ learnetcd differences disk
     learnetcd.etcd.disk.record
       a record of the log is padded to a multiple of eight bytes. Ours refuses a record whose
       padding is not zero, so that no changed byte goes unnoticed; etcd ignores the padding.
 
-Each difference is noted in the sources, in a paragraph of a docstring or a comment that begins with
-`Differs:`. This page collects the notes, each with its module, class or function. With `--markdown`
-it prints `docs/differences.md`.
+Each difference is documented in the source, in a docstring paragraph or comment that begins with
+`Differs:`. This module collects those notes, along with the enclosing module, class or function.
+With `--markdown`, it prints the contents of `docs/differences.md`.
 """
 
 from __future__ import annotations

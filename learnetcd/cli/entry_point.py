@@ -1,14 +1,14 @@
-"""The entry point of `learnetcd`: finds a command, runs it, and returns its exit code.
+"""The `learnetcd` entry point, which finds a command, runs it and returns its exit code.
 
-The table `learnetcd.cli.commands` lists all commands. The function of a command returns the exit
-code. An exception becomes one sentence on stderr; users see no traceback.
+All commands are listed in `learnetcd.cli.commands`, and each command's function returns an exit
+code. Exceptions are reported as a one-line message on stderr rather than as a traceback.
 
-    0    done, without a finding
-    1    done, with a finding: a broken rule, a mutant that survived
-    2    not done: the request makes no sense or names something that does not exist
-    70   not done, because of a bug in learnetcd
-    130  stopped by Ctrl+C
-    141  the reader of the output is gone (`learnetcd simulate ... | head`)
+    0    success
+    1    a check found a problem, such as a violated invariant or a surviving mutant
+    2    the request is invalid or names something that does not exist
+    70   a bug in learnetcd
+    130  interrupted by Ctrl+C
+    141  broken pipe (`learnetcd simulate ... | head`)
 """
 
 import os
@@ -37,8 +37,8 @@ def main(words: Sequence[str] | None = None) -> int:
     except UserError as error:
         return complain(str(error), exit_code=2)
     except KeyboardInterrupt:
-        # If Ctrl+C came inside `exec`, which makes dataclasses and codecs, Python takes it for
-        # unhandled and ends by the signal. The next `exec` makes it forget that.
+        # If Ctrl+C arrives inside `exec`, which builds dataclasses and codecs, Python treats it as
+        # unhandled and exits by signal. Calling `exec` again clears that state.
         exec("")
         return 130
     except BrokenPipeError:
@@ -60,7 +60,7 @@ def main(words: Sequence[str] | None = None) -> int:
 
 def carry_out(words: list[str]) -> int:
     """Parse the arguments, then import and call the function of the command."""
-    if words[:1] not in (["serve"], ["ctl"]):  # as for etcd and etcdctl, their words are literal
+    if words[:1] not in (["serve"], ["ctl"]):  # like etcd and etcdctl, these expand nothing
         words = [with_home_expanded(word) for word in words]
     for command in COMMANDS:
         if command.reads_its_own_words and words[:1] == [command.words]:
@@ -90,13 +90,13 @@ def with_home_expanded(word: str) -> str:
 
 
 def use_compiled_core(words: list[str], *, computes: bool) -> None:
-    """Run the compiled core if the command computes for long, but never with a learner's code."""
+    """Use the compiled core for CPU-intensive commands, except with a student's code."""
     if computes and not any(word.startswith("--own") for word in words):
         compiled.use()
 
 
 def first_in(group: BaseExceptionGroup[BaseException]) -> BaseException:
-    """Return the first failure; Ctrl+C comes before all failures that it caused."""
+    """Return the first exception, preferring Ctrl+C to any failures that it caused."""
     wanted, others = group.split(KeyboardInterrupt)
     error: BaseException | None = wanted or others
     while isinstance(error, BaseExceptionGroup):
@@ -119,7 +119,7 @@ def complain(sentence: str, exit_code: int) -> int:
 
 
 def admit_a_mistake(error: Exception) -> int:
-    """Report an unexpected exception as a bug of learnetcd, except where something is lacking."""
+    """Report an unexpected exception as a bug, unless a resource or package is missing."""
     if os.environ.get(SHOW_TRACEBACKS):
         raise error
     if lack := what_ran_out(error) or what_to_install(error):
@@ -132,9 +132,9 @@ def admit_a_mistake(error: Exception) -> int:
 
 
 def what_to_install(error: Exception) -> str:
-    """What to type when a package is missing that a later version needs; empty for other errors.
+    """Return installation advice if a dependency is missing, or "" for other errors.
 
-    After `git pull`, the program is new, and the packages are those of its last installation.
+    After `git pull`, the code may need packages that were not part of the last installation.
     """
     if not isinstance(error, ModuleNotFoundError) or (error.name or "").startswith("learnetcd."):
         return ""

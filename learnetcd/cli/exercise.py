@@ -48,7 +48,7 @@ def run(args: Namespace) -> int:
 
 
 def way_to_see(path: Path, found: Divergence) -> str:
-    """Write the recording, and return the command that opens it one step before."""
+    """Write the recording, and return a command that opens it just before the divergence."""
     recording = found.recording()
     assert recording is not None, "the run is there"
     file = Path(f"own-{found.function}.recording")

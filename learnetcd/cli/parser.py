@@ -63,7 +63,7 @@ def build_parser() -> argparse.ArgumentParser:
 
 
 def old_names_in(group: str) -> str:
-    """The last lines of a list of commands: their old names, which still work."""
+    """Return the help epilog that lists the commands' former names, which still work."""
     lines = ["old names that still work:"]
     for command in COMMANDS:
         old_group, _, old_name = command.old_words.rpartition(" ")
@@ -91,7 +91,7 @@ class HelpLooks(TypedDict):
 
 
 def how_help_looks(description: str, epilog: str) -> HelpLooks:
-    """Keep the line breaks of our texts in the help."""
+    """Return parser arguments that preserve line breaks in the help text."""
     return HelpLooks(
         description=description,
         epilog=epilog,
@@ -102,10 +102,10 @@ def how_help_looks(description: str, epilog: str) -> HelpLooks:
 
 
 class ShowVersion(argparse.Action):
-    """Prints the version, and in which form the core would run: the plain source, or compiled."""
+    """Prints the version, and whether the core would run compiled or from source."""
 
     def __call__(self, parser: argparse.ArgumentParser, *_: object) -> None:
-        """Print it, and end."""
+        """Print the version and exit."""
         compiled.use()
         form = "compiled core" if compiled.in_use() else "plain source"
         print(f"learnetcd {__version__} ({form})")

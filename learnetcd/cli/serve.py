@@ -1,12 +1,12 @@
-"""`learnetcd serve`: reads the settings, opens the journal, and runs a server until it is stopped.
+"""`learnetcd serve`: read the settings, open the server log, and run until stopped.
 
-    0        --help, --version; the member was removed from its cluster
-    1        a setting, the data directory or a port can't be used: one sentence says why
-    2        the command line has an unknown flag or a bad value
-    SIGTERM  the server stops gently, and ends by that signal, as etcd does (143 in a shell)
+    0        --help or --version, or the member was removed from its cluster
+    1        a setting, the data directory or a port is unusable; a message explains why
+    2        the command line has an unknown flag or an invalid value
+    SIGTERM  the server shuts down gracefully and exits by that signal, like etcd (143 in a shell)
 
-Before the journal is open, errors go to the terminal. Later they go to the journal, because the
-user may not be at the terminal any more.
+Errors go to the terminal until the server log is open. After that they go to the server log,
+because the user may no longer be at the terminal.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ VERSION = {"--version", "-version", "--version=true", "-version=true"}
 
 
 def run(words: Sequence[str]) -> int:
-    """Serve until a signal comes, and return the exit code."""
+    """Serve until a signal arrives, and return the exit code."""
     if HELP & {*words}:
         print(help_text(), end="")
         return 0
@@ -66,7 +66,7 @@ def read_file(path: str) -> str:
 
 
 def parts_of(settings: Settings) -> Overrides:
-    """The learner's functions that this member runs, after a trial has shown that they answer."""
+    """Load the student's functions for this member, once a trial shows that they return."""
     if not settings.own:
         return OURS
     from learnetcd.session.student_code.adapters import fitted  # only learners load it
@@ -77,14 +77,14 @@ def parts_of(settings: Settings) -> Overrides:
 
 
 def on_start(server: Server) -> None:
-    """Clients are accepted."""
+    """Notify systemd that the server is accepting clients."""
     tell_systemd_ready()
 
 
 def serve_until_stopped(
     settings: Settings, warnings: Sequence[str], parts: Overrides = OURS
 ) -> int:
-    """Run the server, with its journal open."""
+    """Run the server. The server log must already be open."""
     journal.info(f"learnetcd {__version__}", name=settings.name, data_dir=settings.data_dir)
     if parts.names:
         journal.info(f"{settings.own} runs in this member: {', '.join(parts.names)}")
@@ -94,7 +94,7 @@ def serve_until_stopped(
         ended_by = serve_unwrapping_errors(settings, parts)
     except Removed as error:
         journal.warn(str(error))
-        return 0  # after a 1, systemd would start it again
+        return 0  # exit code 1 would make systemd restart it
     except UserError as error:
         journal.error(str(error))
         return 1
@@ -107,8 +107,8 @@ def serve_until_stopped(
                 f"{settings.own} has stopped this member: {str(error) or type(error).__name__}"
             )
             return 1
-        # A bug of ours, or data that contradict the leader's: etcd panics then. The command line
-        # prints the error; the journal needs it, too.
+        # Either a bug, or data that contradicts the leader's, in which case etcd panics. The entry
+        # point prints the error, but it also belongs in the server log.
         journal.error(f"stopped by {type(error).__name__}: {error}")
         raise
     finally:
@@ -126,7 +126,7 @@ def serve_unwrapping_errors(settings: Settings, parts: Overrides) -> int:
 
 
 def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
-    """Run a member, or a proxy; or a proxy because the cluster is full."""
+    """Run a member, or a proxy if one was requested or the cluster is full."""
     if is_proxy_wanted(settings):
         return proxy.serve_until_ended(settings)
     try:
@@ -141,10 +141,10 @@ def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
 
 
 def words_of(settings: Settings) -> Words | None:
-    """The texts of the trace stream, if there is one."""
+    """Return the text formatters for the trace stream, if it is enabled."""
     if not settings.trace_stream:
         return None
-    # The session and the simulator would add almost half to the start of every server.
+    # Importing the session and the simulator would add almost 50% to every server's startup time.
     from learnetcd.session.real.member_status import status_of
     from learnetcd.simulator.sentences import event_sentence
 

@@ -1,4 +1,4 @@
-"""`learnetcd simulate` and `learnetcd replay`: runs as plain text.
+"""`learnetcd simulate` and `learnetcd replay`: print runs as plain text.
 
     $ learnetcd simulate first-leader
     first-leader: A leader needs the votes of a majority, not of everybody. (Raft §5.2)
@@ -6,11 +6,11 @@
       1102 ms  step
                S2 C t1 v2 c0 []
 
-Without `--narrate`, each act is followed by the state lines that it changed; with it, by a sentence
-for each event. There are no boxes and no colours, so a screen reader and a pipe can use it.
+Each command is followed by the state lines that it changed or, with `--narrate`, by a sentence for
+each event. The output has no boxes or colors, so it suits screen readers and pipes.
 
-With a changed setup (`--members 5`) the expected lines of a scene are not compared. Its acts are
-played as far as possible.
+If the setup is overridden (`--members 5`), the scene's expected lines are not checked, and its
+commands are run as far as possible.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ def run_simulate(args: Namespace) -> int:
 
 
 def run_replay(args: Namespace) -> int:
-    """`learnetcd replay`: read a recording, and play it as far as the run is the same."""
+    """`learnetcd replay`: replay a recording until it ends or the run diverges from it."""
     recording = opened(args.recording)
     runner, teller = SceneRunner(recording.setup), Teller(narrate=args.narrate)
     print(f"{recording.title or 'A recording'}: {about(recording.setup)}", flush=True)
@@ -83,7 +83,7 @@ def run_replay(args: Namespace) -> int:
 
 
 def varied(setup: Setup, members: int | None, profile: str | None, seed: int | None) -> Setup:
-    """The setup of a scene, changed by the options of the command line."""
+    """Return a scene's setup with the command-line overrides applied."""
     if members is not None:
         setup = with_members(setup, members)
     return replace(
@@ -149,13 +149,13 @@ class Teller:
     """Prints a run while it is played."""
 
     def __init__(self, narrate: bool) -> None:
-        """With `narrate`, print each event; else only the changed state lines."""
+        """Print every event if `narrate` is set, and otherwise only the changed state lines."""
         self.narrate = narrate
         self.runner: SceneRunner | None = None
         self._shown: dict[str, str] = {}
 
     def watch(self, runner: SceneRunner, line: Line | None, trouble: str) -> None:
-        """Print the start, a note, or an act."""
+        """Print the initial state, a note or a command."""
         self.runner = runner
         if line is None:
             print()
@@ -163,7 +163,7 @@ class Teller:
             print(f"\n# {line.text}")
             return
         else:
-            # The sentences in between have their own times, none before that of the act.
+            # The sentences that follow have their own timestamps, none earlier than the command's.
             print(f"{runner.began if self.narrate else runner.world.now:>6} ms  {line.text}")
         if trouble:
             print(f"{MARGIN}not possible here: {printable(trouble)}")
@@ -172,7 +172,7 @@ class Teller:
         self.tell_changes(runner, everything=line is None)
 
     def tell_moments(self, runner: SceneRunner) -> None:
-        """Print all events, a sentence a line."""
+        """Print all events, one sentence per line."""
         for moment in runner.moments:
             for sentence in moment.sentences:
                 print(f"{moment.now:>6} ms  | {sentence}")
@@ -200,7 +200,7 @@ def tell_votes(recording: Recording, world: World) -> None:
 
 
 def conclude(result: Result, teller: Teller, is_as_written: bool) -> int:
-    """Print the result; give the exit code."""
+    """Print the result and return the exit code."""
     assert teller.runner is not None, "a scene is watched from its start"
     print(f"\n{verdict(teller.runner)}")
     if not is_as_written:
@@ -219,7 +219,7 @@ def conclude(result: Result, teller: Teller, is_as_written: bool) -> int:
 
 
 def verdict(runner: SceneRunner) -> str:
-    """The result of the invariants, in a sentence that programs may look for: keep its words."""
+    """Summarize the invariant checks. Programs may match this sentence, so keep its wording."""
     if runner.world.judge is None:
         return "This is one member of several: the invariants of the cluster were not checked."
     judge = runner.judge

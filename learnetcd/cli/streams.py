@@ -1,10 +1,10 @@
-"""Standard streams: stdin, stdout and stderr may be closed, full, or limited to ASCII.
+"""Handle standard streams that are closed, full or limited to ASCII.
 
     learnetcd simulate split > /dev/full         one sentence, no traceback
     LC_ALL=C learnetcd simulate split            "Raft sec. 5.2", for an ASCII terminal
     learnetcd tui --narrate <&-                  no input: it ends at once
 
-Left out: colours and widths; the screens have pages of their own for them.
+Left out: colors and widths, which the TUI handles in its own modules.
 """
 
 import codecs
@@ -30,14 +30,14 @@ IN_ASCII = {
     "▶": ">",
     "✕": "x",
 }
-"""The replacements of our symbols in ASCII. Other characters become a question mark."""
+"""ASCII replacements for our symbols. Any other character becomes a question mark."""
 
 FULL = (errno.ENOSPC, errno.EDQUOT, errno.EIO)
 """Errors of a full stream. They carry no file name."""
 
 
 def make_usable() -> None:
-    """Replace closed streams, and let the others write characters that their encoding lacks."""
+    """Replace closed streams, and substitute characters that a stream cannot encode."""
     codecs.register_error("in-ascii", in_ascii)
     if sys.stdin is None:
         sys.stdin = open(os.devnull, encoding="utf-8")  # noqa: SIM115  # open to the end

@@ -1,4 +1,4 @@
-"""Accounts: the verbs for users and roles, and for switching authentication on and off.
+"""Commands that manage users and roles, and that enable or disable authentication.
 
     $ learnetcd ctl user add root:secret          auth can't be enabled without the user root
     $ learnetcd ctl auth enable
@@ -8,7 +8,7 @@
     $ learnetcd ctl -u root:secret user grant alice --roles clerk
     $ learnetcd ctl -u root:secret role revoke guest --path '/*' --readwrite
 
-The last line is easily forgotten: without it, requests without a user name may still do everything.
+The last command is easy to forget. Without it, anonymous requests still have full access.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/user_commands.go, role_commands.go, auth_commands.go;
 client/auth_user.go, auth_role.go.
@@ -52,7 +52,7 @@ def user_get(call: Call) -> None:
 
 
 def user_add(call: Call) -> None:
-    """Create a user: `alice:secret`, or `alice`, then ask for the password."""
+    """Create a user from `alice:secret`, or from `alice` after prompting for the password."""
     name, colon, password = call.arguments[0].partition(":")
     change_user(call, name, password=password if colon else asked_for("New password: "))
     print(f"User {name} created")
@@ -78,7 +78,7 @@ def user_grant(call: Call) -> None:
 
 
 def user_revoke(call: Call) -> None:
-    """Take a role from a user."""
+    """Revoke a role from a user."""
     change_roles(call, "revoke")
 
 
@@ -93,7 +93,7 @@ def change_roles(call: Call, verb: str) -> None:
 
 
 def change_user(call: Call, name: str, **change: object) -> None:
-    """Send a change of a user."""
+    """Send a request that updates a user."""
     ask(call, "PUT", f"{USERS}/{name}", {"user": name, **change})
 
 
@@ -142,12 +142,12 @@ def role_grant(call: Call) -> None:
 
 
 def role_revoke(call: Call) -> None:
-    """Take a permission from a role."""
+    """Revoke a permission from a role."""
     change_patterns(call, "revoke")
 
 
 def change_patterns(call: Call, verb: str) -> None:
-    """Grant or revoke reading, writing or both, for one pattern of keys."""
+    """Grant or revoke read access, write access or both for one key pattern."""
     pattern = call.text("path")
     if not pattern:
         raise plainly("No path specified; please use `--path`")
@@ -165,7 +165,7 @@ def change_patterns(call: Call, verb: str) -> None:
 
 
 def canonical(pattern: str) -> str:
-    """Return a pattern in the form of keys: from the root, without `//` and `..`."""
+    """Normalize a pattern to an absolute key path without `//` or `..`."""
     short = posixpath.normpath(f"/{pattern.lstrip('/')}")
     return f"{short}/" if pattern.endswith("/") and short != "/" else short
 
@@ -185,18 +185,18 @@ def auth_disable(call: Call) -> None:
     print("Authentication Disabled")
 
 
-# --- requests and answers ----------------------------------------------------------------------
+# --- requests and responses --------------------------------------------------------------------
 
 
 def only_argument(call: Call, otherwise: str) -> str:
-    """Return the only argument; the command ends if there are more or fewer."""
+    """Return the single argument, or fail with `otherwise` if there is not exactly one."""
     if len(call.arguments) != 1:
         raise plainly(otherwise)
     return call.arguments[0]
 
 
 def ask(call: Call, method: str, path: str, said: Said | None = None) -> Said:
-    """Send a request and parse the answer; the command ends if it is refused."""
+    """Send a request and parse the response, ending the command if it is rejected."""
     body = None
     if said is not None:
         body = json.dumps(said, ensure_ascii=False, separators=(",", ":"))

@@ -1,4 +1,4 @@
-"""Backup: the data of a member, without its identity.
+"""Backup: copy a member's data without its identity.
 
     $ learnetcd ctl backup --data-dir /var/lib/etcd --backup-dir /home/backup
 
@@ -8,16 +8,16 @@
     3  PUT /0/members/8e9e.../attributes       (left out)
     4  PUT /1/msg hello                        2
 
-The backup holds the newest snapshot, the entries after it and a hard state, under new random ids.
-Two members with the same identity would break the guarantees of Raft. So a member that starts on a
-backup is a new member, in a cluster of its own (see `restore`).
+A backup contains the latest snapshot, the entries after it and a hard state, under new random IDs.
+Two members with the same identity would violate Raft's guarantees, so a member started from a
+backup is a new member of a new cluster (see `restore`).
 
-The v3 store is in the database of the backup, as of the last committed entry. So the log of the
-backup needs no v3 requests.
+The backup's database contains the v3 store as of the last committed entry, so v3 requests can be
+omitted from its log.
 
-A backup can be made while the member runs; a write in progress may be missing from it. A member
-answers its client first, and saves the new commit index a moment later. So the backup waits for the
-commit index; without that, `set` and then `backup` could lose the key.
+A backup can be taken while the member is running, although it may miss a write in progress. A
+member responds to its client shortly before it persists the new commit index, so the backup waits
+for the commit index to catch up. Otherwise, `set` followed by `backup` could lose the key.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/backup_command.go.
 
@@ -54,11 +54,11 @@ from learnetcd.etcd.disk.storage import create
 ATTRIBUTES = re.compile(r"/0/members/[0-9a-f]{1,16}/attributes")
 """Where a member publishes its name and client URLs."""
 TRIES, PAUSE_S = 5, 0.3
-"""How often the log is read again while its commit index is behind, and after which pause."""
+"""How many times to reread the log while its commit index lags, and the delay between attempts."""
 
 
 def backup(call: Call) -> None:
-    """Write a backup; a failure prints a line in the form of etcd's log, and has exit code 1."""
+    """Write a backup. On failure, print an etcd-style log line and exit with code 1."""
     source = Directory(call.text("data-dir") or ".", call.text("wal-dir"))
     target = Directory(call.text("backup-dir") or ".", call.text("backup-wal-dir"))
     files = RealFiles()
@@ -75,9 +75,9 @@ def backup(call: Call) -> None:
 
 
 def read(files: Files, source: Directory) -> tuple[Stored, bytes]:
-    """The data of a member, and its database; of one with holes in its v3 keys the v2 keys."""
+    """Read a member's data and database, keeping only the v2 keys if the v3 history has gaps."""
     try:
-        found = when_committed(files, source, with_v3=True)  # first: the database may be further
+        found = when_committed(files, source, with_v3=True)  # first: the database may be ahead
         return found.stored, v3_recovery.copy(files, source, found.v3)
     except V3Lost:
         log("saving the v2 keys only: some changes of the v3 keys are lost here")
@@ -85,7 +85,7 @@ def read(files: Files, source: Directory) -> tuple[Stored, bytes]:
 
 
 def when_committed(files: Files, source: Directory, *, with_v3: bool) -> Recovered:
-    """Read the data as soon as the entries that they have now are committed, or warn."""
+    """Read the data once the entries now in the log are committed, or warn if they are not."""
 
     def on_disk() -> Recovered:
         found = recover(files, source, with_v3=with_v3)
@@ -106,7 +106,7 @@ def when_committed(files: Files, source: Directory, *, with_v3: bool) -> Recover
 
 
 def refuse_what_is_used(files: Files, target: Directory) -> None:
-    """Refuse a target that holds data already."""
+    """Reject a target directory that already contains data."""
     if files.exists(target.snap) and (names := files.names(target.snap)):
         listed = " ".join(map(json.dumps, sorted(names)))
         raise UserError(
@@ -144,12 +144,12 @@ def write(files: Files, target: Directory, stored: Stored, database: bytes) -> N
 
 
 def anonymous(entries: Sequence[Entry]) -> Iterator[Entry]:
-    """Return the entries that do not concern a member."""
+    """Yield the entries to keep, omitting membership entries and v3 requests."""
     for entry in entries:
         if isinstance(entry.payload, ConfigChange):
             log("ignoring EntryConfChange raft entry")
         elif entry.payload and not is_v2(entry.payload):
-            pass  # what it did is in the database
+            pass  # its effect is already in the database
         elif entry.payload and (path := path_of(entry.payload)):
             log(f"ignoring member attribute update on {path}")
         else:
@@ -157,7 +157,7 @@ def anonymous(entries: Sequence[Entry]) -> Iterator[Entry]:
 
 
 def path_of(payload: bytes) -> str:
-    """Return the key in which a member publishes its name, if this entry writes one; else ""."""
+    """Return the member attributes key that this entry writes, or "" if it writes none."""
     request = Request.decode(payload)
     is_about_a_member = request.method == "PUT" and ATTRIBUTES.fullmatch(request.path)
     return request.path if is_about_a_member else ""

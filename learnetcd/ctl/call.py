@@ -1,4 +1,4 @@
-"""A call: one verb with its settings, flags and arguments, and the client that it uses.
+"""A call: one invocation of a verb, with its settings, flags, arguments and client.
 
     learnetcd ctl -o json set --ttl 5 /k v
 
@@ -6,8 +6,8 @@
     flags       ttl = 5
     arguments   /k, v
 
-The order of the checks is etcdctl's, because a script sees it when two things are wrong: first a
-wrong flag, then a cluster that can't be reached, then a missing argument.
+Errors are detected in the same order as in etcdctl, because a script can observe that order when
+several things are wrong: an invalid flag, then an unreachable cluster, then a missing argument.
 """
 
 from __future__ import annotations
@@ -47,11 +47,11 @@ class Call:
         return bool(self.flags.get(name, False))
 
     def number(self, name: str) -> int:
-        """Return the number of a flag; 0 without it."""
+        """Return a numeric flag's value, or 0 if it was not given."""
         return int(self.flags.get(name, 0))
 
     def text(self, name: str) -> str:
-        """Return the text of a flag; "" without it."""
+        """Return a string flag's value, or "" if it was not given."""
         return str(self.flags.get(name, ""))
 
     def key(self) -> str:
@@ -61,7 +61,7 @@ class Call:
         return self.arguments[0]
 
     def value(self) -> str:
-        """Return the second argument, or all of stdin without one. `-` has no special meaning."""
+        """Return the second argument, or read stdin if it is absent. `-` has no special meaning."""
         if len(self.arguments) > 1:
             return self.arguments[1]
         value = bytes_to_text(sys.stdin.buffer.read())
@@ -70,7 +70,7 @@ class Call:
         return value
 
     def ask(self, request: Request) -> keys.Result:
-        """Send a request about keys; the command ends if it is refused."""
+        """Send a request to the keys API, ending the command if it fails."""
         try:
             return keys.ask(self.client, request)
         except Trouble as trouble:

@@ -1,22 +1,22 @@
-"""The client of `ctl`: it tries one endpoint after the other until one answers.
+"""The `ctl` client, which tries each endpoint in turn until one responds.
 
-    GET http://10.0.0.1:2379/v2/members     no connection: try the next one
-    GET http://10.0.0.2:2379/v2/members     an answer: this one comes first from now on
+    GET http://10.0.0.1:2379/v2/members     connection failed: try the next endpoint
+    GET http://10.0.0.2:2379/v2/members     responded: try this endpoint first next time
 
-"No such key" is an answer, too. A member that answers 5xx has no leader at the moment, so the
-client tries the next one. That is safe for reads and for a plain `set`. Other writes must not be
-repeated, because the first member may have passed them on already: a second `mk` would report that
-the key exists, although this command created it. Such a write ends with the error of the first
-member.
+"No such key" counts as a response. A 5xx status means that the member currently has no leader, so
+the client tries the next endpoint. This is safe for reads and for an unconditional `set`. Other
+writes must not be retried, because the first member may already have forwarded them: a second `mk`
+would report that the key exists even though this command created it. Such writes fail with the
+first member's error.
 
-Differs: `ctl` tries the next endpoint only if the first one can't have got the write, or if the
-write can be repeated safely. etcdctl sends `mk`, `mkdir`, `rm` and `rmdir` only once, even if the
-first endpoint is down. It repeats all other writes after any failure: `mk --in-order` may then
-create two keys, and a comparison may fail because it has succeeded already.
+Differs: `ctl` tries the next endpoint only if the first cannot have received the write, or if the
+write is safe to retry. etcdctl sends `mk`, `mkdir`, `rm` and `rmdir` only once, even if the first
+endpoint is down. It retries all other writes after any failure, so `mk --in-order` may create two
+keys, and a comparison may fail because an earlier attempt succeeded.
 
-**Sync.** Before a command the client reads the list of members and then uses the URLs that they
-advertise, so one endpoint is enough to find all. If these URLs can't be reached from here,
-`--no-sync` keeps the given ones.
+**Sync.** Before running a command, the client fetches the member list and switches to the
+advertised URLs, so one endpoint is enough to discover the rest. If those URLs are unreachable from
+the client, `--no-sync` keeps the endpoints that were given.
 
 Source: etcd 3.4 client/client.go.
 """
@@ -53,26 +53,26 @@ NO_LEADER = (500, 503)
 
 
 class EndpointClient:
-    """The endpoints, and the request headers of the user."""
+    """A client that holds the endpoints and the user's request headers."""
 
     def __init__(self, settings: Settings) -> None:
-        """Take the endpoints of the settings; no request is sent yet."""
+        """Use the endpoints in `settings`, without sending a request yet."""
         self.settings = settings
         self.endpoints = settings.endpoints
         self.on_answer: Callable[[Request, HttpAnswer], None] = lambda request, answer: None
-        """Called with each answer."""
+        """Called for each response."""
         self.headers: dict[str, str] = {}
         """Headers for each request."""
         self._first = 0
 
     def ask(self, request: Request) -> HttpAnswer:
-        """Send a request until an endpoint answers; `Trouble` if none does in time."""
+        """Try endpoints until one responds; raise `Trouble` if none does in time."""
         deadline = self._deadline(request)
         troubles: list[Trouble] = []
         for number in self._turns():
             endpoint = self.endpoints[number]
             self._show(request, endpoint)
-            self._first = (number + 1) % len(self.endpoints)  # unless this one answers
+            self._first = (number + 1) % len(self.endpoints)  # unless this one responds
             try:
                 answer = self._ask_at(endpoint, request, deadline)
             except DeadlineExceeded:
@@ -95,7 +95,7 @@ class EndpointClient:
         return time.monotonic() + (request.limit_s or self.settings.total_timeout)
 
     def _ask_at(self, endpoint: Endpoint, request: Request, deadline: float | None) -> HttpAnswer:
-        """Ask one endpoint; `Trouble` if it has no useful answer."""
+        """Send a request to one endpoint; raise `Trouble` if there is no usable response."""
         with self._begun(endpoint, request, deadline) as begun_answer:
             answer = begun_answer.whole()
         if answer.status >= 500:
@@ -103,8 +103,9 @@ class EndpointClient:
         return answer
 
     def pieces(self, request: Request) -> Iterator[bytes]:
-        """Send a request whose answer has no end to the first endpoint that takes it, and return
-        the answer as it comes. `Trouble` if no endpoint takes it, or if the connection breaks.
+        """Send a streaming request to the first endpoint that accepts it, and yield the body.
+
+        Raises `Trouble` if no endpoint accepts the request or the connection breaks.
         """
         deadline = self._deadline(replace(request, waits=True))
         troubles: list[Trouble] = []
@@ -143,7 +144,7 @@ class EndpointClient:
             say(request.shell_line(endpoint, self.settings.in_curl))
 
     def _turns(self) -> list[int]:
-        """Return the numbers of the endpoints, the one that answered last first."""
+        """Return the endpoint indexes in the order to try, starting with the preferred one."""
         count = len(self.endpoints)
         return [(self._first + turn) % count for turn in range(count)]
 
@@ -154,7 +155,7 @@ class EndpointClient:
     # --- the URLs of the members ------------------------------------------------------------------
 
     def sync(self) -> None:
-        """Use the URLs that the members advertise; `CommandEnded` if no endpoint answers."""
+        """Switch to the advertised URLs; raise `CommandEnded` if no endpoint responds."""
         if not self.settings.sync:
             self.show_endpoints()
             return
@@ -179,7 +180,7 @@ class EndpointClient:
                 f"({self._listed(',')}).\nError:  client: no endpoints available\n",
             )
         if sorted(urls) == sorted(map(str, self.endpoints)):
-            return  # the endpoint that answered stays the first
+            return  # keep preferring the endpoint that responded
         try:
             self.endpoints = tuple(endpoints.parse(url) for url in sorted(urls))
         except BadUrl as trouble:
@@ -196,19 +197,17 @@ class EndpointClient:
 
 
 Client = EndpointClient
-"""Its old name, for programs that import it."""
+"""The former name, kept for backward compatibility."""
 
 
 def creates_or_deletes(request: Request) -> bool:
-    """Whether a request creates or deletes a key; etcdctl then shows one member's error as it
-    is.
-    """
+    """Whether a request creates or deletes a key. etcdctl reports its error unwrapped."""
     is_create = request.query.get("prevExist") == "false"
     return request.path.startswith(KEYS) and (is_create or request.method == "DELETE")
 
 
 def no_use(answer: HttpAnswer) -> Trouble:
-    """Return the error for a member that answers 5xx."""
+    """Return the error for a 5xx response."""
     if answer.status in NO_LEADER:
         what = "has no leader"
     else:

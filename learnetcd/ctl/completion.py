@@ -1,4 +1,4 @@
-"""Completion: the candidates for the next word of a command line.
+"""Tab completion: find the candidates for the next word of a command line.
 
     g|                   get
     member re|           member remove
@@ -7,9 +7,9 @@
 
     $ source <(learnetcd ctl completion bash)      in ~/.bashrc; zsh and fish have theirs
 
-The script for a shell has a few lines. At each Tab it calls `learnetcd ctl completion candidates`
-with the line so far, which prints the candidates. So verbs and flags stand in one place, the table
-of verbs.
+The shell scripts are only a few lines long. On each Tab, they pass the current line to `learnetcd
+ctl completion candidates`, which prints the candidates. Verbs and flags are therefore defined only
+once, in the verb table.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from learnetcd.ctl.settings import GLOBAL_FLAGS, settings
 from learnetcd.ctl.verbs import GROUPS, find, verbs_of
 
 TIMEOUT_S = 0.5
-"""The limit for reading keys after a Tab."""
+"""The timeout for fetching keys during completion."""
 
 FindCandidates: TypeAlias = "Callable[[str, Mapping[str, Value]], list[str]]"
 """Finds the candidates for the last word of a line, with these global flags."""
@@ -60,12 +60,12 @@ complete -c learnetcd -f -n '__fish_seen_subcommand_from ctl' \\
 
 
 def completion(call: Call) -> None:
-    """Print the script for a shell; or, called by that script, the candidates."""
+    """Print a shell's completion script or, when called by that script, the candidates."""
     answer(call, candidates)
 
 
 def answer(call: Call, find: FindCandidates) -> None:
-    """Do it with the candidates of one API."""
+    """Run the `completion` command, using `find` to look up one API's candidates."""
     match list(call.arguments):
         case [shell] if shell in SCRIPTS:
             print(SCRIPTS[shell], end="")
@@ -78,7 +78,7 @@ def answer(call: Call, find: FindCandidates) -> None:
 
 
 def candidates(line: str, before: Mapping[str, Value]) -> list[str]:
-    """Return the candidates for the last word; `before`: global flags of the shell."""
+    """Return the candidates for the last word. `before` holds the shell's global flags."""
     *words, last = line.split(" ")
     try:
         said, words = parse(GLOBAL_FLAGS, [word for word in words if word])
@@ -107,7 +107,7 @@ def flags_after(words: Sequence[str]) -> list[str]:
 
 
 def keys_at(said: Mapping[str, Value], start: str) -> list[str]:
-    """Return the keys of one directory that begin so; directories end with a slash."""
+    """Return the keys in one directory that begin with `start`; directories end in a slash."""
     slash = "" if start.startswith("/") else "/"
     directory = f"{slash}{start}".rpartition("/")[0] or "/"
     in_time = {"timeout": TIMEOUT_S, "total-timeout": TIMEOUT_S, "curl": False}

@@ -1,12 +1,12 @@
-"""Credentials: the user name, the password and the certificates of a client.
+"""A client's credentials: user name, password and certificates.
 
     --username alice:secret                      the user; for `alice`, ctl asks for the password
     --ca-file ca.pem                             the authority that signed the members' certificates
     --cert-file alice.pem --key-file alice.key   the client certificate, for members that want one
 
-Each request carries the password in a header, which others on the network can read unless the
-endpoint begins with `https`. With `https` the member shows its certificate first. It must be signed
-by a trusted authority, be valid today, and name the host of the endpoint.
+Every request carries the password in a header, which anyone on the network can read unless the
+endpoint uses `https`. With `https`, the member first presents its certificate, which must be signed
+by a trusted authority, be currently valid, and match the endpoint's host.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/util.go (getTransport, getUsernamePassword); RFC 7617.
 """
@@ -59,7 +59,7 @@ class Certificates:
     cert_file: str = ""
     key_file: str = ""
     are_checked: bool = True
-    """Whether a server's certificate must be valid. Without that, another server may listen."""
+    """Whether to verify the server's certificate. If not, the server can be impersonated."""
 
     @cached_property
     def context(self) -> ssl.SSLContext:
@@ -93,7 +93,7 @@ class Certificates:
         return context
 
     def secured(self, connection: socket.socket, host: str) -> socket.socket:
-        """Do the TLS handshake and check that the certificate is the host's."""
+        """Perform the TLS handshake and verify that the certificate matches the host."""
         return self.context.wrap_socket(connection, server_hostname=host)
 
     def in_curl(self) -> str:
@@ -115,7 +115,7 @@ def is_missing(file: str) -> bool:
 
 
 def tls_trouble(broken: Exception) -> Trouble | None:
-    """Describe a TLS error in words close to Go's; None for another kind of error."""
+    """Translate a TLS error into Go's approximate wording; return None for other errors."""
     import ssl
 
     match broken:
@@ -149,13 +149,13 @@ GO_SAYS = {
     "protocol version": "protocol version not supported",
     "unknown ca": "unknown certificate authority",
 }
-"""etcdctl's words for alerts, where they differ from the RFC (Go's crypto/tls, alert.go)."""
+"""etcdctl's names for TLS alerts, where they differ from the RFC (Go's crypto/tls, alert.go)."""
 
 
 # -- for other commands that send requests ---------------------------------------------------------
 
 FLAGS = ("ca_file", "cert_file", "key_file", "username")
-"""The flags of `learnetcd ctl` for credentials, in the form of argparse."""
+"""The credential flags of `learnetcd ctl`, as argparse attribute names."""
 
 
 def variable_of(name: str) -> str:
@@ -164,9 +164,9 @@ def variable_of(name: str) -> str:
 
 
 def variables(typed: Mapping[str, str], environ: Mapping[str, str]) -> dict[str, str]:
-    """Return etcdctl's variables, replaced by the given flags; ask for a missing password.
+    """Return etcdctl's variables, overridden by the given flags; prompt for a missing password.
 
-    A `UserError` names a file that can't be used.
+    Raises `UserError` if a certificate or key file is unusable.
     """
     known = {**environ, **typed}
     ca, cert, key, username = (known.get(variable_of(name), "") for name in FLAGS)
@@ -180,5 +180,5 @@ def variables(typed: Mapping[str, str], environ: Mapping[str, str]) -> dict[str,
 
 
 def typed_in(args: Namespace) -> dict[str, str]:
-    """Return the given flags, by the names of etcdctl's variables."""
+    """Return the given flags, keyed by the names of etcdctl's environment variables."""
     return {variable_of(name): typed for name in FLAGS if (typed := getattr(args, name))}

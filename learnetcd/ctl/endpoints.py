@@ -1,15 +1,15 @@
-"""Endpoints: the client URLs of a cluster.
+"""Endpoints: a cluster's client URLs.
 
     --endpoints http://10.0.0.1:2379,http://10.0.0.2:2379
 
-One member is enough: each passes writes on to the leader. With several endpoints a command still
-works while a member is down, because the client tries them one after the other.
+One endpoint is enough, because every member forwards writes to the leader. With several, the client
+tries each in turn, so commands keep working while a member is down.
 
-The URLs follow Go's rules, which has a trap: `127.0.0.1:2379` is refused, and `host:2379` counts as
-a URL with the scheme `host`. Write `http://` before the address.
+URLs are parsed by Go's rules, which have a pitfall: `127.0.0.1:2379` is rejected, and `host:2379`
+is treated as a URL with the scheme `host`. Always prefix the address with `http://`.
 
-Differs: etcdctl tries the endpoints in random order, to spread many clients over the members. `ctl`
-tries them in the given order, so that a reader can predict which member answers.
+Differs: etcdctl tries the endpoints in random order to spread clients across the members. `ctl`
+tries them in the given order, so that you can predict which member responds.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/util.go, client/client.go; Go's net/url.
 """
@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from learnetcd.ctl.flags import quoted
 
 DEFAULT = "http://127.0.0.1:2379,http://127.0.0.1:4001"
-"""etcd's client port, and the one that it had before version 2."""
+"""etcd's client port, and the legacy port used before version 2."""
 
 PORTS = {"http": 80, "https": 443}
 
@@ -32,7 +32,7 @@ _NOT_IN_HOST = re.compile(r"[\s<>\"^`{|}\\]")
 
 
 class BadUrl(ValueError):
-    """A text that is not a URL."""
+    """A string that is not a valid URL."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ class Endpoint:
     port: int | None
     """None for the default port of the scheme."""
     path: str
-    """The path before `/v2/keys`; mostly ""."""
+    """The path prefix before `/v2/keys`, usually ""."""
     text: str
     """The URL as the output shows it."""
 
@@ -60,7 +60,7 @@ class Endpoint:
 
 
 def parse(text: str) -> Endpoint:
-    """Parse a URL; `BadUrl` if it is not one."""
+    """Parse a URL; raise `BadUrl` if it is invalid."""
     found = _SCHEME.fullmatch(text)
     scheme, rest = (found[1].lower(), found[2]) if found else ("", text)
     if escape := _BAD_ESCAPE.search(rest):
@@ -95,5 +95,5 @@ def host_and_port(text: str, authority: str) -> tuple[str, int | None]:
 
 
 def bad_url(text: str, why: str) -> BadUrl:
-    """Return the error in Go's words."""
+    """Return the error, worded as in Go."""
     return BadUrl(f"parse {quoted(text)}: {why}")

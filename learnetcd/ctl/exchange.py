@@ -1,4 +1,4 @@
-"""An exchange: one HTTP request to one endpoint, and its answer.
+"""An exchange: one HTTP request to one endpoint, and its response.
 
     GET /v2/keys/msg?quorum=false&recursive=false&sorted=false HTTP/1.1
 
@@ -10,8 +10,9 @@ There are two time limits: for the beginning of the answer (`--timeout`), and fo
 (`--total-timeout`). A watch has neither: etcd sends the head of the answer at once, and the body
 with the next event.
 
-Source: etcd 3.4 client/client.go, client/curl.go; Go's net/url for escaping.
-Left out: following redirects (the paths that we use have none), the environment's proxies.
+Two timeouts apply: `--timeout` for the start of the response, and `--total-timeout` for the whole
+command. A watch has neither, because etcd sends the response headers immediately but withholds the
+body until the next event.
 """
 
 from __future__ import annotations
@@ -33,30 +34,31 @@ from learnetcd.etcd.api.curl import FORM, encoded, escaped
 from learnetcd.text import text_to_bytes
 
 NO_MORE: Mapping[str, str] = MappingProxyType({})
-"""No more headers."""
+"""No additional headers."""
 
 NO_CERTIFICATES = Certificates()
 
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """A request, for any member."""
+    """A request that can be sent to any member."""
 
     method: str
     path: str
-    """Not escaped: `/v2/keys/a b`. Bytes that are not UTF-8 are in it as surrogates."""
+    """The unescaped path, such as `/v2/keys/a b`. Non-UTF-8 bytes appear as surrogates."""
     query: Mapping[str, str] = field(default_factory=dict)
     body: str | None = None
     content_type: str = FORM
     waits: bool = False
-    """Whether it is a watch, whose answer has no time limit."""
+    """Whether this is a watch, whose response has no timeout."""
     is_secret: bool = False
     """Whether the body holds a password, which must not be shown."""
     is_repeatable: bool = False
-    """Whether a write can be repeated with the same effect and the same answer. `mk` can't: the
-    second one reports that the key exists. Reads always can."""
+    """Whether a write is idempotent, with the same effect and response when retried. `mk` is not,
+    because a retry reports that the key exists. Reads can always be retried.
+    """
     limit_s: float = 0
-    """A time limit of its own, in place of the command's; it also ends a watch."""
+    """A per-request timeout that overrides the command's and also applies to a watch."""
 
     def target(self, root: str = "") -> str:
         """Return the escaped path and query; `root` is the path of the endpoint, before `/v2`."""
@@ -89,23 +91,23 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class HttpAnswer:
-    """The answer of a member."""
+    """A member's response."""
 
     status: int
     headers: Mapping[str, str]
     """Headers by name, in lower case."""
     body: bytes
     endpoint: Endpoint
-    """The endpoint that answered."""
+    """The endpoint that responded."""
 
 
 Answer = HttpAnswer
-"""Its old name, for programs that import it."""
+"""The former name, kept for backward compatibility."""
 
 
 @dataclass(frozen=True, slots=True)
 class BegunAnswer:
-    """An answer whose body is still on its way. That of a watch has no end."""
+    """A response whose body is still arriving. For a watch, the body may never end."""
 
     status: int
     headers: Mapping[str, str]
@@ -128,7 +130,7 @@ def exchange(
     headers: Mapping[str, str] = NO_MORE,
     certificates: Certificates = NO_CERTIFICATES,
 ) -> HttpAnswer:
-    """Send a request to one endpoint; `Trouble` if there is no answer in time."""
+    """Send a request to one endpoint; raise `Trouble` if there is no response in time."""
     with begun(endpoint, request, timeout, deadline, headers, certificates) as answer:
         return answer.whole()
 
@@ -143,7 +145,7 @@ def begun(
     certificates: Certificates = NO_CERTIFICATES,
     connect_timeout: float = 0,
 ) -> Iterator[BegunAnswer]:
-    """Send a request, and give its answer while the body is still on its way."""
+    """Send a request, and yield the response as soon as its headers have arrived."""
     if endpoint.scheme not in ("http", "https"):
         raise Trouble(f"unsupported protocol scheme {quoted(endpoint.scheme)}")
     if not endpoint.host:
@@ -180,7 +182,7 @@ def begun(
 
 
 def earliest(seconds: float, deadline: float | None) -> float | None:
-    """Return the moment in so many seconds, or the deadline if it is earlier; 0 for no limit."""
+    """Return the earlier of the deadline and `seconds` from now, where 0 means no limit."""
     moments = [time.monotonic() + seconds] if seconds > 0 else []
     return min(moments if deadline is None else [*moments, deadline], default=None)
 
@@ -212,9 +214,9 @@ def connect(endpoint: Endpoint, limit: float | None) -> socket.socket:
     except OSError as refused:
         reason = (refused.strerror or str(refused)).lower()
         raise NotReached(f"dial tcp {host}:{port}: connect: {reason}") from None
-    # Head and body go in two pieces; without this the second waits until the first has arrived.
+    # Headers and body are sent separately; Nagle's algorithm would delay the body.
     sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    # A watch may be silent for days: the kernel notices when the member is gone.
+    # A watch may be idle for days, so let TCP keepalive detect a member that has disappeared.
     sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     return sock
 
@@ -223,7 +225,7 @@ def pieces(
     response: http.client.HTTPResponse, sock: socket.socket, deadline: float | None
 ) -> Iterator[bytes]:
     """Read the body, piece by piece, up to the deadline."""
-    while not response.isclosed():  # from Python 3.13 on, the last byte closes it
+    while not response.isclosed():  # since Python 3.13, reading the last byte closes it
         sock.settimeout(left(deadline))
         if piece := response.read1(65536):
             yield piece
@@ -234,7 +236,7 @@ def pieces(
 
 
 def left(limit: float | None) -> float | None:
-    """Return the seconds up to a limit; `TimeoutError` if it is over."""
+    """Return the seconds remaining until `limit`; raise `TimeoutError` if it has passed."""
     if limit is None:
         return None
     seconds = limit - time.monotonic()
@@ -244,7 +246,7 @@ def left(limit: float | None) -> float | None:
 
 
 def what_broke(endpoint: Endpoint, broken: Exception) -> Trouble:
-    """Describe a failure of the connection in Go's words."""
+    """Translate a connection failure into Go's wording."""
     if endpoint.scheme == "https" and (trouble := tls_trouble(broken)):
         return trouble
     host, port = endpoint.address

@@ -1,4 +1,4 @@
-"""`--explain`: what the cluster did for a command.
+"""`--explain`: describe how the cluster handled a command.
 
     $ learnetcd ctl --explain set /msg hello
     hello
@@ -9,13 +9,14 @@
        The store counts its changes: this is change 9. /msg was created at 9 and last written at 9.
        Watchers of /msg and of the directories above it got the event: set.
 
-A learnetcd member sends the sentences of its own trace with its answer, if the request has the
-header `X-Learnetcd-Explain` (`learnetcd/server/http/explain_header.py`). For a real etcd, the
-explanation uses three things that a client can see. Each answer has `X-Etcd-Index` (changes of the
-store), `X-Raft-Index` (entries of the log) and `X-Raft-Term`. `/v2/members/leader` names the
-leader. And a watch from the index of the change returns its event at once, from the history.
+If a request has the `X-Learnetcd-Explain` header, a learnetcd member includes its trace in the
+response (`learnetcd/server/http/explain_header.py`). For a real etcd, the explanation relies on
+three things that a client can observe. Every response has the headers `X-Etcd-Index` (store
+changes), `X-Raft-Index` (log entries) and `X-Raft-Term`. `/v2/members/leader` identifies the
+leader. Finally, a watch starting at the change's index immediately returns its event from the
+history.
 
-The work of the other members is not visible this way; `learnetcd tui` shows it.
+This does not reveal what the other members did; use `learnetcd tui` to see that.
 
 Source: etcd 3.4 Documentation/v2/api.md.
 """
@@ -36,11 +37,11 @@ from learnetcd.ctl.members import Member, list_members, member_of, read
 from learnetcd.text import printable
 
 ASKING = {"X-Learnetcd-Explain": "yes"}
-"""learnetcd answers this header with its trace; etcd ignores it."""
+"""learnetcd responds to this header with its trace; etcd ignores it."""
 
 
 def explained(client: EndpointClient, work: Callable[[], None]) -> None:
-    """Do a command's work, then explain what the cluster did, also after a failure."""
+    """Run a command, then explain what the cluster did, even if the command failed."""
     heard = listen(client)
     exit_code = 0
     try:
@@ -57,7 +58,7 @@ def explained(client: EndpointClient, work: Callable[[], None]) -> None:
 
 
 def listen(client: EndpointClient) -> list[tuple[Request, HttpAnswer]]:
-    """Record every answer from now on, and ask for the trace of each."""
+    """Record all subsequent responses, and request a trace with each."""
     heard: list[tuple[Request, HttpAnswer]] = []
     client.on_answer = lambda request, answer: heard.append((request, answer))
     client.headers = client.headers | ASKING
@@ -65,7 +66,7 @@ def listen(client: EndpointClient) -> list[tuple[Request, HttpAnswer]]:
 
 
 def explanation(heard: list[tuple[Request, HttpAnswer]], client: EndpointClient) -> Iterator[str]:
-    """Return the lines of the explanation: a number for each request, and its result below."""
+    """Yield the explanation: a numbered line for each request, followed by its outcome."""
     client.on_answer = lambda request, answer: None
     client.headers = {name: text for name, text in client.headers.items() if name not in ASKING}
     for number, (request, answer) in enumerate(heard, 1):
@@ -101,12 +102,12 @@ def sentences(request: Request, answer: HttpAnswer, client: EndpointClient) -> I
 
 
 def trace_of(answer: HttpAnswer) -> list[str]:
-    """Return the sentences of the member's trace; none if it is not a learnetcd."""
+    """Return the sentences of the member's trace, which are absent for a real etcd."""
     try:
         events = json.loads(answer.headers.get("x-learnetcd-trace", "[]"))
         said = [f"{event['sentence']}   [{event['citation']}]" for event in events]
     except (ValueError, LookupError, TypeError):
-        return []  # a header of another program
+        return []  # the header was not set by learnetcd
     return [printable(sentence) for sentence in said]
 
 
@@ -129,7 +130,7 @@ def of_no_key(request: Request, answer: HttpAnswer) -> Iterator[str]:
 
 
 def of_a_refusal(request: Request, refusal: EtcdRefused) -> Iterator[str]:
-    """Explain a request that the store refused."""
+    """Explain a request that the store rejected."""
     if not refusal.index:
         yield "This member refused the request itself; it did not reach the other members."
         return
@@ -187,7 +188,7 @@ def way_to_the_leader(answer: HttpAnswer, client: EndpointClient, term: str | No
 
 
 def leader_of(client: EndpointClient) -> Member:
-    """Read which member leads."""
+    """Fetch the current leader."""
     found = member_of(read(client.ask(Request("GET", f"{MEMBERS}/leader")), 200))
     known = {member.id: member for member in list_members(client)}
     return known.get(found.id, found)

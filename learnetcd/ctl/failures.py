@@ -1,14 +1,14 @@
-"""Failures: the error texts and exit codes of `ctl`, which are etcdctl's.
+"""The error messages and exit codes of `ctl`, which match etcdctl's.
 
     $ learnetcd ctl get /nothing
     Error:  100: Key not found (/nothing) [7]         stderr
     $ echo $?
     4
 
-    1  wrong usage, or a failure of `member`, `user`, `role` or `auth`
-    2  no endpoint answered the request for the list of members
-    3  an unknown verb
-    4  the cluster refused, or did not answer
+    1  incorrect usage, or a failure of `member`, `user`, `role` or `auth`
+    2  no endpoint responded to the request for the member list
+    3  unknown verb
+    4  the cluster rejected the request or did not respond
     5  `cluster-health` found an unhealthy member
 
 Source: etcd 3.4 etcdctl/ctlv2/command/error.go; client/cluster_error.go, keys.go.
@@ -29,38 +29,38 @@ UNHEALTHY = 5
 
 
 def complain(text: str) -> None:
-    """Print on stderr. The text may come from another program.
+    """Print to stderr. The text may come from another program.
 
-    Differs: In an error, `ctl` spells out the characters that a terminal would obey; etcdctl prints
-    them raw. Keys and values on stdout stay as they are, for scripts.
+    Differs: `ctl` escapes terminal control characters in error messages; etcdctl prints them raw.
+    Keys and values on stdout are left unchanged, for the benefit of scripts.
     """
     sys.stdout.flush()
     sys.stderr.write(harmless(text))
 
 
 class CommandEnded(Exception):
-    """The end of a command, with this exit code and this text on stderr."""
+    """Raised to end a command with an exit code and a message on stderr."""
 
     def __init__(self, exit_code: int, text: str = "") -> None:
-        """Take the exit code and, if there is more to print, a text."""
+        """Store the exit code and an optional message."""
         super().__init__(text)
         self.exit_code = exit_code
         self.text = text
 
 
 Ended = CommandEnded
-"""Its old name, for programs that import it."""
+"""The former name, kept for backward compatibility."""
 
 
 class Trouble(Exception):
-    """Why a request failed. The verb decides on the exit code."""
+    """A failed request. The verb determines the exit code."""
 
     is_connection_error = False
     """Whether there was no connection to any endpoint."""
     was_asked = False
-    """Whether the member may have got the request, and may still carry it out."""
+    """Whether the member may have received the request, and so may still execute it."""
     body = b""
-    """What the member answered, if it did."""
+    """The body of the member's response, if there was one."""
 
     @property
     def detail(self) -> str:
@@ -69,26 +69,26 @@ class Trouble(Exception):
 
 
 class NotReached(Trouble):
-    """There was no connection, or it broke before the answer."""
+    """The connection could not be established, or broke before the response arrived."""
 
     is_connection_error = True
 
 
 class DeadlineExceeded(Trouble):
-    """`--total-timeout` is over."""
+    """`--total-timeout` has expired."""
 
     is_connection_error = True
 
     def __init__(self) -> None:
-        """Use etcdctl's sentence."""
+        """Use etcdctl's message."""
         super().__init__("context deadline exceeded")
 
 
 class NobodyAnswered(Trouble):
-    """All endpoints failed, each with an error of its own."""
+    """Every endpoint failed, each with its own error."""
 
     def __init__(self, troubles: Sequence[Trouble]) -> None:
-        """Take the errors, in the order of the requests."""
+        """Store the errors in request order."""
         lines = [f"error #{number}: {trouble}\n" for number, trouble in enumerate(troubles)]
         what = "client: etcd cluster is unavailable or misconfigured"
         super().__init__("; ".join([what, *lines]))
@@ -98,15 +98,15 @@ class NobodyAnswered(Trouble):
 
     @property
     def detail(self) -> str:
-        """The error of each endpoint once more, a line each."""
+        """Each endpoint's error, repeated on a separate line."""
         return "".join(self._lines)
 
 
 class NotAnEtcd(Trouble):
-    """The server that answered is not an etcd."""
+    """The server that responded is not an etcd server."""
 
     def __init__(self) -> None:
-        """Use etcdctl's sentence."""
+        """Use etcdctl's message."""
         super().__init__(
             "client: response is invalid json. "
             "The endpoint is probably not valid etcd cluster endpoint"
@@ -114,7 +114,7 @@ class NotAnEtcd(Trouble):
 
 
 def error(trouble: Trouble | str, exit_code: int = REFUSED) -> CommandEnded:
-    """Return the error of the verbs for keys: `Error:`, two spaces and the text."""
+    """Return an error as the key commands format it: `Error:`, two spaces and the message."""
     text = f"Error:  {trouble}\n"
     if isinstance(trouble, Trouble) and trouble.detail:
         text += f"{trouble.detail}\n"
@@ -127,5 +127,5 @@ def usage_error(text: str) -> CommandEnded:
 
 
 def plainly(trouble: Trouble | str, exit_code: int = BAD_USAGE) -> CommandEnded:
-    """Return the error of `member` and others: only the text."""
+    """Return an error without a prefix, as `member` and some other commands format it."""
     return CommandEnded(exit_code, f"{trouble}\n")

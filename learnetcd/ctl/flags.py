@@ -1,15 +1,15 @@
 """Flags, parsed the way etcdctl parses them.
 
-    set --ttl 5 /k v      set -ttl=5 /k v      set /k v --ttl 5      all the same
-    get /k --quorum       a flag of the verb may follow its arguments
-    get /k -o json        a flag that the verb does not have counts as an argument there
-    set -- -k -v          after `--` no word is a flag
-    ls -r --recursive     two names of one flag are refused, even with the same value
+    set --ttl 5 /k v      set -ttl=5 /k v      set /k v --ttl 5      all equivalent
+    get /k --quorum       a verb's flag may follow its arguments
+    get /k -o json        any other flag in that position is treated as an argument
+    set -- -k -v          nothing after `--` is a flag
+    ls -r --recursive     using two names for one flag is an error, even with the same value
 
-Two rules explain this. Go's `flag` package reads flags up to the first word that is not a flag. To
-allow flags after the arguments, etcdctl first moves each flag of the verb, with the word after it,
-to the front, and also a `--`. This step does not check whether the flag takes a value. So
-`ls --sort /a /b` lists `/a`, and so does `ls /b --sort /a`.
+Two rules explain this behavior. Go's `flag` package stops parsing at the first word that is not a
+flag. To allow flags after the arguments, etcdctl first moves each of the verb's flags to the front,
+together with the word after it and any `--`. Because this step does not check whether the flag
+takes a value, both `ls --sort /a /b` and `ls /b --sort /a` list `/a`.
 
 Source: Go's flag package; urfave/cli 1.22, command.go.
 """
@@ -35,7 +35,7 @@ class FlagKind(Enum):
 
 
 Kind = FlagKind
-"""Its old name, for programs that import it."""
+"""The former name, kept for backward compatibility."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,7 @@ Value = bool | str | int | float
 
 
 class Misused(Exception):
-    """A flag that is unknown, incomplete or wrong; the text says why."""
+    """A flag is unknown, incomplete or invalid."""
 
 
 def parse(flags: Sequence[Flag], words: Sequence[str]) -> tuple[dict[str, Value], list[str]]:
@@ -134,7 +134,7 @@ _LARGEST = 2**63
 
 
 def value_of(flag: Flag, name: str, text: str) -> Value:
-    """Parse the value of a flag; `Misused` if it is wrong."""
+    """Parse a flag's value; raise `Misused` if it is invalid."""
     found: Value | None
     match flag.kind:
         case FlagKind.TEXT:
@@ -160,7 +160,7 @@ def truth(text: str) -> bool | None:
 
 
 def number(text: str) -> int | None:
-    """Parse a whole number as Go does: 10, 0x0a, 0b1010, 012."""
+    """Parse an integer as Go does: 10, 0x0a, 0b1010, 012."""
     if not (found := _NUMBER.fullmatch(text)):
         return None
     sign, *digits = found.groups()
@@ -171,5 +171,5 @@ def number(text: str) -> int | None:
 
 
 def quoted(text: str) -> str:
-    """Quote a text as Go does."""
+    """Quote a string as Go does."""
     return json.dumps(text, ensure_ascii=False)

@@ -1,17 +1,20 @@
-"""Health: whether each member works, and so the cluster.
+"""Check the health of each member, and of the cluster as a whole.
 
     $ learnetcd ctl cluster-health
     member 8211f1d0f64f3269 is healthy: got healthy result from http://10.0.0.1:2379
     member 91bc3c398fb3c146 is unreachable: [http://10.0.0.2:2379] are all unreachable
     cluster is degraded
 
-A member is healthy if it knows a leader and can commit a write. The first of its client URLs that
-answers counts. So look at the URL: if several members advertise `127.0.0.1`, the member on your own
-machine answers for all of them.
+A member is healthy if it has a leader and can commit a write. The result comes from the first of
+its client URLs that responds, so check the URL in the output: if several members advertise
+`127.0.0.1`, the member on your own machine responds for all of them.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/cluster_health.go.
 Differs: for a member that hangs, `cluster-health` waits for `--total-timeout`; etcdctl waits for
 ever.
+
+Differs: if a member hangs, `cluster-health` gives up after `--total-timeout`; etcdctl waits
+forever.
 """
 
 from __future__ import annotations
@@ -31,7 +34,7 @@ PAUSE_S = 10
 
 
 def cluster_health(call: Call) -> None:
-    """Check each member, once or again and again."""
+    """Check each member, once or repeatedly."""
     try:
         members = list_members(call.client)
     except Trouble as trouble:
@@ -62,7 +65,7 @@ def verdict(well: int, members: int) -> str:
 
 
 def is_healthy(call: Call, member: Member) -> bool:
-    """Check one member at its client URLs until one answers, and print the result."""
+    """Try a member's client URLs until one responds, and print the result."""
     if not member.client_urls:
         print(f"member {member.id} is unreachable: no available published client urls")
         return False
@@ -83,7 +86,7 @@ def is_healthy(call: Call, member: Member) -> bool:
 
 
 def answers_well(call: Call, url: str) -> bool:
-    """Whether the member at this URL is healthy; `Trouble` if it does not answer."""
+    """Whether the member at this URL is healthy; raise `Trouble` if it does not respond."""
     try:
         deadline = time.monotonic() + call.settings.total_timeout
         question, files = Request("GET", "/health"), call.settings.certificates

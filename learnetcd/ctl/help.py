@@ -24,13 +24,13 @@ from learnetcd.ctl.verbs import GROUPS, HELP, VERBS, VERSION, Verb, verbs_of
 PROGRAM = "learnetcd ctl"
 
 SPOKEN_VERSION = "3.4.23"
-"""The version of etcdctl whose output `ctl` has."""
+"""The etcdctl version whose output `ctl` reproduces."""
 
 VERSION_TEXT = f"etcdctl version: {SPOKEN_VERSION}\nAPI version: 2"
 
 
 def of_the_program() -> str:
-    """Return the help of the program: all verbs and global flags."""
+    """Return the top-level help, which lists all verbs and global flags."""
     rows = {verb.name: verb.usage for verb in verbs_of("")} | GROUPS
     in_order = sorted(rows, key=[verb.name.split()[0] for verb in VERBS].index)
     listed = [(name, rows[name]) for name in in_order]
@@ -46,7 +46,7 @@ def of_the_program() -> str:
 
 
 def of_a_group(group: str) -> str:
-    """Return the help of a group: its verbs."""
+    """Return a group's help, which lists its verbs."""
     listed = [(verb.name.rpartition(" ")[2], verb.usage) for verb in verbs_of(group)]
     return sections(
         ("NAME", f"{PROGRAM} {group} - {GROUPS[group]}"),
@@ -57,7 +57,7 @@ def of_a_group(group: str) -> str:
 
 
 def of_a_verb(verb: Verb) -> str:
-    """Return the help of a verb: its flags and arguments."""
+    """Return a verb's help, which lists its flags and arguments."""
     may_have_flags = " [command options]" if verb.flags else ""
     texts = [
         ("NAME", f"{PROGRAM} {verb.name} - {verb.usage}"),
@@ -85,7 +85,7 @@ def indented(text: str) -> str:
 
 
 def options(flags: Sequence[Flag]) -> str:
-    """Return the flags with their texts."""
+    """Format the flags and their descriptions."""
     return columns([(written(flag), explained(flag)) for flag in flags])
 
 
@@ -100,7 +100,7 @@ def written(flag: Flag) -> str:
 
 
 def explained(flag: Flag) -> str:
-    """Return the text of a flag and its default."""
+    """Return a flag's description and default value."""
     default = f" (default: {flag.default})" if flag.default else ""
     return flag.usage.replace("`", "") + default
 

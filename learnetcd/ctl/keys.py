@@ -1,4 +1,4 @@
-"""Keys: the HTTP request for each operation on keys, and the parser of its answer.
+"""Build the HTTP request for each key operation, and parse the response.
 
     set /k v --ttl 5           PUT /v2/keys/k                 ttl=5&value=v
     mk /k v                    PUT /v2/keys/k?prevExist=false         value=v
@@ -6,7 +6,7 @@
     rm --with-index 7 /k       DELETE /v2/keys/k?prevIndex=7
     watch /k                   GET /v2/keys/k?recursive=false&wait=true&waitIndex=0
 
-Conditions are in the query; the value and its time to live are in the body.
+Conditions go in the query string; the value and its time to live (TTL) go in the body.
 
 Source: etcd 3.4 client/keys.go.
 """
@@ -27,17 +27,17 @@ from learnetcd.etcd.api.curl import encoded
 
 @dataclass(frozen=True, slots=True)
 class Node:
-    """A key or a directory in an answer."""
+    """A key or directory in a response."""
 
     key: str
     is_dir: bool
     value: str
     nodes: tuple[Node, ...] | None
-    """The nodes of a directory; None if the answer does not list them."""
+    """A directory's children, or None if the response does not list them."""
     created_index: int
     modified_index: int
     expiration: str
-    """When it expires, in the server's words; "" for never."""
+    """The expiration time as formatted by the server, or "" if it never expires."""
     ttl: int
     """The seconds until it expires; 0 for never."""
 
@@ -51,14 +51,14 @@ class Result:
     prev_node: Node | None
     """The node before the change."""
     etcd_index: int
-    """The index of the store when it answered."""
+    """The store's index at the time of the response."""
 
 
 class EtcdRefused(Trouble):
-    """The store refuses a request."""
+    """The store rejected a request."""
 
     def __init__(self, code: int, message: str, cause: str, index: int) -> None:
-        """Take the fields of its JSON."""
+        """Build the error from the fields of the JSON response."""
         super().__init__(f"{code}: {message} ({cause}) [{index}]")
         self.code = code
         self.index = index
@@ -116,13 +116,13 @@ def delete(
 
 
 def watch(key: str, *, wait_index: int = 0, recursive: bool = False) -> Request:
-    """Wait for the next event of a key; with an index, for the first event from there on."""
+    """Wait for a key's next event, or for the first event at or after `wait_index`."""
     query = {"wait": "true", "waitIndex": str(wait_index), "recursive": truth(recursive)}
     return Request("GET", path_of(key), query, waits=True)
 
 
 def path_of(key: str) -> str:
-    """Return the path of a key in the API: without `//` and `..`, but with a slash at the end."""
+    """Return a key's API path, resolving `//` and `..` but preserving a trailing slash."""
     written = f"{KEYS}/{key}"
     path = posixpath.normpath(written)
     return f"{path}/" if written.endswith("/") and path != "/" else path
@@ -152,16 +152,16 @@ def truth(chosen: bool) -> str:
     return "true" if chosen else "false"
 
 
-# --- answers ------------------------------------------------------------------------------------
+# --- responses ----------------------------------------------------------------------------------
 
 
 def ask(client: EndpointClient, request: Request) -> Result:
-    """Send a request and parse the answer; `Trouble` if it fails or is refused."""
+    """Send a request and parse the response; raise `Trouble` if it fails or is rejected."""
     return result_of(client.ask(request))
 
 
 def result_of(answer: HttpAnswer) -> Result:
-    """Parse an answer; `EtcdRefused` if the store refuses."""
+    """Parse a response; raise `EtcdRefused` if the store rejected the request."""
     try:
         if not answer.body:
             raise Trouble("client: response body is empty")

@@ -1,4 +1,4 @@
-"""The command line of `ctl`: find the verb, parse its flags, and call it.
+"""The `ctl` command line: find the verb, parse its flags, and call it.
 
     learnetcd ctl [global flags] VERB [flags] [arguments]
 
@@ -25,7 +25,7 @@ from learnetcd.ctl.verbs import GROUPS, HELP, HINTS, VERSION, Verb, find
 
 
 def carry_out(words: Sequence[str], before: Mapping[str, Value] | None = None) -> None:
-    """Run a command line; `CommandEnded` if it fails. `before`: global flags of the shell."""
+    """Run a command line, or raise `CommandEnded`. `before` holds the shell's global flags."""
     said_here, rest = read((*GLOBAL_FLAGS, HELP, VERSION), words, helps.of_the_program, ".")
     said = {**(before or {}), **said_here}
     if said.get("help"):
@@ -107,12 +107,12 @@ def read(
 
 
 def unknown(name: str) -> CommandEnded:
-    """Return the error for an unknown verb, in etcdctl's words."""
+    """Return etcdctl's error for an unknown verb."""
     return CommandEnded(NO_SUCH_VERB, f"No help topic for '{name}'\n{hint(name)}")
 
 
 def hint(*what: str) -> str:
-    """Return a line about a verb or flag of older versions of etcdctl, or nothing."""
+    """Return a hint about a verb or flag from another etcdctl version or API, or ""."""
     sentence = HINTS.get(what)
     return f"{sentence}\n" if sentence else ""
 

@@ -1,4 +1,4 @@
-"""Members: list, add, remove and update the members of a cluster.
+"""List, add, remove and update the members of a cluster.
 
     $ learnetcd ctl member list
     8e9e05c52164694d: name=infra0 peerURLs=http://... clientURLs=http://... isLeader=true
@@ -9,9 +9,9 @@
     ETCD_INITIAL_CLUSTER="infra0=http://...,infra1=http://..."    the new member starts
     ETCD_INITIAL_CLUSTER_STATE="existing"
 
-The name is only for these lines: a member publishes its name when it starts. Until then it counts
-for the quorum. So after a cluster of one member adds a second one, it can't commit until that one
-runs.
+The name is used only in this output; a member publishes its own name when it starts. The new member
+counts toward the quorum even before then, so a single-member cluster that adds a second member
+cannot commit until that member is running.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/member_commands.go, client/members.go, pkg/types/urls.go.
 """
@@ -72,7 +72,7 @@ def member_list(call: Call) -> None:
 
 
 def member_add(call: Call) -> None:
-    """Add a member, and print the variables for its start."""
+    """Add a member, and print the environment variables needed to start it."""
     name, url = call.arguments
     try:
         body = peer_urls([checked(url)])
@@ -129,11 +129,11 @@ def member_update(call: Call) -> None:
 
 
 def doubt(call: Call, trouble: Trouble) -> str:
-    """Return what is wrong with "has no leader"; nothing if that may be true.
+    """Return a correction to a "has no leader" error, or "" if the error may be accurate.
 
-    Differs: A member gives the same answer when it has no leader, and when it refuses a change that
-    would cost the cluster its quorum. etcdctl says "has no leader" for both. `ctl` asks for the
-    leader, and says if there is one.
+    Differs: a member sends the same response when it has no leader and when it rejects a change
+    that would cost the cluster its quorum. etcdctl reports "has no leader" in both cases. `ctl`
+    looks up the leader and tells you if there is one.
     """
     if not (isinstance(trouble, NobodyAnswered) and any(one.body for one in trouble.troubles)):
         return ""
@@ -147,7 +147,7 @@ def doubt(call: Call, trouble: Trouble) -> str:
     )
 
 
-# --- requests and answers ----------------------------------------------------------------------
+# --- requests and responses --------------------------------------------------------------------
 
 
 def list_members(client: EndpointClient) -> list[Member]:
@@ -162,7 +162,7 @@ def list_members(client: EndpointClient) -> list[Member]:
 def read(
     answer: HttpAnswer, *expected: int, refused: Sequence[int] = ()
 ) -> Mapping[str, Any]:  # Any: it is JSON
-    """Parse an answer with one of these statuses; `Trouble` for any other."""
+    """Parse a response with an `expected` status; raise `Trouble` for any other."""
     if answer.status not in (*expected, *refused):
         raise Trouble(f"unexpected status code {answer.status}")
     try:

@@ -1,4 +1,4 @@
-"""Output: a result in one of three formats.
+"""Print a result in one of three formats.
 
     simple        hello
 
@@ -12,9 +12,9 @@
 
     json          {"action":"get","node":{"key":"/msg","value":"hello","nodes":null,...
 
-`Index` is the index of the store when it answered: 7 and 9 mean two later writes to other keys. The
-JSON is not what the server sent: like etcdctl, `ctl` parses it and writes it again, with `nodes`
-and `prevNode` even if they are missing.
+`Index` is the store's index at the time of the response; here, 7 and 9 mean that two writes to
+other keys followed. The JSON is not exactly what the server sent. Like etcdctl, `ctl` parses and
+reserializes it, adding `nodes` and `prevNode` if they are missing.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/format.go, ls_command.go.
 """
@@ -80,7 +80,7 @@ def names_below(node: Node, mark: str) -> Iterator[str]:
 
 # --- JSON as Go writes it -----------------------------------------------------------------------
 
-# Go escapes what could end a script inside HTML, and two line ends that JavaScript has.
+# Go escapes characters that could end a script in HTML, and JavaScript's two extra line separators.
 _ESCAPED = {ord(sign): f"\\u{ord(sign):04x}" for sign in "<>&\u2028\u2029"}
 
 

@@ -1,4 +1,4 @@
-"""Reading: the verbs that change nothing, `get` and `ls`.
+"""The read-only commands, `get` and `ls`.
 
     $ learnetcd ctl get /dir                  a directory has no value
     /dir: is a directory                      (stderr; exit code 1)
@@ -6,8 +6,8 @@
     /dir/sub/
     /dir/sub/key
 
-Without `--quorum` a member answers from its own store, which may be behind. With it the read goes
-through the log, like a write.
+Without `--quorum`, a member responds from its local store, which may be stale. With it, the read
+goes through the Raft log like a write, and is therefore linearizable.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/get_command.go, ls_command.go.
 """

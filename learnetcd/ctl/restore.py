@@ -1,22 +1,21 @@
-"""Restore: make data directories from a backup, for the members of a new cluster.
+"""Restore: create data directories for a new cluster from a backup.
 
     $ learnetcd ctl restore --backup-dir /home/backup --data-dir /var/lib/etcd-new
     $ etcd --data-dir /var/lib/etcd-new --enable-v2
 
-A backup has no members, so a member can't simply start on it. etcd's way takes four steps: start
-one member on a copy with `--force-new-cluster`; stop it, and start it without this flag; correct
-its peer URL with `member update`; add the other members one by one, and start each with an empty
-directory. `restore` does it in one step:
+A backup contains no members, so a member cannot simply be started from it. etcd's procedure has
+four steps: start one member on a copy with `--force-new-cluster`; restart it without that flag;
+correct its peer URL with `member update`; and add the other members one at a time, starting each
+with an empty directory. `restore` needs only one step:
 
     snapshot + entries of the backup  --apply-->  a v2 store and a v3 store
     the members in it                             are replaced by those of --initial-cluster
     both stores                       --save-->   the first snapshot of the new member
 
-For a cluster of three, run it once for each member, with the same backup, token and list of
-members, and a different --name. All members then start from the same snapshot and elect a leader as
-usual.
+For a three-member cluster, run it once per member with the same backup, token and member list, but
+a different --name. All members then start from the same snapshot and elect a leader as usual.
 
-Entries after the commit index of the backup are not restored.
+Entries after the backup's commit index are not restored.
 
 Source: etcd 3.4 etcdserver/raft.go, restartAsStandaloneNode, for the four steps; clientv3/snapshot
 for the form of the single step, which etcd has only for its v3 store.
@@ -58,7 +57,7 @@ TOKEN = "etcd-cluster"
 
 
 def restore(call: Call) -> None:
-    """Make the data directory of one member from a backup, and print the command that starts it."""
+    """Create one member's data directory from a backup, and print the command that starts it."""
     name = call.text("name") or NAME
     source, target = call.text("backup-dir") or ".", call.text("data-dir") or f"{name}.etcd"
     token = call.text("initial-cluster-token") or TOKEN
@@ -117,9 +116,9 @@ def write(
 
 
 def after_all(stored: Stored) -> Member:
-    """Return a member that has applied all committed entries, as at its start."""
+    """Return a member that has applied all committed entries, as it would on startup."""
     member = Member(1, PROFILES["etcd-3.3"], stored, seed=0)
-    # The log has the time at which each key expires; the clock gives only the remaining seconds.
+    # The log records when each key expires; the clock determines only the remaining TTL.
     waiting = member.step(WallClockRead(0, time.time_ns() // 1_000_000))
     while due := [effect for effect in waiting if isinstance(effect, Apply)]:
         waiting = member.step(ApplyDue(member.now_ms, due[-1].through))
@@ -128,7 +127,7 @@ def after_all(stored: Stored) -> Member:
 
 
 def replace_members(store: Store, members: Sequence[ClusterMember]) -> None:
-    """Remove all old members, also the list of removed ones: this is another cluster."""
+    """Replace the members and clear the list of removed ones, since this is a new cluster."""
     for directory in (cluster.MEMBERS, cluster.REMOVED):
         if find(store.root, directory) is not None:
             store.delete(directory, recursive=True)
@@ -139,7 +138,7 @@ def replace_members(store: Store, members: Sequence[ClusterMember]) -> None:
 
 
 def listed(text: str, token: str) -> list[ClusterMember]:
-    """Parse `a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`; a name may come twice."""
+    """Parse `a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`; a name may be repeated."""
     urls: dict[str, list[str]] = {}
     for pair in text.split(","):
         name, equals, url = pair.strip().partition("=")

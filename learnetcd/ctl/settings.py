@@ -1,16 +1,16 @@
-"""Settings for all verbs, from the global flags and from the environment.
+"""Settings shared by all verbs, read from the global flags and the environment.
 
     learnetcd ctl --endpoints http://10.0.0.1:2379 -o json get /k
     ETCDCTL_ENDPOINTS=http://10.0.0.1:2379 learnetcd ctl get /k
 
-A flag takes precedence over its variable. `--endpoint`, `--peers` and `-C` are older names of
-`--endpoints`, each with a variable of its own; the newest name that is used wins.
+A flag takes precedence over its environment variable. `--endpoint`, `--peers` and `-C` are older
+names for `--endpoints` and have their own variables; the newest name in use wins.
 
-    --timeout 2s          the limit for the first byte from one endpoint; then comes the next one
-    --total-timeout 5s    the limit for the whole command (a watch has none)
+    --timeout 2s          how long to wait for an endpoint's first byte before trying the next
+    --total-timeout 5s    the timeout for the whole command (a watch has none)
 
-Source: etcd 3.4 etcdctl/ctlv2/ctl.go, command/util.go. Left out: finding endpoints by DNS. Next
-page: `exchange`.
+Source: etcd 3.4 etcdctl/ctlv2/ctl.go, command/util.go. Left out: DNS discovery of endpoints.
+Next page: `exchange`.
 """
 
 from __future__ import annotations
@@ -91,8 +91,9 @@ CREDENTIALS = {
 """The flags for the user and for certificates, with their variables."""
 
 NOT_YET = {"discovery-srv": "ETCDCTL_DISCOVERY_SRV"}
-"""Flags of etcdctl that we don't support, with their variables. To ignore one would send a request
-to the wrong cluster."""
+"""Unsupported etcdctl flags and their variables. Ignoring one would send requests to the wrong
+cluster.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,7 +102,7 @@ class Settings:
 
     endpoints: tuple[Endpoint, ...]
     output: str
-    """`simple`, `extended` or `json`; another one is an error only when the result is printed."""
+    """`simple`, `extended` or `json`. Other values fail only when the result is printed."""
     sync: bool
     """Whether to use the URLs that the members advertise."""
     timeout: float
@@ -116,11 +117,11 @@ class Settings:
     """The user: `alice:secret`, or `alice`; "" for no user."""
     certificates: Certificates
     connect_timeout: float = 0
-    """The limit in seconds for a connection, where it is shorter than that for the first byte."""
+    """The connection timeout in seconds, used if it is shorter than `timeout`."""
 
     @property
     def in_curl(self) -> str:
-        """The curl options for them; curl asks for the password itself."""
+        """The equivalent curl options. curl prompts for the password itself."""
         name = self.username.partition(":")[0]
         return self.certificates.in_curl() + (f" -u {shlex.quote(name)}" if name else "")
 

@@ -1,4 +1,4 @@
-"""The shell: a prompt for verbs, without `learnetcd ctl` before each.
+"""An interactive shell that runs verbs without the `learnetcd ctl` prefix.
 
     $ learnetcd ctl shell
     ctl> set /msg hello
@@ -6,9 +6,9 @@
     hello
     ctl> get /m[Tab]
 
-Each line is parsed like a command line, so all flags work. Above each answer stands the curl line
-of the same request. Tab completes verbs, flags and keys. Ctrl+C ends a watch, Ctrl+D ends the
-shell. Lines can also come from a file: `learnetcd ctl shell < lines`.
+Each line is parsed like a command line, so all flags work. The equivalent curl command is printed
+above each response. Tab completes verbs, flags and keys, Ctrl+C stops a watch, and Ctrl+D exits.
+Commands can also be read from a file: `learnetcd ctl shell < lines`.
 """
 
 from __future__ import annotations
@@ -37,14 +37,14 @@ ENDS = ("exit", "quit")
 
 
 def shell(call: Call) -> None:
-    """Run each line, also after a failure."""
-    # The shell has read the list of members and the password once, at its start.
+    """Run each line, continuing after failures."""
+    # The shell reads the member list and the password only once, at startup.
     endpoints = ",".join(map(str, call.client.endpoints))
     before = {**call.said_before, "endpoints": endpoints, "no-sync": True, "curl": True}
     if "Authorization" in call.client.headers:
         header = call.client.headers["Authorization"].removeprefix("Basic ")
         before["username"] = bytes_to_text(base64.b64decode(header))
-    from learnetcd.ctl import line  # imported here: it imports this page through the table of verbs
+    from learnetcd.ctl import line  # a circular import, through the verb table
 
     repeat(call, partial(line.carry_out, before=before))
 
@@ -52,7 +52,7 @@ def shell(call: Call) -> None:
 def repeat(
     call: Call, work: Callable[[list[str]], None], find: FindCandidates = completion.candidates
 ) -> None:
-    """Run each line by `work`; Tab offers what `find` finds."""
+    """Run each line with `work`, using `find` for tab completion."""
     for line in typed(call, find) if sys.stdin.isatty() else sys.stdin:
         try:
             words = shlex.split(line, comments=True)
@@ -103,7 +103,7 @@ def completer(call: Call, find: FindCandidates = completion.candidates) -> Compl
     from prompt_toolkit.completion import Completer, Completion
 
     class OfVerbsAndKeys(Completer):
-        """Offers the candidates, with keys of the cluster."""
+        """Completes verbs, flags and the cluster's keys."""
 
         def get_completions(
             self, document: Document, complete_event: CompleteEvent

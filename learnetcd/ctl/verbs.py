@@ -1,10 +1,10 @@
-"""The verbs of `learnetcd ctl`, as one table.
+"""The table of `learnetcd ctl` verbs.
 
-Each row has the help texts, the arguments and the flags of a verb, and names the function that does
-the work. Its module is imported when the verb runs.
+Each row holds a verb's help text, arguments and flags, and names the function that implements it.
+That function's module is imported only when the verb runs.
 
-Source: etcd 3.4 etcdctl/ctlv2/ctl.go. `restore`, `shell` and `completion` are ours; `import`, of
-etcd 2, is not in 3.4.
+Source: etcd 3.4 etcdctl/ctlv2/ctl.go. `restore`, `shell` and `completion` are learnetcd additions;
+etcd 2's `import` no longer exists in 3.4.
 """
 
 from __future__ import annotations
@@ -29,9 +29,9 @@ class Verb:
     flags: tuple[Flag, ...] = ()
     description: str = ""
     exactly: int | None = None
-    """The number of arguments, where etcdctl checks it first."""
+    """The required number of arguments, for verbs where etcdctl checks that first."""
     otherwise: str = ""
-    """The error for another number of arguments."""
+    """The error message for the wrong number of arguments."""
     asks: str = "synced"
     """Its endpoints: `synced` (the URLs that members advertise), `given` (by flags) or `none`."""
 
@@ -50,7 +50,7 @@ def switch(names: str, usage: str) -> Flag:
 
 
 def text(name: str, usage: str) -> Flag:
-    """Return a flag whose value is a text."""
+    """Return a flag with a string value."""
     return Flag((name,), FlagKind.TEXT, usage)
 
 
@@ -69,7 +69,7 @@ NEW_CLUSTER = (
         '"etcd-cluster"',
     ),
 )
-"""The flags of both `restore` verbs: where a restored member belongs."""
+"""The flags, shared by both `restore` verbs, that describe the restored member's cluster."""
 
 
 def index(name: str) -> Flag:
@@ -320,7 +320,7 @@ OF_V3 = {
     "endpoint": ", or type `cluster-health`",
     "compaction": "",
 }
-"""Verbs of the v3 API, and what does the same in v2."""
+"""The v3 verbs and their v2 equivalents."""
 
 HINTS: dict[tuple[str, ...], str] = {
     **{
@@ -333,14 +333,14 @@ HINTS: dict[tuple[str, ...], str] = {
     ("import",): "etcdctl 2 had `import`: it read a snapshot of etcd 0.4 into a running cluster. "
     "etcdctl 3.4 does not have it. Use `restore` for a backup of etcd 2 or newer.",
 }
-"""Verbs and flags that the v2 half of etcdctl 3.4 does not have, and what to use instead."""
+"""Verbs and flags that etcdctl 3.4 lacks in v2 mode, and what to use instead."""
 
 
 def verbs_of(group: str) -> list[Verb]:
-    """Return the verbs of a group; of "" those without a group."""
+    """Return a group's verbs, or the top-level verbs if `group` is ""."""
     return [verb for verb in VERBS if verb.name.rpartition(" ")[0] == group]
 
 
 def find(name: str) -> Verb | None:
-    """Return the verb of this name; None if there is none."""
+    """Return the verb with this name, or None."""
     return next((verb for verb in VERBS if verb.name == name), None)

@@ -1,19 +1,19 @@
-"""Watching: wait for an event, print it or run a command for it.
+"""Wait for events, and print each one or run a command for it.
 
     $ learnetcd ctl watch /k                        one event, then it ends
     $ learnetcd ctl watch --forever --recursive /   until Ctrl+C
     $ learnetcd ctl watch --after-index 7 /k        the next event after index 7
 
-One request brings one event. The next request asks for the events after that one, by its index. So
-the watch misses none, unless more than 1000 events come in between.
+Each request returns one event, and the next request resumes after that event's index. The watch
+therefore misses nothing unless more than 1,000 events occur between two requests.
 
-`exec-watch` gives the command four variables: ETCD_WATCH_ACTION, _KEY, _VALUE, _MODIFIED_INDEX.
+`exec-watch` sets four environment variables: ETCD_WATCH_ACTION, _KEY, _VALUE and _MODIFIED_INDEX.
 
     exec-watch --recursive /k -- sh -c 'echo $ETCD_WATCH_VALUE'     the usual form
     exec-watch /k -- sh -c ls                                       watches /ls, and runs `/k sh -c`
 
-The second form is a quirk of etcdctl on which scripts may rely: without a flag before the key, the
-`--` is lost, and the last word is the key.
+The second form is an etcdctl quirk that scripts may rely on: without a flag before the key, the
+`--` is dropped and the last word becomes the key.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/watch_command.go, exec_watch_command.go, client/keys.go.
 """
@@ -70,7 +70,7 @@ def events(call: Call, key: str, after: int, recursive: bool) -> Iterator[keys.R
 
 
 def exec_watch(call: Call) -> None:
-    """Start a command for each event, without waiting for its end."""
+    """Start a command for each event, without waiting for it to finish."""
     key, command = key_and_command(call.arguments)
     try:
         for event in events(call, key, call.number("after-index"), call.is_on("recursive")):

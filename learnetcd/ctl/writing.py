@@ -19,7 +19,7 @@ from learnetcd.ctl.exchange import Request
 
 
 def set_key(call: Call) -> None:
-    """Write a key, also over another value."""
+    """Write a key, overwriting any existing value."""
     key, value = call.key(), call.value()
     ttl, wanted = call.number("ttl"), call.text("swap-with-value")
     at = call.number("swap-with-index")
@@ -36,7 +36,7 @@ def mk(call: Call) -> None:
 
 
 def update(call: Call) -> None:
-    """Write a key that exists."""
+    """Update an existing key."""
     key, value = call.key(), call.value()
     write(call, keys.put(key, value, ttl=call.number("ttl"), prev_exist=True))
 
@@ -66,7 +66,7 @@ def mkdir(call: Call) -> None:
 
 
 def setdir(call: Call) -> None:
-    """Create a directory, also in place of a key."""
+    """Create a directory, replacing any key with the same name."""
     write_directory(call, prev_exist=None)
 
 

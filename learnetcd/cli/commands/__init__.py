@@ -1,12 +1,12 @@
-"""The commands of `learnetcd`, as one table.
+"""The table of `learnetcd` commands.
 
-Each command is one row. Its work is a function `run(args) -> int` in a module that is imported only
-when the command runs: `learnetcd --help` must answer at once, and the screens alone take a fifth of
-a second to import. The options of a command stand above its row.
+Each command is one row, and is implemented by a function `run(args) -> int`. That function's module
+is imported only when the command runs, because `learnetcd --help` must respond immediately and the
+TUI alone takes a fifth of a second to import. A command's options are defined above its row.
 
 Left out: shell completion. Only `learnetcd ctl` has it.
 
-Pages, in reading order: `row`, `learning`, `servers`, `runs`, `checks`.
+Modules, in reading order: `row`, `learning`, `servers`, `runs`, `checks`.
 """
 
 from learnetcd.cli.commands.checks import CHECKS

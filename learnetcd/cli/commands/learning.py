@@ -1,4 +1,4 @@
-"""Commands for learners: the screen, the lessons, the notebooks, the book."""
+"""Commands for students: the TUI, the lessons, the notebooks and the book."""
 
 from __future__ import annotations
 

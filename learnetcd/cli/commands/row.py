@@ -28,16 +28,16 @@ class Command(NamedTuple):
     work: str
     """`module:function`, imported when the command runs."""
     story: str = ""
-    """The first part of its help: what it does, and what for."""
+    """The description at the top of its help: what it does, and why."""
     examples: str = ""
     """The last part of its help: lines to copy."""
     add_options: Callable[[ArgumentParser], None] = add_nothing
     reads_its_own_words: bool = False
     """Whether `work` parses the arguments itself, and prints its own help."""
     computes: bool = False
-    """Whether it computes for long, and so uses the compiled core where there is one."""
+    """Whether it is CPU-intensive, and so uses the compiled core if that is available."""
     old_words: str = ""
-    """An earlier name of the command. It still works; the help names it in a line at the end."""
+    """The command's former name, which still works and is listed at the end of the help."""
 
 
 # --- options of several commands ---------------------------------------------------------------
@@ -95,7 +95,7 @@ def port(words: str) -> int:
 
 
 def amount(words: str) -> int:
-    """Parse a whole number above zero."""
+    """Parse a positive integer."""
     with suppress(ValueError):
         if (number := int(words)) > 0:
             return number
@@ -103,5 +103,5 @@ def amount(words: str) -> int:
 
 
 def bad_value(sentence: str) -> Exception:
-    """The error for the value of an option."""
+    """Return the error for an invalid option value."""
     return ArgumentTypeError(sentence)

@@ -1,11 +1,11 @@
-"""Completion for the v3 verbs. The scripts for bash, zsh and fish are those of the v2 half.
+"""Tab completion for the v3 verbs, using the same bash, zsh and fish scripts as v2.
 
     lease g|               grant
     get --pre|             --prefix
     get /conf|             /config, /confirmed/        read from the cluster
 
-The v3 API has no directories. So that Tab offers few candidates also where there are many keys,
-those with the same text up to the next slash are one candidate.
+The v3 API has no directories. To keep the list short when there are many keys, keys that are
+identical up to the next slash are offered as a single candidate.
 """
 
 from __future__ import annotations
@@ -30,12 +30,12 @@ WITH_KEYS = ("get", "put", "del", "watch")
 
 
 def completion(call: Call) -> None:
-    """Print the script for a shell; or, called by that script, the candidates."""
+    """Print a shell's completion script or, when called by that script, the candidates."""
     of_v2.answer(call, candidates)
 
 
 def candidates(line: str, before: Mapping[str, Value]) -> list[str]:
-    """Return the candidates for the last word; `before`: global flags of the shell."""
+    """Return the candidates for the last word. `before` holds the shell's global flags."""
     *words, last = line.split(" ")
     every = [*GLOBAL_FLAGS, *(flag for verb in VERBS for flag in verb.flags)]
     try:
@@ -59,7 +59,7 @@ def candidates(line: str, before: Mapping[str, Value]) -> list[str]:
 
 
 def names_in(group: str) -> list[str]:
-    """Return the verbs of a group; without one, all."""
+    """Return a group's verbs, or all verbs if `group` is ""."""
     return [verb.name for verb in VERBS if not group or verb.name.startswith(f"{group} ")]
 
 
@@ -69,7 +69,7 @@ def dashed(flag: Flag) -> str:
 
 
 def keys_at(said: Mapping[str, Value], start: str) -> list[str]:
-    """Return the keys that begin so, up to the next slash."""
+    """Return the keys that begin with `start`, truncated after the next slash."""
     prefix = text_to_bytes(start)
     try:
         client = EndpointClient(

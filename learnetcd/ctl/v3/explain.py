@@ -1,4 +1,4 @@
-"""`--explain` for the v3 API: what a member says of its answer, and what follows from it.
+"""`--explain` for the v3 API: what a member reports about a request, and what that implies.
 
     $ ETCDCTL_API=3 learnetcd ctl --explain put /msg hello
     OK
@@ -8,8 +8,8 @@
        ...
        Member 8e9e05c52164694d answered in term 2, when its store was at revision 7.
 
-The first lines are the trace of a learnetcd (`learnetcd.ctl.explain`). The others are there for a
-real etcd, too: the kind of request says which way it took.
+The first lines are a learnetcd member's trace (`learnetcd.ctl.explain`). The rest are also printed
+for a real etcd, because the request type determines how the request was processed.
 """
 
 from __future__ import annotations
@@ -54,11 +54,11 @@ WAYS = {
     "maintenance/defragment": ALONE,
     "maintenance/transfer-leadership": "The leader told the other member to stand for election.",
 }
-"""By path. All other requests are logged."""
+"""Explanations by path. All other requests go through the Raft log."""
 
 
 def sentences(request: Request, answer: HttpAnswer, *, is_traced: bool) -> Iterator[str]:
-    """Explain one request. `is_traced`: the member's trace has already said how it was logged."""
+    """Explain one request. If `is_traced`, the member's trace already covers its replication."""
     if answer.status != HTTPStatus.OK:
         yield f"The member refused it: {refusal(answer.body)}. Nothing changed."
         return
@@ -79,7 +79,7 @@ def sentences(request: Request, answer: HttpAnswer, *, is_traced: bool) -> Itera
 
 
 def way_of(txn: TxnRequest) -> str:
-    """A transaction may only read, or join the queue of a lock."""
+    """Explain a transaction, which may be read-only or may join a lock's queue."""
     if only_reads(txn):
         reads = (one.request_range for one in (*txn.success, *txn.failure))
         return OLD if all(read and read.serializable for read in reads) else FRESH
@@ -90,7 +90,7 @@ def way_of(txn: TxnRequest) -> str:
 
 
 def header_of(answer: HttpAnswer) -> dict[str, str]:
-    """Return the header of an answer; in a stream, that of the first."""
+    """Return a response's header, or the first response's header for a stream."""
     try:
         found = json.loads(answer.body.partition(b"\n")[0])
         header = found.get("result", found).get("header", {})

@@ -13,12 +13,12 @@ from __future__ import annotations
 from learnetcd.ctl.failures import CommandEnded, Trouble
 
 REFUSED = 1
-"""The cluster refused, or did not answer; also a wrong flag."""
+"""The cluster rejected the request or did not respond, or a flag was invalid."""
 NO_CONNECTION = 2
 BAD_INPUT = 3
-"""What came on stdin can't be read."""
+"""The input on stdin cannot be parsed."""
 BAD_FEATURE = 4
-"""The value of a flag is none of those that it can have."""
+"""A flag has an unsupported value."""
 INTERRUPTED = 5
 BAD_ARGUMENTS = 128
 
@@ -26,11 +26,11 @@ HUNG_UP = (
     "The member ended the connection. If it speaks TLS, write https:// before its address and "
     "give --cacert; if not, write http://.\n"
 )
-"""After `EOF`, which does not say that usually only one side speaks TLS."""
+"""A hint printed after `EOF`, which usually means that only one side uses TLS."""
 
 
 def error(trouble: Trouble | str, exit_code: int = REFUSED) -> CommandEnded:
-    """Return the end of a command that failed."""
+    """Return the exception that ends a failed command."""
     detail = ""
     if isinstance(trouble, Trouble):
         detail = HUNG_UP if str(trouble) == "EOF" else trouble.detail
@@ -38,5 +38,5 @@ def error(trouble: Trouble | str, exit_code: int = REFUSED) -> CommandEnded:
 
 
 def misused(text: str) -> CommandEnded:
-    """Return the end of a command with wrong arguments."""
+    """Return the exception that ends a command with invalid arguments."""
     return error(text, BAD_ARGUMENTS)

@@ -1,8 +1,8 @@
 """Flags, parsed the way etcdctl parses them for the v3 API.
 
-    get --limit 5 /k      get /k --limit=5       a flag may stand anywhere after its verb
+    get --limit 5 /k      get /k --limit=5       a flag may appear anywhere after its verb
     get /k -w json        get /k -wjson          a short name has one dash, a long one has two
-    put -- -k -v                                 after `--` no word is a flag
+    put -- -k -v                                 nothing after `--` is a flag
 
 Source: spf13/pflag 1.0, flag.go.
 """
@@ -19,8 +19,9 @@ from learnetcd.duration import duration
 def parse(
     flags: Sequence[Flag], words: Sequence[str], *, up_to_a_word: bool = False
 ) -> tuple[dict[str, Value], list[str]]:
-    """Parse flags, and return them and the other words. `up_to_a_word`: leave all from the first
-    other word on as it is, because a verb is still to come.
+    """Parse flags, and return them with the remaining words.
+
+    With `up_to_a_word`, stop at the first word that is not a flag, because it is the verb.
     """
     by_name = {name: flag for flag in flags for name in flag.names}
     said: dict[str, Value] = {}
@@ -58,14 +59,14 @@ def split(word: str) -> tuple[str, bool, str]:
 
 
 def unknown(shown: str, word: str) -> str:
-    """Return the error for a flag that is not there."""
+    """Return the error message for an unknown flag."""
     if shown.startswith("--"):
         return f"unknown flag: {shown}{flag_hint(shown)}"
     return f"unknown shorthand flag: '{shown[1]}' in {word}"
 
 
 def value_of(flag: Flag, text: str) -> Value:
-    """Parse the value of a flag; `Misused` if it is wrong."""
+    """Parse a flag's value; raise `Misused` if it is invalid."""
     found: Value | None
     match flag.kind:
         case FlagKind.TEXT:

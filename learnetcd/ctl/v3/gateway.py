@@ -1,10 +1,11 @@
-"""The gateway: a message of the v3 API becomes an HTTP request, and the response a message.
+"""The gRPC gateway client, which converts between v3 messages and HTTP.
 
     ask(client, "kv/put", PutRequest(b"a", b"1"), PutResponse)
 
-    POST /v3/kv/put  {"key":"YQ==","value":"MQ=="}        200  {"header":{"revision":"2",...}}
+A watch is a request with an endless response that contains one message per line.
 
-A watch is a request whose answer has no end. It brings a message in each line.
+Reads and idempotent writes are retried at the next endpoint if a member does not respond. A put,
+delete or transaction is retried only if no member can have received it.
 
 Reads, and writes that can be done twice, are sent to the next endpoint if one does not answer. A
 put, a delete or a transaction is sent on only if no member can have got it.
@@ -37,7 +38,7 @@ ONLY_ONCE = {
     *("auth/user/add", "auth/user/delete", "auth/user/revoke"),
     *("auth/role/add", "auth/role/delete", "auth/role/revoke"),
 }
-"""Requests that have another effect, or another answer, when they are sent again."""
+"""Requests that are not idempotent: a retry may have a different effect or response."""
 
 
 WITH_PASSWORD = {"auth/authenticate", "auth/user/add", "auth/user/changepw"}
@@ -53,9 +54,10 @@ def ask(
     waits: bool = False,
     limit_s: float = 0,
 ) -> Some:
-    """Send a request, and return the answer; `Trouble` if it is refused, or if none comes.
+    """Send a request and return the response; raise `Trouble` if it is rejected or unanswered.
 
-    `waits`: the answer may take any time. `limit_s`: a time limit in place of the command's.
+    With `waits`, the response may take any amount of time. `limit_s` overrides the command's
+    timeout.
     """
     body = answered(client, path, request, waits=waits, limit_s=limit_s)
     try:
@@ -67,14 +69,14 @@ def ask(
 def ask_a_stream(
     client: EndpointClient, path: str, request: Message, response: type[Some], *, limit_s: float = 0
 ) -> Some:
-    """Do the same for a call that could bring several answers, but brings one for one request."""
+    """Like `ask`, for a streaming call that returns one response per request."""
     return message_in(answered(client, path, request, limit_s=limit_s), response)
 
 
 def answered(
     client: EndpointClient, path: str, request: Message, *, waits: bool = False, limit_s: float = 0
 ) -> bytes:
-    """Send a request, and return the body of the answer."""
+    """Send a request, and return the response body."""
     try:
         answer = client.ask(http_request(path, request, waits=waits, limit_s=limit_s))
     except NobodyAnswered as nobody:
@@ -87,7 +89,7 @@ def answered(
 def listen(
     client: EndpointClient, path: str, request: Message, response: type[Some], *, limit_s: float = 0
 ) -> Iterator[Some]:
-    """Send a request, and return each answer when it comes, until the connection ends."""
+    """Send a request, and yield responses as they arrive until the connection closes."""
     unfinished = b""
     try:
         for piece in client.pieces(http_request(path, request, waits=True, limit_s=limit_s)):
@@ -126,13 +128,13 @@ def message_in(line: bytes, response: type[Some]) -> Some:
 
 
 def refusal(body: bytes) -> Trouble:
-    """Return the error that a member answered."""
+    """Return the error in a member's response."""
     status = status_in(body)
     return NotAnEtcd() if status is None else Rejected(status)
 
 
 def reason(nobody: NobodyAnswered) -> Trouble:
-    """Return why no endpoint did what it was asked for."""
+    """Return the error to report when every endpoint has failed."""
     last = nobody.troubles[-1]
     if last.body:
         return refusal(last.body)
@@ -143,18 +145,18 @@ class Rejected(Trouble):
     """A member responded with an error."""
 
     def __init__(self, status: Status) -> None:
-        """Take its code and message."""
+        """Store the status code and message."""
         super().__init__(status.message)
         self.status = status
 
 
 class Unreached(Trouble):
-    """There was no connection to any endpoint. etcdctl tries until its time is over."""
+    """No endpoint could be reached. etcdctl keeps trying until it times out."""
 
     is_connection_error = True
 
     def __init__(self, detail: str) -> None:
-        """Take the error of each endpoint, a line each."""
+        """Store the endpoints' errors, one per line."""
         super().__init__("context deadline exceeded")
         self._detail = detail
 

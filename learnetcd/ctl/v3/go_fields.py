@@ -1,4 +1,4 @@
-r"""Fields: an answer as lines of names and values, which a program can read by line.
+r"""The `fields` format: a response as name-value lines that are easy for programs to parse.
 
     "ClusterID" : 14841639068965178418
     "Revision" : 5
@@ -44,7 +44,7 @@ EMPTY_LINE: Field = ("", None)
 
 
 class Bare(str):
-    """A text that is written without quotes."""
+    """A string that is printed without quotes."""
 
     __slots__ = ()
 
@@ -56,7 +56,7 @@ def lines_of(fields: Iterable[Field]) -> Iterator[str]:
 
 
 def fields_of(answer: Message) -> Iterator[Field]:
-    """Return the names and the values of an answer."""
+    """Yield a response's field names and values."""
     yield from header(getattr(answer, "header", None) or ResponseHeader())
     match answer:
         case PutResponse():
@@ -93,7 +93,7 @@ def fields_of(answer: Message) -> Iterator[Field]:
             yield "Roles", Bare(" ".join(map(quoted, answer.roles)))
         case AuthRoleGetResponse():
             for one in answer.perm:
-                # etcdctl has two spaces here. A number that has no name stays one.
+                # etcdctl prints two spaces here. An unknown type is printed as a number.
                 yield "PermType", Bare(f" {getattr(one.permType, 'name', one.permType)}")
                 yield from (("Key", one.key), ("RangeEnd", one.range_end))
         case AlarmResponse():
@@ -114,7 +114,7 @@ def fields_of(answer: Message) -> Iterator[Field]:
 
 
 def header(found: ResponseHeader) -> Iterator[Field]:
-    """Return the fields that each answer has."""
+    """Yield the fields common to all responses."""
     yield "ClusterID", found.cluster_id
     yield "MemberID", found.member_id
     yield "Revision", found.revision
@@ -135,7 +135,7 @@ def pair(prefix: str, found: KeyValue) -> Iterator[Field]:
 
 
 def written(value: object) -> str:
-    """Return a value: text and bytes in quotes, all else without."""
+    """Format a value, quoting only strings and bytes."""
     match value:
         case Bare():
             return value
@@ -156,7 +156,7 @@ SHORT = dict(zip('"\\\a\b\f\n\r\t\v', '"\\abfnrtv', strict=True))
 
 
 def quoted(text: str) -> str:
-    """Quote a text for people and for Go: what can't be seen is spelled out."""
+    """Quote a string as Go does, escaping unprintable characters."""
     return f'"{"".join(map(spelled, text))}"'
 
 

@@ -1,9 +1,8 @@
-"""gRPC: the way to the few calls that the gateway does not have.
+"""A minimal gRPC client for the calls that the gateway does not expose.
 
-    POST /etcdserverpb.Maintenance/HashKV        HTTP/2; the message in its own binary form
+    POST /etcdserverpb.Maintenance/HashKV        HTTP/2, with a binary protobuf message
 
-The library `h2` knows the protocol. One connection does one call, and has one request and one
-answer.
+The `h2` library implements HTTP/2. Each connection makes a single unary call.
 
 Source: gRPC over HTTP2.
 """
@@ -41,7 +40,7 @@ Some = TypeVar("Some", bound=Message)
 
 
 def ask(client: EndpointClient, name: str, request: Message, response: type[Some]) -> Some:
-    """Ask the first endpoint, and return the answer; `Trouble` if it is refused, or none comes."""
+    """Call the first endpoint and return its response; raise `Trouble` if the call fails."""
     endpoint, chosen = client.endpoints[0], client.settings
     deadline = time.monotonic() + chosen.total_timeout
     try:
@@ -71,7 +70,7 @@ def ask(client: EndpointClient, name: str, request: Message, response: type[Some
 
 
 def connected(client: EndpointClient, endpoint: Endpoint, deadline: float) -> socket:
-    """Open a connection; with TLS, one that is to speak HTTP/2."""
+    """Open a connection, negotiating HTTP/2 if it uses TLS."""
     sock = connect(endpoint, earliest(client.settings.connect_timeout, deadline))
     if endpoint.scheme == "https":
         certificates = replace(client.settings.certificates)  # other requests speak HTTP/1.1
@@ -83,7 +82,7 @@ def connected(client: EndpointClient, endpoint: Endpoint, deadline: float) -> so
 def exchange(
     sock: socket, headers: list[tuple[str, str]], request: bytes, deadline: float
 ) -> tuple[dict[str, str], bytes]:
-    """Do one call, and return the headers and the body of the answer."""
+    """Make one call, and return the response headers and body."""
     http = H2Connection(H2Configuration(header_encoding="utf-8"))
     http.initiate_connection()
     http.send_headers(1, headers)

@@ -19,7 +19,7 @@ OF_V2 = {
     "backup": "snapshot save FILE",
     "restore": "snapshot restore FILE",
 }
-"""Verbs of the v2 API, and what does the same in v3."""
+"""The v2 verbs and their v3 equivalents."""
 NOT_IN_V3 = ("mkdir", "setdir", "updatedir")
 """v3 has no directories."""
 NOT_YET = ("migrate",)

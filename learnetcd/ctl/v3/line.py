@@ -30,7 +30,7 @@ from learnetcd.errors import UserError
 
 
 def carry_out(words: Sequence[str], before: Mapping[str, Value] | None = None) -> None:
-    """Run a command line; `CommandEnded` if it fails. `before`: global flags of the shell."""
+    """Run a command line, or raise `CommandEnded`. `before` holds the shell's global flags."""
     flags = (*GLOBAL_FLAGS, HELP)
     said_here, rest = read(flags, words, "", up_to_a_word=True)
     said = {**(before or {}), **said_here}
@@ -107,7 +107,7 @@ def log_in(call: Call) -> None:
 def authenticate(call: Call) -> None:
     """Get a token for the user, and send it with each request."""
     from learnetcd.core.wire.rpcpb.auth import AuthenticateRequest, AuthenticateResponse
-    from learnetcd.ctl.v3.gateway import ask  # both here: few commands have a user
+    from learnetcd.ctl.v3.gateway import ask  # lazy imports: few commands authenticate
 
     name, colon, password = call.settings.username.partition(":")
     request = AuthenticateRequest(name, password if colon else call.text("password"))
@@ -116,7 +116,7 @@ def authenticate(call: Call) -> None:
 
 
 def version(call: Call) -> None:
-    """Print the version of etcdctl whose output this is."""
+    """Print the etcdctl version whose output `ctl` reproduces."""
     print(f"etcdctl version: {SPOKEN_VERSION}\nAPI version: 3.4")
 
 
@@ -126,7 +126,7 @@ def version(call: Call) -> None:
 def read(
     flags: Sequence[Flag], words: Sequence[str], name: str, *, up_to_a_word: bool = False
 ) -> tuple[dict[str, Value], list[str]]:
-    """Parse flags; if that fails, say so, and where the help is."""
+    """Parse flags; on failure, report the error and point to the help."""
     try:
         return parse(flags, words, up_to_a_word=up_to_a_word)
     except Misused as misuse:
@@ -135,7 +135,7 @@ def read(
 
 
 def unknown(name: str) -> CommandEnded:
-    """Return the error for an unknown verb. etcdctl says it twice."""
+    """Return the error for an unknown verb, which etcdctl prints twice."""
     what = f'Error: unknown command "{name}" for "{PROGRAM}"\n'
     return CommandEnded(REFUSED, f"{what}Run '{PROGRAM} --help' for usage.\n{what}{hint(name)}")
 

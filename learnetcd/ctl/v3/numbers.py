@@ -1,5 +1,4 @@
-"""Numbers among the arguments: revisions, times to live, and the ids of leases and members, in
-hexadecimal.
+"""Parse numeric arguments: revisions, TTLs, and hexadecimal lease and member IDs.
 
 Source: Go's strconv, atoi.go.
 """
@@ -16,11 +15,11 @@ DIGITS = {10: re.compile("[+-]?[0-9]+"), 16: re.compile("[+-]?[0-9a-fA-F]+")}
 
 
 class NotANumber(ValueError):
-    """A text that is no number, or one of more than 64 bits; in Go's words."""
+    """A string is not a number or does not fit in 64 bits. The message matches Go's."""
 
 
 def whole(text: str, base: int = 10) -> int:
-    """Parse a whole number."""
+    """Parse a signed 64-bit integer."""
     if not DIGITS[base].fullmatch(text):
         raise NotANumber(f"strconv.ParseInt: parsing {quoted(text)}: invalid syntax")
     found = int(text, base)
@@ -30,7 +29,7 @@ def whole(text: str, base: int = 10) -> int:
 
 
 def lease_id(text: str, what: str = "bad lease ID arg") -> int:
-    """Parse the id of a lease; the command ends if it is wrong."""
+    """Parse a lease ID, ending the command if it is invalid."""
     try:
         return whole(text, 16)
     except NotANumber as why:

@@ -1,4 +1,4 @@
-"""Output: an answer in the format that the user wants.
+"""Print a response in the requested format.
 
     simple    /msg                            for people; each verb has its own lines
               hello
@@ -34,7 +34,7 @@ from learnetcd.text import bytes_to_text
 def show(
     call: Call, answer: Message, simple: Iterable[str], json: dict[str, Any] | None = None
 ) -> None:
-    """Print an answer. `simple`: its lines in that format; `json`: where it is not as usual."""
+    """Print a response. `simple` holds its lines in that format; `json` overrides its JSON."""
     match call.form:
         case "simple":
             print_lines(simple)
@@ -57,7 +57,7 @@ def show_rows(
     json: object,
     fields: Iterable[Field],
 ) -> None:
-    """Print what is a table for people, and no message of the API."""
+    """Print tabular results that do not correspond to a single API message."""
     match call.form:
         case "simple":
             print_lines(map(", ".join, rows))
@@ -77,7 +77,7 @@ def unsupported(form: str) -> CommandEnded:
 
 
 def print_lines(lines: Iterable[str]) -> None:
-    """Print lines at once: a watch may be read by another program."""
+    """Print lines and flush them, because another program may be reading a watch."""
     for line in lines:
         print(line)
     sys.stdout.flush()
@@ -103,13 +103,13 @@ def as_json(message: Message) -> dict[str, Any]:  # Any: it will be JSON
         for field in fields(message)  # type: ignore[arg-type]  # each message is a dataclass
         if (value := getattr(message, field.name))
     }
-    if isinstance(message, ResponseOp):  # Go has a type around the union, and one around each part
+    if isinstance(message, ResponseOp):  # Go wraps the union, and each variant, in a type
         return {"Response": {go_name(name): value for name, value in found.items()}}
     return found
 
 
 def value_in_json(value: object) -> object:
-    """Return a value as Go's encoding/json has it."""
+    """Convert a value as Go's encoding/json does."""
     match value:
         case Message():
             return as_json(value)
@@ -131,7 +131,7 @@ def go_name(name: str) -> str:
 
 
 def table(header: Sequence[str], rows: Sequence[Sequence[str]]) -> Iterable[str]:
-    """Return the lines of a table, in the look of etcdctl."""
+    """Yield the lines of a table in etcdctl's style."""
     widths = [max(map(len, column)) for column in zip(header, *rows, strict=True)]
     border = "+".join(["", *("-" * (width + 2) for width in widths), ""])
     titles = (f" {title:^{width}} " for title, width in zip(header, widths, strict=True))

@@ -1,12 +1,13 @@
-"""Sessions: a lease that lives as long as a command runs, whichever members fail meanwhile.
+"""Sessions: a lease that is kept alive while a command runs, even if members fail.
 
     0.0 s    grant, TTL 10 s          valid until 10.0
     3.3 s    renew at S1              no response: S1 is frozen
     5.0 s    renew at S2              valid until 15.0
 
-The client counts from the moment *before* it sent a request, so its lease never expires earlier
-than it thinks. It may expire later: a new leader restarts every lease. So a session that is no
-longer valid keeps renewing, until the cluster says that the lease is gone.
+The client measures the TTL from just *before* it sent the request, so the lease never expires
+earlier than the client expects. It may expire later, because a new leader restarts every lease. A
+session that is no longer valid therefore keeps renewing until the cluster reports that the lease is
+gone.
 
 Source: etcd 3.4 clientv3/concurrency/session.go, clientv3/lease.go.
 """
@@ -42,7 +43,7 @@ Some = TypeVar("Some", bound=Message)
 
 RETRY_S = 0.1
 FIRST_LIMIT_S = 1.0
-"""How long a member has for a response before the next one is asked. Each timeout adds a half."""
+"""How long to wait for a member before trying the next. Each timeout increases this by 50%."""
 MEMBER_FAILED = {
     Code.CANCELED,
     Code.UNKNOWN,
@@ -63,7 +64,7 @@ class Session:
     """A lease, and what its client knows about it."""
 
     def __init__(self, granted: LeaseGrantResponse, requested_at: float) -> None:
-        """Take a new lease."""
+        """Start tracking a newly granted lease."""
         self.lease = granted.ID
         self.ttl_s = granted.TTL
         self.valid_until = requested_at + granted.TTL
@@ -132,7 +133,7 @@ def grant(call: Call, ttl_s: int) -> Session:
 def ask_until_answered(
     call: Call, path: str, request: Message, response: type[Some], seconds: float = inf
 ) -> Some:
-    """Send an idempotent request to one member after the other, until one of them answers."""
+    """Send an idempotent request to each member in turn until one responds."""
     return retry(
         call, lambda limit_s: ask(call.client, path, request, response, limit_s=limit_s), seconds
     )
@@ -144,11 +145,11 @@ Result = TypeVar("Result")
 def retry(
     call: Call, attempt: Callable[[float], Result], seconds: float, limit_s: float = FIRST_LIMIT_S
 ) -> Result:
-    """Repeat an attempt while members fail, for about so many seconds. It is given a time limit."""
+    """Retry `attempt` for about `seconds` while members fail, passing it a timeout each time."""
     give_up_at, needs_token = now() + seconds, False
     while True:
         try:
-            if needs_token:  # a member forgets tokens that are not used there
+            if needs_token:  # a member expires tokens that are not used with it
                 authenticate(call)
                 needs_token = False
             return attempt(limit_s)

@@ -1,10 +1,10 @@
-"""Settings for the v3 verbs, from the global flags and from the environment.
+"""Settings for the v3 verbs, read from the global flags and the environment.
 
     learnetcd ctl --endpoints 10.0.0.1:2379,10.0.0.2:2379 -w json get /k
     ETCDCTL_ENDPOINTS=10.0.0.1:2379 learnetcd ctl get /k
 
-Each flag has a variable: that of `--command-timeout` is ETCDCTL_COMMAND_TIMEOUT. An endpoint needs
-no `http://`.
+Every flag has an environment variable, such as ETCDCTL_COMMAND_TIMEOUT for `--command-timeout`. The
+`http://` prefix of an endpoint is optional.
 
 Source: etcd 3.4 etcdctl/ctlv3/ctl.go, command/global.go. Left out: finding endpoints by DNS.
 """
@@ -59,7 +59,7 @@ FORMATS = ("simple", "json", "fields", "protobuf", "table")
 
 
 def with_variables(said: Mapping[str, Value], environment: Mapping[str, str]) -> dict[str, Value]:
-    """Return the given flags, and from the environment those that were not given."""
+    """Return the given flags, filling in missing ones from the environment."""
     found = dict(said)
     for flag in GLOBAL_FLAGS:
         variable = f"ETCDCTL_{flag.name.upper().replace('-', '_')}"
@@ -72,7 +72,7 @@ def with_variables(said: Mapping[str, Value], environment: Mapping[str, str]) ->
 
 
 def settings(said: Mapping[str, Value]) -> Settings:
-    """Make the settings of the given flags."""
+    """Build the settings from the given flags."""
     form = str(said.get("write-out", "simple"))
     if form not in FORMATS:
         raise error("unsupported output format", BAD_FEATURE)
@@ -100,9 +100,9 @@ def settings(said: Mapping[str, Value]) -> Settings:
 
 
 def usable(files: Certificates) -> Certificates:
-    """Return certificate files that can be read, even if no endpoint needs them: etcdctl does so.
+    """Check that the certificate files are usable, even if no endpoint needs them, like etcdctl.
 
-    Differs: `ctl` refuses a file for `--cacert` that has no certificate in it. etcdctl goes on, and
+    Differs: `ctl` rejects a `--cacert` file that contains no certificate. etcdctl accepts it, and
     then trusts no member.
     """
     if files.ca_file or files.cert_file or files.key_file:
@@ -114,7 +114,7 @@ def usable(files: Certificates) -> Certificates:
 
 
 def endpoint(text: str, *, is_secure: bool) -> Endpoint:
-    """Parse an endpoint. Without a scheme, certificates decide which one is meant."""
+    """Parse an endpoint. If it has no scheme, `is_secure` selects https or http."""
     if "://" in text:
         return endpoints.parse(text)
     if is_secure:

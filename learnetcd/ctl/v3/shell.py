@@ -1,4 +1,4 @@
-"""The shell for the v3 verbs: that of the v2 half, with other verbs.
+"""The interactive shell for the v3 verbs, built on the v2 shell.
 
 $ ETCDCTL_API=3 learnetcd ctl shell
 ctl> put /msg hello
@@ -16,8 +16,8 @@ from learnetcd.ctl.v3.completion import candidates
 
 
 def shell(call: Call) -> None:
-    """Run each line, also after a failure."""
-    from learnetcd.ctl.v3 import line  # here: it imports this page through the table of verbs
+    """Run each line, continuing after failures."""
+    from learnetcd.ctl.v3 import line  # a circular import, through the verb table
 
     before = {**call.said_before, "curl": True}
     of_v2.repeat(call, partial(line.carry_out, before=before), candidates)

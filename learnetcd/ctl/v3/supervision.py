@@ -19,7 +19,7 @@ from pathlib import Path
 from learnetcd.ctl.v3.session import Session
 
 GRACE = 0.1
-"""The part of the TTL that a command has between SIGTERM and SIGKILL."""
+"""The fraction of the TTL that a command is given between SIGTERM and SIGKILL."""
 CHECK_S = 0.05
 
 
@@ -29,7 +29,7 @@ def has_time(session: Session) -> bool:
 
 
 def supervise(process: subprocess.Popen[bytes], session: Session) -> bool:
-    """Wait until a command ends; False if it had to be stopped."""
+    """Wait for a command to exit; return False if it had to be stopped."""
     # The command decides what Ctrl+C means. The lock must outlive it in any case.
     handlers = {one: signal.signal(one, signal.SIG_IGN) for one in (signal.SIGINT, signal.SIGTERM)}
     try:
@@ -46,7 +46,7 @@ def supervise(process: subprocess.Popen[bytes], session: Session) -> bool:
 
 
 def stop(process: subprocess.Popen[bytes], grace_s: float) -> None:
-    """Ask a command to end, and kill what is left of it after so many seconds."""
+    """Terminate a command, and kill any processes that remain after `grace_s` seconds."""
     family = with_descendants(process.pid)
     send(family, signal.SIGTERM)
     try:
@@ -58,7 +58,7 @@ def stop(process: subprocess.Popen[bytes], grace_s: float) -> None:
 
 
 def with_descendants(pid: int) -> list[int]:
-    """A process and, on Linux, all below it: a shell script does its work in child processes."""
+    """Return a process and, on Linux, its descendants, which do a shell script's actual work."""
     found = [pid]
     with suppress(OSError):  # it has just ended
         for children in Path(f"/proc/{pid}/task").glob("*/children"):

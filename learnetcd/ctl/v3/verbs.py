@@ -1,4 +1,4 @@
-"""The verbs of the v3 API, as one table. Its rows are like those of the v2 verbs.
+"""The table of v3 verbs, in the same format as the v2 table.
 
 Source: etcd 3.4 etcdctl/ctlv3/ctl.go. Left out: `migrate`, which copies
 v2 keys into the v3 store.
@@ -50,7 +50,7 @@ def about_alarms(verb: str, usage: str, work: str) -> Verb:
 
 
 def about_accounts(verb: str, usage: str, arguments: str, needs: str, *flags: Flag) -> Verb:
-    """Return a verb for users, roles or authentication. It has as many arguments as names."""
+    """Return a user, role or auth verb that requires each `<name>` in `arguments`."""
     group, _, name = verb.partition(" ")
     work = name if group == "auth" else f"{group}_{name.replace('-', '_')}"
     exactly = arguments.count("<") if needs else None
@@ -135,7 +135,7 @@ ACCOUNTS = (
 
 
 def a_check(verb: str, usage: str) -> Verb:
-    """Return a verb that writes many keys, and deletes them in the end."""
+    """Return a verb that writes many keys and then deletes them."""
     flags = (
         Flag(
             ("load",), FlagKind.TEXT, "how much: s(small), m(medium), l(large), xl(xLarge)", '"s"'
@@ -377,5 +377,5 @@ GROUPS = {verb.name.split()[0] for verb in VERBS if " " in verb.name}
 
 
 def find(name: str) -> Verb | None:
-    """Return the verb of this name; None if there is none."""
+    """Return the verb with this name, or None."""
     return next((verb for verb in VERBS if verb.name == name), None)

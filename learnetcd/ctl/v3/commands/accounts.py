@@ -1,4 +1,4 @@
-"""Accounts: the users of the v3 API, their roles, and the keys that a role opens.
+"""Manage v3 users, their roles, and the keys that each role may access.
 
     $ learnetcd ctl user add root:secret           auth can't be enabled without the user root
     $ learnetcd ctl auth enable                    from now on, each command needs a user
@@ -34,7 +34,7 @@ ROOT = "root"
 def ask_and_show(
     call: Call, path: str, request: Message, response: type[Message], *simple: str
 ) -> None:
-    """Send a request, and show the answer; `simple`: its lines in that format."""
+    """Send a request and print the response. `simple` holds its lines in that format."""
     show(call, ask(call.client, f"auth/{path}", request, response), simple)
 
 
@@ -42,7 +42,7 @@ def ask_and_show(
 
 
 def enable(call: Call) -> None:
-    """Demand that each client says who it is. If root has not its role, it gets that first."""
+    """Enable authentication, first granting the root role to the root user if necessary."""
     try:
         ask(call.client, "auth/enable", auth.AuthEnableRequest(), auth.AuthEnableResponse)
     except Trouble as trouble:
@@ -61,7 +61,7 @@ def make_root(call: Call) -> None:
 
 
 def disable(call: Call) -> None:
-    """Let every client do everything."""
+    """Disable authentication, which gives every client full access."""
     ask(call.client, "auth/disable", auth.AuthDisableRequest(), auth.AuthDisableResponse)
     print_lines(["Authentication Disabled"])
 
@@ -70,7 +70,7 @@ def disable(call: Call) -> None:
 
 
 def user_add(call: Call) -> None:
-    """Add a user: `alice:secret`, or `alice`, then ask for the password."""
+    """Add a user from `alice:secret`, or from `alice` after prompting for the password."""
     name, colon, password = call.arguments[0].partition(":")
     has_password = not call.is_on("no-password")
     if not has_password:
@@ -138,7 +138,7 @@ def user_list(call: Call) -> None:
 
 
 def refuse_fields(call: Call) -> None:
-    """Etcdctl shows users in the other formats only."""
+    """Reject the `fields` format, which etcdctl does not support for users."""
     if call.form == "fields":
         raise unsupported(call.form)
 
@@ -152,7 +152,7 @@ def user_grant_role(call: Call) -> None:
 
 
 def user_revoke_role(call: Call) -> None:
-    """Take a role from a user."""
+    """Revoke a role from a user."""
     name, role = call.arguments
     request, response = auth.AuthUserRevokeRoleRequest(name, role), auth.AuthUserRevokeRoleResponse
     done = f"Role {role} is revoked from user {name}"
@@ -189,7 +189,7 @@ def role_get(call: Call) -> None:
 
 
 def show_role(call: Call, name: str) -> None:
-    """Show which keys a role opens."""
+    """Show which keys a role may access."""
     request, response = auth.AuthRoleGetRequest(name), auth.AuthRoleGetResponse
     answer = ask(call.client, "auth/role/get", request, response)
     show(call, answer, lines_of_role(call, name, answer.perm))
@@ -234,7 +234,7 @@ def role_grant_permission(call: Call) -> None:
 
 
 def role_revoke_permission(call: Call) -> None:
-    """Take a permission from a role: the one for exactly this range."""
+    """Revoke a role's permission for exactly this range."""
     if len(call.arguments) < 2:
         needs = "role name and key [endkey]"
         raise misused(f"role revoke-permission command requires {needs} as its argument")

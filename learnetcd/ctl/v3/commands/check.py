@@ -1,4 +1,4 @@
-"""Checks: is the cluster fast enough, and how much memory do keys take?
+"""Checks: is the cluster fast enough, and how much memory do keys use?
 
     $ learnetcd ctl check perf                150 writes a second, for a minute
     PASS: Throughput is 150 writes/s
@@ -9,14 +9,14 @@
     $ learnetcd ctl check datascale           10,000 keys at once
     PASS: Approximate system memory used : 12.34 MB.
 
-Both delete their keys in the end. Old revisions stay, unless `--auto-compact` is given.
+Both checks delete their keys afterward. Old revisions remain unless `--auto-compact` is given.
 
-This client makes a connection for each write and computes on one core. So it has only the small
-load for `check perf`: with a larger one it would measure itself.
+This client opens a connection for each write and runs on one core, so `check perf` supports only
+the small load. With a larger one, the client itself would be the bottleneck.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/check.go.
 
-Differs: `ctl` prints the same words for a good and for a bad figure, behind PASS or FAIL.
+Differs: `ctl` uses the same wording for passing and failing results, after PASS or FAIL.
 """
 
 from __future__ import annotations
@@ -67,7 +67,7 @@ MIB = 1 << 20
 
 
 def perf(call: Call) -> None:
-    """Write at a steady pace, and say whether all writes were quick."""
+    """Write at a steady rate, and report whether the writes were fast enough."""
     if load(call) != "s":
         what = f"{WRITES_A_SECOND} writes a second are the most that learnetcd ctl can check"
         raise error(f"{what}: for larger loads use etcdctl", BAD_FEATURE)
@@ -81,7 +81,7 @@ def perf(call: Call) -> None:
 
 
 def judge(took: list[float], elapsed: float) -> None:
-    """Say whether the writes were quick enough; `took`: how long each of them took."""
+    """Report whether the writes were fast enough, given their latencies in `took`."""
     rate, slowest, deviation = len(took) / elapsed, max(took), pstdev(took)
     findings = {
         f"Throughput is {rate:.0f} writes/s": rate > LEAST_SHARE * WRITES_A_SECOND,
@@ -99,7 +99,7 @@ def judge(took: list[float], elapsed: float) -> None:
 
 
 def datascale(call: Call) -> None:
-    """Write many keys, and say how much more memory the first endpoint needs then."""
+    """Write many keys, and report how much the first endpoint's memory usage grew."""
     pairs = PAIRS[load(call)]
     prefix = unused_prefix(call, "/etcdctl-check-datascale/")
     before = memory(call.client)
@@ -123,7 +123,7 @@ def memory(client: EndpointClient) -> float:
 
 
 def load(call: Call) -> str:
-    """Return how much the user wants to write."""
+    """Return the requested load size."""
     given = call.text("load") or "s"
     found = LOADS.get(given, given)
     if found not in PAIRS:
@@ -132,7 +132,7 @@ def load(call: Call) -> str:
 
 
 def unused_prefix(call: Call, otherwise: str) -> bytes:
-    """Return the prefix for the keys; the command ends if it has keys of the user."""
+    """Return the key prefix, ending the command if keys with that prefix already exist."""
     prefix = call.text("prefix") or otherwise
     start = text_to_bytes(prefix)
     request = RangeRequest(start, keys.end_of_prefix(start), limit=1)
@@ -166,7 +166,7 @@ def write(call: Call, prefix: bytes, length: int, due: Iterator[float]) -> list[
 
 @contextmanager
 def cleaned_up(call: Call, prefix: bytes) -> Iterator[None]:
-    """Delete the keys in the end, after Ctrl+C too; then compact and defragment, if asked."""
+    """Delete the keys on exit, even after Ctrl+C, then compact and defragment if requested."""
     try:
         yield
     finally:

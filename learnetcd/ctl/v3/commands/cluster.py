@@ -1,11 +1,10 @@
-"""The endpoints of the cluster: whether each works, what it knows, and whether all have the same
-keys.
+"""The `endpoint` commands: check each endpoint's health, status and key checksum.
 
     $ learnetcd ctl endpoint health --cluster
     http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 1.765501ms
 
-An endpoint is healthy if it answers a read that needs a leader and a majority. `--cluster` asks all
-members, at the URLs that they advertise.
+An endpoint is healthy if it can serve a linearizable read, which requires a leader and a quorum.
+`--cluster` checks all members at their advertised URLs.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/ep_command.go, printer.go.
 """
@@ -38,7 +37,7 @@ from learnetcd.ctl.v3.output import as_json, show_rows
 
 
 def asked_endpoints(call: Call) -> Iterator[tuple[Endpoint, EndpointClient]]:
-    """Return the endpoints that the user means, each with a client for it alone."""
+    """Yield the selected endpoints, each with a dedicated client."""
     chosen = call.settings.endpoints
     if call.is_on("cluster"):
         try:
@@ -56,7 +55,7 @@ def asked_endpoints(call: Call) -> Iterator[tuple[Endpoint, EndpointClient]]:
 
 
 def list_members(client: EndpointClient) -> MemberListResponse:
-    """Ask for the members."""
+    """Fetch the member list."""
     return ask(client, "cluster/member/list", MemberListRequest(), MemberListResponse)
 
 
@@ -68,12 +67,12 @@ HEALTH = ("ENDPOINT", "HEALTH", "TOOK", "ERROR")
 
 @dataclass(frozen=True, slots=True)
 class Health:
-    """Whether an endpoint works."""
+    """The result of an endpoint's health check."""
 
     endpoint: str
     took: str
     error: str
-    """Why it does not; "" if it does."""
+    """Why the check failed, or "" if it passed."""
 
 
 def health(call: Call) -> None:
@@ -129,7 +128,7 @@ STATUS = (
 
 
 def status(call: Call) -> None:
-    """Show what each endpoint knows of itself."""
+    """Show the status that each endpoint reports."""
     found: list[tuple[str, StatusResponse]] = []
     asked = 0
     for endpoint, client in asked_endpoints(call):
@@ -174,7 +173,7 @@ def status_fields(endpoint: str, found: StatusResponse) -> Iterator[Field]:
 
 
 def hash_keys(call: Call) -> None:
-    """Show a checksum of the keys on each endpoint. If two differ, so do the members."""
+    """Show each endpoint's key checksum, which reveals members whose data differs."""
     request = HashKVRequest(call.number("rev"))
     found: list[tuple[str, HashKVResponse]] = []
     failed: Trouble | None = None
@@ -203,7 +202,7 @@ def hash_fields(endpoint: str, found: HashKVResponse) -> Iterator[Field]:
 
 
 def size(number: int) -> str:
-    """Return a number of bytes for people: 20480 is `20 kB`."""
+    """Format a byte count for humans: 20480 becomes `20 kB`."""
     if number < 10:
         return f"{number} B"
     units = iter(("B", "kB", "MB", "GB", "TB", "PB", "EB"))

@@ -1,12 +1,12 @@
-r"""Keys: put, get and del.
+r"""The key-value commands: put, get and del.
 
-    get /a                 one key             key=/a
-    get /a /c              from /a up to /c    key=/a  range_end=/c
-    get --prefix /a        all that begin so   key=/a  range_end=/b
-    get --from-key /a      all from /a on      key=/a  range_end=\0
+    get /a                 one key               key=/a
+    get /a /c              from /a up to /c      key=/a  range_end=/c
+    get --prefix /a        keys with prefix /a   key=/a  range_end=/b
+    get --from-key /a      /a and all after it   key=/a  range_end=\0
 
-`put`, `get` and `del` also stand in the lines of a transaction, so the requests are made apart from
-sending them.
+Because `put`, `get` and `del` also appear in transactions, building a request is separate from
+sending it.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/put_command.go, get_command.go, del_command.go.
 """
@@ -37,7 +37,7 @@ from learnetcd.ctl.v3.output import in_text, show
 from learnetcd.text import text_to_bytes
 
 FIRST_KEY = b"\0"
-"""The empty key can't be written, so this is the lowest."""
+"""The lowest possible key, since the empty key cannot be written."""
 TO_THE_END = b"\0"
 
 TARGETS = {
@@ -153,8 +153,8 @@ def key_range(call: Call, verb: str) -> tuple[bytes, bytes]:
 
 
 def end_of_prefix(prefix: bytes) -> bytes:
-    """Return the range end for all keys that begin so."""
-    from learnetcd.core.mvcc import key_range  # here: few commands need the store's pages
+    """Return the range end that covers all keys with this prefix."""
+    from learnetcd.core.mvcc import key_range  # lazy import: few commands need the store
 
     return key_range.end_of_prefix(prefix)
 
@@ -163,7 +163,7 @@ def end_of_prefix(prefix: bytes) -> bytes:
 
 
 def lines(call: Call, answer: Message) -> Iterator[str]:
-    """Return the answer of one of the three in the simple format."""
+    """Format a put, get or del response in the simple format."""
     match answer:
         case PutResponse():
             yield "OK"

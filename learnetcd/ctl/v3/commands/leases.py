@@ -6,7 +6,8 @@
     OK
     $ learnetcd ctl lease keep-alive 694da2a7c73acb0b       until Ctrl+C
 
-`keep-alive` renews a lease whenever a third of its time is over, so two renewals may fail.
+`keep-alive` renews a lease each time a third of its TTL has elapsed, which leaves time for two more
+renewals before it expires.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/lease_command.go; clientv3/lease.go.
 """
@@ -38,7 +39,7 @@ from learnetcd.ctl.v3.output import as_json, in_text, print_lines, show, value_i
 
 
 def grant(call: Call) -> None:
-    """Make a lease."""
+    """Grant a lease."""
     try:
         request = LeaseGrantRequest(whole(call.arguments[0]))
     except NotANumber as why:
@@ -52,7 +53,7 @@ def grant(call: Call) -> None:
 
 
 def revoke(call: Call) -> None:
-    """End a lease, and its keys with it."""
+    """Revoke a lease, which deletes its keys."""
     request = LeaseRevokeRequest(lease_id(call.arguments[0]))
     try:
         answer = ask(call.client, "lease/revoke", request, LeaseRevokeResponse)
@@ -62,7 +63,7 @@ def revoke(call: Call) -> None:
 
 
 def time_to_live(call: Call) -> None:
-    """Show how long a lease will live."""
+    """Show a lease's remaining TTL."""
     request = LeaseTimeToLiveRequest(lease_id(call.arguments[0]), call.is_on("keys"))
     answer = ask(call.client, "lease/timetolive", request, LeaseTimeToLiveResponse)
     line = f"lease {answer.ID:016x} already expired"
@@ -84,7 +85,7 @@ def list_leases(call: Call) -> None:
 
 
 def keep_alive(call: Call) -> None:
-    """Give a lease its whole time again, once or again and again."""
+    """Renew a lease, once or repeatedly."""
     request = LeaseKeepAliveRequest(lease_id(call.arguments[0]))
     while True:
         answer = ask_a_stream(call.client, "lease/keepalive", request, LeaseKeepAliveResponse)
@@ -101,5 +102,5 @@ def keep_alive(call: Call) -> None:
 
 
 def flat(header: ResponseHeader | None, **fields: object) -> dict[str, Any]:  # Any: it will be JSON
-    """Return JSON in which the header has no name, as Go writes the answers about leases."""
+    """Return JSON with the header fields inlined, as Go does for lease responses."""
     return as_json(header or ResponseHeader()) | fields

@@ -55,7 +55,7 @@ from learnetcd.text import text_to_bytes
 LOCK_TTL_S = 10
 LEADER_TTL_S = 60
 WATCH_S = 3.0
-"""A waiting client looks again this often: a frozen or partitioned member sends no events."""
+"""How often a waiting client rechecks, since a frozen or partitioned member sends no events."""
 
 
 # --- locks --------------------------------------------------------------------------------------
@@ -101,7 +101,7 @@ def run(command: Sequence[str], held: LockResponse, own: Session) -> None:
 
 
 def hold(call: Call, key: bytes, own: Session, otherwise: str) -> None:
-    """Show a key, and hold it until Ctrl+C; `otherwise`: the error if the lease ends before."""
+    """Print a key and hold it until Ctrl+C; fail with `otherwise` if the lease ends first."""
     with suppress(KeyboardInterrupt):
         answer = ask_until_answered(
             call, "kv/range", RangeRequest(key), RangeResponse, own.seconds_left
@@ -164,7 +164,7 @@ def observe(call: Call, name: bytes) -> None:
 def wait_for_turn(
     call: Call, own: Session, name: bytes, value: bytes, otherwise: str
 ) -> LockResponse:
-    """Join a queue, and wait to be first; `otherwise`: the error if the lease ends before."""
+    """Join a queue and wait to reach its head; fail with `otherwise` if the lease ends first."""
     try:
         join = lock_queue.join(name, own.lease, value)
         kv = lock_queue.own_key(ask_until_answered(call, "kv/txn", join, TxnResponse))
@@ -194,7 +194,7 @@ def look_ahead(
 
 
 def wait_for_deletion(call: Call, ahead: KeyValue, revision: int) -> None:
-    """Watch a key for a while. This is only a hint to look again, so any failure just ends it."""
+    """Watch a key briefly. The watch only prompts a recheck, so failures are ignored."""
     watch = WatchCreateRequest(ahead.key, start_revision=revision + 1, filters=(FilterType.NOPUT,))
     with suppress(Trouble):
         for answer in listen(

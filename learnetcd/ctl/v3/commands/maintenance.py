@@ -1,11 +1,11 @@
-"""Maintenance: what keeps the database small, and the alarm when it is too large.
+"""Maintenance commands that keep the database small and manage its space alarm.
 
-    $ learnetcd ctl compaction 1000          forget what keys were like before revision 1000
-    $ learnetcd ctl defrag                   give the free space back to the disk
+    $ learnetcd ctl compaction 1000          discard the history before revision 1000
+    $ learnetcd ctl defrag                   return free space to the file system
     $ learnetcd ctl alarm disarm             allow writes again
 
-When the database has reached its quota, the cluster refuses writes until all three are done, in
-this order.
+Once the database reaches its quota, the cluster rejects writes. To recover, run all three commands
+in this order.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/compaction_command.go, defrag_command.go, alarm_command.go.
 """
@@ -33,7 +33,7 @@ from learnetcd.ctl.v3.output import print_lines, show
 
 
 def compaction(call: Call) -> None:
-    """Forget the past before a revision."""
+    """Discard the history before a revision."""
     try:
         revision = whole(call.arguments[0])
     except NotANumber as why:
@@ -44,7 +44,7 @@ def compaction(call: Call) -> None:
 
 
 def defragment(call: Call) -> None:
-    """Let each endpoint write its database anew. It answers nothing else meanwhile."""
+    """Have each endpoint rewrite its database. It serves no other requests in the meantime."""
     if folder := call.text("data-dir"):
         defragment_folder(folder)
         return
@@ -61,7 +61,7 @@ def defragment(call: Call) -> None:
 
 
 def defragment_folder(folder: str) -> None:
-    """Do the same for a member that does not run."""
+    """Defragment the database of a stopped member."""
     from learnetcd.etcd.disk.bolt.database import Database  # all here: few commands read files
     from learnetcd.etcd.disk.directory import Directory
     from learnetcd.etcd.disk.real_files import RealFiles
@@ -82,7 +82,7 @@ def list_alarms(call: Call) -> None:
 
 
 def disarm(call: Call) -> None:
-    """End all alarms, and show them."""
+    """Disarm all alarms, and print them."""
     ended = [
         alarm
         for standing in alarms(call, AlarmRequest()).alarms
@@ -99,5 +99,5 @@ def alarms(call: Call, request: AlarmRequest) -> AlarmResponse:
 
 
 def show_alarms(call: Call, answer: AlarmResponse) -> None:
-    """Show alarms, with the space that etcdctl has behind each."""
+    """Print alarms, each with a trailing space as in etcdctl."""
     show(call, answer, map(alarm_in_words, answer.alarms))

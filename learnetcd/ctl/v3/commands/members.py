@@ -1,4 +1,4 @@
-"""Members: list them, add, remove, move and promote them, and choose their leader.
+"""List, add, remove, update and promote members, and transfer leadership.
 
     $ learnetcd ctl member add m4 --peer-urls=http://10.0.0.4:2380
     Member 9a4f5b3c2d1e0f67 added to cluster cdf818194e3a8c32
@@ -7,8 +7,8 @@
     ETCD_INITIAL_CLUSTER="m1=http://10.0.0.1:2380,m4=http://10.0.0.4:2380"
     ...
 
-`--learner` adds a member without a vote; `member promote` gives it one when its log is as long as
-the leader's. So a new member that is still empty does not count for the majority.
+`--learner` adds a non-voting member, which `member promote` turns into a voter once its log has
+caught up with the leader's. This keeps a new, empty member from counting toward the quorum.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/member_command.go, move_leader_command.go.
 """
@@ -70,7 +70,7 @@ def row(member: Member) -> list[str]:
 
 
 def add(call: Call) -> None:
-    """Add a member, and say with which settings it must start."""
+    """Add a member, and print the settings needed to start it."""
     name, urls = call.arguments[0], peer_urls(call)
     request = MemberAddRequest(urls, isLearner=call.is_on("learner"))
     answer = ask(call.client, "cluster/member/add", request, MemberAddResponse)
@@ -92,28 +92,28 @@ def add(call: Call) -> None:
 
 
 def remove(call: Call) -> None:
-    """Remove a member for good."""
+    """Remove a member permanently."""
     request = MemberRemoveRequest(member_id(call))
     answer = ask(call.client, "cluster/member/remove", request, MemberRemoveResponse)
     show(call, answer, [done(request.ID, "removed from", answer.header)])
 
 
 def update(call: Call) -> None:
-    """Tell the cluster the new address of a member."""
+    """Update a member's peer URLs."""
     request = MemberUpdateRequest(member_id(call), peer_urls(call))
     answer = ask(call.client, "cluster/member/update", request, MemberUpdateResponse)
     show(call, answer, [done(request.ID, "updated in", answer.header)])
 
 
 def promote(call: Call) -> None:
-    """Let a learner vote."""
+    """Promote a learner to a voting member."""
     request = MemberPromoteRequest(member_id(call))
     answer = ask(call.client, "cluster/member/promote", request, MemberPromoteResponse)
     show(call, answer, [done(request.ID, "promoted in", answer.header)])
 
 
 def member_id(call: Call) -> int:
-    """Return the member that the user means."""
+    """Parse the member ID argument."""
     try:
         return unsigned(call.arguments[0])
     except NotANumber as why:
@@ -137,7 +137,7 @@ def done(member: int, what: str, header: ResponseHeader | None) -> str:
 
 
 def move_leader(call: Call) -> None:
-    """Let the leader hand over to another member. Only the leader itself can be asked for it."""
+    """Transfer leadership to another member. The request must be sent to the leader."""
     try:
         target = unsigned(call.arguments[0])
     except NotANumber as why:

@@ -1,16 +1,18 @@
-"""A mirror: all keys of one cluster, also in another one, and each change as it comes.
+"""Mirroring: copy one cluster's keys to another, then forward each change.
 
     $ learnetcd ctl make-mirror --prefix /jobs/ 10.0.0.9:2379        until Ctrl+C
 
-    1. read      the keys as they are at one revision, some at a time        put each over there
-    2. watch     from the next revision on                                   do the same over there
+    1. read      the keys at one revision, in batches      put each in the destination
+    2. watch     starting at the next revision             apply each change to the destination
 
-What one transaction changed here, one changes there, too. The revisions over there are others, and
-keys have no leases. A key that was deleted while no mirror ran stays.
+Changes made by one transaction in the source are also applied in one transaction in the
+destination. Revisions and leases are not preserved. A key that was deleted while no mirror was
+running remains in the destination.
 
 Source: etcd 3.4 etcdctl/ctlv3/command/make_mirror_command.go; clientv3/mirror/syncer.go.
 
-Differs: a deletion of more keys than a transaction may have becomes several. etcdctl ends there.
+Differs: a deletion of more keys than a transaction allows is split into several transactions.
+etcdctl exits with an error.
 """
 
 from __future__ import annotations
@@ -44,9 +46,9 @@ from learnetcd.ctl.v3.settings import endpoint, usable
 from learnetcd.text import text_to_bytes
 
 AT_ONCE = 1000
-"""Keys that are read at once."""
+"""The number of keys read per batch."""
 MOST_OPERATIONS = 128
-"""What a transaction may have, unless a server says otherwise."""
+"""The server's default limit on operations per transaction."""
 REPORT_S = 30
 
 
@@ -84,7 +86,7 @@ def destination(call: Call) -> EndpointClient:
 
 
 def copy(client: EndpointClient, request: RangeRequest, mirror: Mirror) -> int:
-    """Copy all keys as they are at one revision, and return that."""
+    """Copy all keys at a single revision, and return that revision."""
     revision = 0
     while True:
         answer = ask(client, "kv/range", request, RangeResponse)
@@ -102,14 +104,14 @@ class Mirror:
 
     client: EndpointClient
     prefix: bytes
-    """What the keys begin with here."""
+    """The key prefix in the source cluster."""
     there: bytes
-    """What they begin with there."""
+    """The key prefix in the destination cluster."""
     changes: int = 0
-    """So many are done."""
+    """The number of changes applied so far."""
 
     def change(self, events: Sequence[Event]) -> None:
-        """Do what was done in one revision."""
+        """Apply the events of one revision."""
         for first in range(0, len(events), MOST_OPERATIONS):
             some = events[first : first + MOST_OPERATIONS]
             request = TxnRequest(success=tuple(map(self.operation, some)))
@@ -125,7 +127,7 @@ class Mirror:
         return RequestOp(request_put=PutRequest(key, kv.value))
 
     def keep_counting(self) -> None:
-        """Print now and then how many changes are done."""
+        """Periodically print the number of changes applied."""
         while True:
             time.sleep(REPORT_S)
             print_lines([str(self.changes)])

@@ -1,10 +1,10 @@
-r"""Restore: a new cluster, made of a snapshot.
+r"""Restore: create a new cluster from a snapshot.
 
     $ learnetcd ctl snapshot restore saved.db --data-dir new.etcd --name m1 \
         --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380
 
-It makes the data directory of one member. Run it once for each member, with the same file, token
-and `--initial-cluster`. The keys keep their revisions and leases. The members are new, and the v2
+The command creates one member's data directory. Run it once per member with the same file, token
+and `--initial-cluster`. Keys keep their revisions and leases, but the members are new and the v2
 store is empty.
 
     log        a snapshot at index 2, one entry for each member
@@ -28,8 +28,7 @@ from learnetcd.etcd.disk import backend
 from learnetcd.etcd.disk.real_files import RealFiles
 
 BLOCK_BYTES = 512
-"""The length of a database is a multiple of this. So the length of a file tells whether a checksum
-follows."""
+"""A database's size is a multiple of this, so the file size reveals whether a checksum follows."""
 
 
 def restore(call: Call) -> None:
@@ -60,7 +59,7 @@ def restore(call: Call) -> None:
 
 
 def database_in(path: str, *, is_checked: bool) -> bytes:
-    """Read the database in a snapshot; the command ends if it is damaged."""
+    """Read the database from a snapshot, ending the command if it is corrupt."""
     try:
         with open(path, "rb") as file:
             data = file.read()

@@ -4,13 +4,13 @@
     $ learnetcd ctl snapshot status saved.db
     8dfaf660, 2, 6, 20 kB                              checksum, revision, records, size
 
-The file is the member's database, and behind it the SHA-256 of all its bytes:
+The file contains the member's database, followed by its SHA-256 checksum:
 
     |  pages of 4 KiB ...................................  |  32 bytes  |
 
 Source: etcd 3.4 etcdctl/ctlv3/command/snapshot_command.go; clientv3/snapshot/v3_snapshot.go.
 
-Differs: `ctl` compares the checksum when it saves a snapshot; etcdctl does it only at the restore.
+Differs: `ctl` verifies the checksum when it saves a snapshot; etcdctl does so only on restore.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ from learnetcd.etcd.disk.real_files import RealFiles, open_privately
 
 
 def save(call: Call) -> None:
-    """Copy the database of a running member into a file. It gets its name when all has come."""
+    """Copy a running member's database to a temporary file, and rename it once complete."""
     path = call.arguments[0]
     if len(call.settings.endpoints) > 1:
         given = " ".join(map(str, call.settings.endpoints))
@@ -62,7 +62,7 @@ def save(call: Call) -> None:
 
 
 def receive(client: EndpointClient, file: BinaryIO) -> None:
-    """Write each piece; `Trouble` if something is missing. The last piece is the checksum."""
+    """Write each chunk, the last being the checksum; raise `Trouble` if data is missing."""
     checksum, last = sha256(), b""
     for answer in listen(client, "maintenance/snapshot", SnapshotRequest(), SnapshotResponse):
         checksum.update(last)

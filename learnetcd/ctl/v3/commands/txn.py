@@ -1,4 +1,4 @@
-r"""Transactions: conditions and requests from stdin, done at once or not at all.
+r"""Transactions: conditions and requests read from stdin and executed atomically.
 
     mod("a") > "0"              conditions, up to an empty line
     value("a") = "hello"
@@ -10,7 +10,7 @@ r"""Transactions: conditions and requests from stdin, done at once or not at all
 
 Source: etcd 3.4 etcdctl/ctlv3/command/txn_command.go, util.go.
 
-Differs: a text in single quotes is one word; etcdctl takes only its first word.
+Differs: a string in single quotes counts as one word; etcdctl uses only its first word.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ REQUESTS: dict[str, Callable[[Call], RequestOp]] = {
 
 
 def txn(call: Call) -> None:
-    """Read a transaction, and do it."""
+    """Read a transaction and execute it."""
     if call.arguments:
         raise misused("txn command does not accept argument")
     conditions = tuple(condition(line) for line in typed(call, "compares:"))
@@ -81,7 +81,7 @@ def typed(call: Call, prompt: str) -> Iterator[str]:
 
 
 def lines(call: Call, answer: TxnResponse) -> Iterator[str]:
-    """Return the answer in the simple format."""
+    """Format the response in the simple format."""
     yield "SUCCESS" if answer.succeeded else "FAILURE"
     for each in answer.responses:
         yield ""
@@ -123,7 +123,7 @@ WORD = re.compile(rf"{TEXT}|'([^']*)'|(\S+)")
 
 
 def operation(call: Call, line: str) -> RequestOp:
-    """Parse `put a "two words" --lease=7`: the flags are those of the verb."""
+    """Parse `put a "two words" --lease=7`, accepting the verb's usual flags."""
     name, *rest = map(word, WORD.finditer(line))
     if not rest:
         raise error(f"invalid txn compare request: {line}", BAD_INPUT)
@@ -150,7 +150,7 @@ SHORT = dict(zip(b"abfnrtv", b"\a\b\f\n\r\t\v", strict=True))
 
 
 def unescaped(text: str) -> bytes:
-    r"""Return the bytes that a text in double quotes stands for; it may have `\n` or `\x00`."""
+    r"""Decode a double-quoted string, which may contain escapes such as `\n` or `\x00`."""
 
     def meant(found: re.Match[bytes]) -> bytes:
         byte, character, sign = found.groups()

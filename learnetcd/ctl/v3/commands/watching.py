@@ -1,11 +1,11 @@
-"""Watching: each change of a key, until Ctrl+C.
+"""Watch keys and print each change, until Ctrl+C.
 
     $ learnetcd ctl watch --prefix /jobs/
-    $ learnetcd ctl watch /k --rev 7                     from revision 7 on, also the past
+    $ learnetcd ctl watch /k --rev 7                     replay history, starting at revision 7
     $ learnetcd ctl watch /k -- sh -c 'echo $ETCD_WATCH_KEY $ETCD_WATCH_VALUE'
 
-A watch survives the loss of its member: it goes on at the next endpoint, from the revision after
-the last one that it has seen. So it misses nothing, unless that revision is compacted.
+If its member fails, a watch resumes at the next endpoint from the last revision it saw, plus one.
+It therefore misses no events unless that revision has been compacted.
 
 With `--interactive`, each line of stdin, such as `watch --prefix /jobs/`, begins another watch.
 
@@ -58,8 +58,8 @@ def watch(call: Call) -> None:
 
 
 def watch_by_lines(call: Call) -> NoReturn:
-    """Begin a watch for each line of stdin. They end with it."""
-    from learnetcd.ctl.v3 import line  # here: it imports this page through the table of verbs
+    """Start a watch for each line of stdin. All watches end when stdin is closed."""
+    from learnetcd.ctl.v3 import line  # a circular import, through the verb table
 
     names = {flag.name for flag in GLOBAL_FLAGS}
     before = {name: value for name, value in call.said_before.items() if name in names}
@@ -109,7 +109,7 @@ def create_request(call: Call, words: Sequence[str]) -> WatchCreateRequest:
 
 
 def answers(call: Call, request: WatchCreateRequest) -> Iterator[WatchResponse]:
-    """Return all answers with events. If the connection breaks, go on at the next endpoint."""
+    """Yield responses with events, resuming at the next endpoint if the connection breaks."""
     give_up_at = time.monotonic() + call.settings.total_timeout
     while True:
         was_heard = False
@@ -151,7 +151,7 @@ def lines(call: Call, answer: WatchResponse) -> Iterator[str]:
 
 
 def in_json(answer: WatchResponse) -> dict[str, object]:
-    """Return the JSON, whose names are those of etcd's client in Go."""
+    """Return the JSON form, using the field names of etcd's Go client."""
     return {
         "Header": as_json(answer.header or ResponseHeader()),
         "Events": [as_json(event) for event in answer.events],
@@ -169,7 +169,7 @@ def why(answer: WatchResponse) -> str:
 
 
 def run(command: Sequence[str], event: Event, answer: WatchResponse) -> None:
-    """Run the command, with the event in its environment, and wait for its end."""
+    """Run the command with the event in its environment, and wait for it to finish."""
     changed = event.kv or KeyValue()
     variables = {
         "ETCD_WATCH_REVISION": str((answer.header or ResponseHeader()).revision),
