@@ -1,9 +1,9 @@
-"""What a build adds to our source: stubs for old import paths and, if wanted, the compiled core.
+"""The build hook, which adds stubs for old import paths and, optionally, the compiled core.
 
     LEARNETCD_COMPILED=1 pip install .        compiles the core, which takes minutes
 
-hatch calls this page whenever it builds a wheel or an editable installation. A wheel with the
-compiled core fits one platform and one version of Python; without it, a wheel fits all.
+hatch runs this hook whenever it builds a wheel or an editable installation. A wheel that includes
+the compiled core is specific to one platform and Python version; without it, the wheel is portable.
 """
 
 import os
@@ -19,16 +19,16 @@ HERE = Path(__file__).parent
 
 
 class Additions(BuildHookInterface):  # type: ignore[type-arg, misc]
-    """The folders that a build gets besides those of the source."""
+    """Adds generated directories to a build."""
 
     is_compiled = os.environ.get("LEARNETCD_COMPILED") == "1"
 
     def dependencies(self) -> list[str]:
-        """What the build itself needs."""
+        """Return the additional build dependencies."""
         return ["mypy>=2.5", "platformdirs>=4", "setuptools"] if self.is_compiled else []
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
-        """Make the folders in a place that lasts as long as the build."""
+        """Generate the directories in a temporary location that lasts for the build."""
         self.folder = TemporaryDirectory()
         including = "force_include_editable" if version == "editable" else "force_include"
         self.run("old_path_stubs.py")
@@ -37,14 +37,14 @@ class Additions(BuildHookInterface):  # type: ignore[type-arg, misc]
         if self.is_compiled:
             self.run("compile.py")
             build_data[including][f"{self.folder.name}/learnetcd_compiled"] = "learnetcd_compiled"
-            build_data["dependencies"].append("mypy_extensions")  # the compiled pages import it
+            build_data["dependencies"].append("mypy_extensions")  # the compiled modules import it
             build_data.update(pure_python=False, infer_tag=True)
 
     def run(self, page: str) -> None:
-        """Let a page beside this one write its folder."""
+        """Run a script from this directory to generate its output."""
         if subprocess.run([sys.executable, HERE / page, self.folder.name]).returncode:
             raise SystemExit(f"packaging/{page} has failed: see above.")
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
-        """Remove the folders."""
+        """Remove the generated directories."""
         self.folder.cleanup()

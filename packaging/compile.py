@@ -1,14 +1,14 @@
-"""Compiles the core: `make fast` puts it into the environment, and a wheel can have it in it.
+"""Compile the core, either into the environment (`make fast`) or for inclusion in a wheel.
 
     packaging/compile.py                 into this Python's site-packages
     packaging/compile.py FOLDER          into another folder
 
-The compiler is mypyc, a part of mypy: it makes C of Python with types. It takes copies of our
-pages, in which `written_out.py` has spelled out what Python would add while the program runs. What
-comes out is the package `learnetcd_compiled`; `learnetcd/compiled.py` finds it.
+The compiler is mypyc, which ships with mypy and translates typed Python to C. It compiles copies of
+our modules, in which `written_out.py` has expanded the code that Python would generate at run time.
+The output is the `learnetcd_compiled` package, which `learnetcd/compiled.py` loads.
 
-It takes minutes. In a second run, only what has changed is compiled again; and where all is as in
-the last run on this machine, its result is taken from the cache of the user.
+A full build takes several minutes. Later builds recompile only what has changed, and if nothing has
+changed since the last build on this machine, the result is copied from the user's cache.
 """
 
 from __future__ import annotations
@@ -35,10 +35,10 @@ from learnetcd.compiled import digest  # noqa: E402  # found by the line above
 PACKAGE = "learnetcd_compiled"
 
 FLAGS = [os.environ.get(name, "") for name in ("CC", "CFLAGS", "LDFLAGS")]
-"""What the C compiler is told besides."""
+"""Additional flags for the C compiler."""
 
 LEVEL = os.environ.get("LEARNETCD_COMPILE_LEVEL", "2")
-"""From 0, which is quick, to 3."""
+"""The optimization level, from 0 (fastest to build) to 3."""
 
 COMPILED = """
 core/member/*  core/member/api_v3/*
@@ -56,18 +56,18 @@ verification/model/model_checker  verification/model/moves
 verification/random_runs/random_scheduler  verification/model/state_key
 verification/random_runs/swarm  verification/random_runs/swarm_plans
 """
-"""The pages that a member, a simulated cluster or a check runs again and again."""
+"""The modules on the hot paths of a member, a simulated cluster or a check."""
 
 LEFT_OUT = """
 core/wire/codegen  core/wire/proto3  core/wire/proto3_spans
 etcd/api/account_changes  etcd/disk/real_files
 """
-"""Of these: pages that make code while they run, that Python classes inherit from, or that the
-compiler can't take."""
+"""Exceptions: modules that generate code at run time, that interpreted classes inherit from, or
+that mypyc can't compile."""
 
 
 def pages() -> list[str]:
-    """The pages that are compiled, as paths in the folder of the source."""
+    """Return the modules to compile, as paths within the source directory."""
     left_out = {f"learnetcd/{name}.py" for name in LEFT_OUT.split()}
     found = {
         str(file.relative_to(ROOT))
@@ -79,20 +79,20 @@ def pages() -> list[str]:
 
 
 def compile_into(folder: Path) -> None:
-    """Put the package `learnetcd_compiled` into a folder: a new one, or the same from before."""
+    """Install `learnetcd_compiled` into a directory, from a new build or from the cache."""
     kept = user_cache_path("learnetcd") / "compiled" / name_of_build()
     if not kept.exists():
         package = compiled()
         shutil.rmtree(kept.parent, ignore_errors=True)  # only the last one is kept
         shutil.copytree(package, half := kept.with_suffix(".half"))
-        half.rename(kept)  # so a copy that was cut short never counts
+        half.rename(kept)  # so that an incomplete copy is never used
     shutil.rmtree(folder / PACKAGE, ignore_errors=True)
     shutil.copytree(kept, folder / PACKAGE)
     (folder / PACKAGE / "stamp").touch()
 
 
 def name_of_build() -> str:
-    """A name that is new whenever anything is new of which the compiled core is made."""
+    """Return a cache key that changes whenever any input to the build changes."""
     own = [*Path(__file__).parent.glob("*.py"), *ROOT.glob("learnetcd/*.py")]
     hasher = blake2b(digest().encode(), digest_size=16)
     for part in (version("mypy"), sys.version, sysconfig.get_platform(), LEVEL, *FLAGS):
@@ -107,12 +107,12 @@ def compiled() -> Path:
     work = ROOT / "build/fast"
     shutil.rmtree(work / "source", ignore_errors=True)
     shutil.rmtree(work / PACKAGE, ignore_errors=True)
-    stamp = digest()  # first: a page that changes from here on is newer
+    stamp = digest()  # take the stamp first, so that later edits invalidate it
     write_copies(work / "source")
     package = work / PACKAGE
     shutil.copytree(work / "source" / PACKAGE, package)
     os.chdir(work / "source")  # the compiler names modules by their paths from here
-    shared, *of_pages = extensions(work)  # the first has all code; the others only lead to it
+    shared, *of_pages = extensions(work)  # the first holds all code; the rest are shims
     build_one = partial(build, objects=work / f"objects-{LEVEL}", package=package)
     build_one(shared)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
@@ -122,7 +122,7 @@ def compiled() -> Path:
 
 
 def write_copies(folder: Path) -> None:
-    """Copy the source; the pages to be compiled are written out."""
+    """Copy the source, expanding the modules that will be compiled."""
     parsed = parsed_pages()
     if unmatched := unmatched_patterns(parsed.values()):
         sys.exit(
@@ -145,10 +145,10 @@ def parsed_pages() -> dict[str, Page]:
 
 
 def extensions(work: Path) -> list[Any]:
-    """Turn them into C."""
+    """Translate the modules to C."""
     from mypyc.build import mypycify
 
-    # A copy has lines that mypy would not let pass in our source.
+    # The copies contain code that mypy would reject in our source.
     (work / "mypy.ini").write_text(
         "[mypy]\nfollow_imports = silent\ndisable_error_code = has-type\n"
     )
@@ -165,7 +165,7 @@ def extensions(work: Path) -> list[Any]:
 
 
 def build(extension: Any, objects: Path, package: Path) -> None:  # noqa: ANN401
-    """Compile the C of one extension module, on all cores, and link it."""
+    """Compile an extension module's C files in parallel, and link them."""
     from setuptools._distutils._modified import newer_group
     from setuptools._distutils.ccompiler import new_compiler
     from setuptools._distutils.sysconfig import customize_compiler
@@ -192,7 +192,7 @@ def build(extension: Any, objects: Path, package: Path) -> None:  # noqa: ANN401
 
 
 def what_is_missing() -> str:
-    """The sentence for a user whose machine can't compile C for this Python; empty if it can."""
+    """Explain why this machine can't compile C extensions, or return "" if it can."""
     compiler = (os.environ.get("CC") or sysconfig.get_config_var("CC") or "cc").split()[0]
     if shutil.which(compiler) is None:
         return (

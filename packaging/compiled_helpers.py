@@ -1,4 +1,4 @@
-"""What compiled pages need of a dataclass while they run: see `packaging/written_out.py`."""
+"""Run-time dataclass support for compiled modules. See `packaging/written_out.py`."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ from typing import Any
 class Described:
     """The fields of a class that was a dataclass before it was compiled.
 
-    Few classes are asked for them, so they are made when they are first needed.
+    The fields are built lazily, because few classes are ever inspected.
     """
 
     def __init__(self, types: dict[str, str], defaults: dict[str, Any]) -> None:
-        """Keep what the class declared."""
+        """Store the class's field declarations."""
         self.types = types
         self.defaults = defaults
 
     def __get__(self, instance: object, owner: type) -> dict[str, dataclasses.Field[Any]]:
-        """Let Python make a dataclass with the same fields, and take them from it."""
+        """Create an equivalent dataclass and return its fields."""
         kind = next(
             kind for kind in owner.__mro__ if vars(kind).get("__dataclass_fields__") is self
         )
@@ -37,9 +37,9 @@ class Described:
 
 
 class Slots(tuple[str, ...]):
-    """The names of the slots, for pages that ask a class what its objects hold.
+    """The slot names, for code that inspects a class's attributes.
 
-    It counts as empty: the compiler takes no subclass of a class with slots of Python's kind.
+    It is falsy, because the compiler rejects subclasses of a class with Python slots.
     """
 
     __slots__ = ()
@@ -49,7 +49,7 @@ class Slots(tuple[str, ...]):
 
 
 def representation(value: object) -> str:
-    """How a value looks to programmers: `Node(key='/x', ...)`."""
+    """Return a value's `repr`, such as `Node(key='/x', ...)`."""
     shown = [field.name for field in dataclasses.fields(value) if field.repr]  # type: ignore[arg-type]
     named = ", ".join(f"{name}={getattr(value, name)!r}" for name in shown)
     return f"{type(value).__qualname__}({named})"

@@ -1,4 +1,4 @@
-"""Stubs for old import paths: with them, a type checker finds `learnetcd.raft`.
+"""Stubs that let a type checker resolve old import paths such as `learnetcd.raft`.
 
     learnetcd-stubs/raft/__init__.pyi     from learnetcd.core.raft import *
 

@@ -1,4 +1,4 @@
-"""A page as the compiler wants it: what a dataclass gets when it is made is written out.
+"""Prepare a module for the compiler by expanding the code that dataclasses generate.
 
     @fast_dataclass(frozen=True)      class HardState:
     class HardState:                      term: int
@@ -7,13 +7,13 @@
                                               self.term = term
                                               self.vote = vote
 
-Python writes the methods of a dataclass while a program starts; a compiler comes too early to see
-them. So the build compiles copies of our pages, in which they stand as text. Everything else stays
-as it is. `written_out` changes a text only where it must:
+Python generates a dataclass's methods at import time, which is too late for the compiler. The build
+therefore compiles copies of our modules in which those methods appear as source code. `written_out`
+changes only what it has to:
 
 - a dataclass gets `__init__`, `__eq__`, `__hash__`, `__match_args__`, and what `replace` looks up;
-- a plain assignment in a class (`form = "..."`, `__slots__ = ...`) is marked as one of the class;
-- each class may be made by `X.__new__(X)`, as `fork` does it;
+- a plain assignment in a class (`form = "..."`, `__slots__ = ...`) is marked as a class variable;
+- each class can be instantiated with `X.__new__(X)`, as `fork` does;
 - a loop that copies all attributes by their names becomes one assignment for each;
 - a constant is marked as final, so that no function looks it up by its name.
 
@@ -32,7 +32,7 @@ from functools import cached_property
 from pathlib import Path
 
 HELPERS = "learnetcd_compiled"
-"""The package of the compiled modules; the pages import a few functions from it."""
+"""The package that holds the compiled modules and a few helpers that they import."""
 
 IMPORTS = f"""\
 from typing import Any as _Any, ClassVar as _ClassVar, Final as _Final
@@ -43,22 +43,22 @@ from {HELPERS} import Slots as _Slots, representation as _representation
 """
 
 WORDS = {
-    # A compiled object has no dictionary, and no class of Python's to inherit from.
+    # A compiled object has no `__dict__`, and can't inherit from an interpreted class.
     r"\b(\w+)\.__dict__": r"getattr(\1, '__getstate__')()",
     r"^(class \w+)\(ABC\):": r"\1:",
-    # A whole number where `float` stands would become one with a point: 1.0 in place of 1.
+    # An int annotated as `float` would be converted, giving 1.0 instead of 1.
     r"(?<=[\[:>|,] )float\b|(?<=[\[\"])float\b": "_Any",
-    # The gateway of the v3 API answers with streams, too.
+    # The v3 gateway can also return streams.
     r"^Result: TypeAlias = .*": "Result: TypeAlias = _Any",
     # For `fork_of_invariant`.
     r"^(from \S+\.invariant import Invariant)$": r"\1, forked",
-    # What reads like bytes must be bytes.
+    # A value annotated as bytes must really be bytes, not merely bytes-like.
     r"cast\(bytes, (memoryview\(.*\))": r"bytes(\1",
 }
-"""Words that mean something else to the compiler."""
+"""Replacements for expressions that behave differently when compiled."""
 
 SET_BY_TESTS = {"FRAME", "MOST_FRAMES", "HEARTBEAT_S", "IDLE_S", "SILENCE_S"}
-"""Constants that are not marked as final: a test could not change them then."""
+"""Constants that must not be marked final, because tests override them."""
 
 FORK_LOOP = "for name in {}.__slots__:\n    setattr(copy, name, getattr(self, name))"
 """The loop that `copied_slots` unrolls, given the name of a class."""
@@ -67,7 +67,7 @@ INVARIANT = "Invariant"
 """The base class whose subclasses get a `fork` method from `fork_of_invariant`."""
 
 NOT_COMPILED = {"Enum", "Flag", "IntEnum", "NamedTuple", "Protocol", "TypedDict"}
-"""The compiler makes plain Python classes of these."""
+"""Base classes whose subclasses the compiler leaves as ordinary Python classes."""
 
 
 @dataclass
@@ -78,9 +78,9 @@ class Field:
     type: str
     default: str | None
     options: dict[str, str] = field(default_factory=dict)
-    """What `field(...)` says."""
+    """The arguments to `field(...)`."""
     where: str = ""
-    """The module of its class."""
+    """The module that defines the field's class."""
 
 
 class Page:
@@ -100,7 +100,7 @@ class Page:
 
     @cached_property
     def imported(self) -> dict[str, tuple[str, str]]:
-        """Names from other modules: (module, its name there)."""
+        """Imported names, each mapped to its module and original name."""
         return {
             alias.asname or alias.name: (node.module, alias.name)
             for node in ast.walk(self.tree)
@@ -109,7 +109,7 @@ class Page:
         }
 
     def segment(self, node: ast.AST) -> str:
-        """The text of a part of it, on one line."""
+        """Return the source of a node as a single line."""
         return ast.unparse(node)
 
     def fields_of(self, name: str) -> list[Field]:
@@ -146,15 +146,15 @@ class Page:
 
 
 class Source:
-    """All pages, by the names of their modules."""
+    """All source modules, by name."""
 
     def __init__(self, root: Path) -> None:
-        """`root` is the folder in which `learnetcd/` lies."""
+        """`root` is the directory that contains `learnetcd/`."""
         self.root = root
         self.pages: dict[str, Page | None] = {}
 
     def page(self, module: str) -> Page | None:
-        """The page of a module; None if it is not one of ours."""
+        """Return a parsed module, or None if it is not part of learnetcd."""
         if module not in self.pages:
             place = self.root.joinpath(*module.split("."))
             files = [place.with_suffix(".py"), place / "__init__.py"]
@@ -165,7 +165,7 @@ class Source:
 
 
 def options_of(node: ast.ClassDef) -> dict[str, bool] | None:
-    """The options of its dataclass decorator; None if it has none."""
+    """Return a class's dataclass options, or None if it is not a dataclass."""
     for decorator in node.decorator_list:
         call = decorator.func if isinstance(decorator, ast.Call) else decorator
         if isinstance(call, ast.Name) and call.id in ("fast_dataclass", "dataclass"):
@@ -189,7 +189,7 @@ def unmatched_patterns(pages: Iterable[Page]) -> list[str]:
 
 
 def written_out(page: Page) -> str:
-    """Write out a page for the compiler."""
+    """Return a module's source, expanded for the compiler."""
     lines = page.text.splitlines(keepends=True)
     edits: list[tuple[int, int, str]] = []
     """(first line, line after the last, new text), counted from 0."""
@@ -221,7 +221,7 @@ def final_constants(page: Page, statement: ast.stmt) -> Iterator[tuple[int, int,
     """Mark the constants of a statement as final: `A = 1`, `A: int = 1` or `A, B = range(2)`."""
     match statement:
         case ast.Assign([ast.Name()], ast.Tuple()) | ast.AnnAssign(value=ast.Tuple()):
-            return  # the compiler writes wrong C where a final tuple is unpacked
+            return  # the compiler generates incorrect C for unpacking a final tuple
         case ast.Assign([ast.Name(name)], value):
             constants = [(name, "", page.segment(value))]
         case ast.AnnAssign(ast.Name(name), kind, ast.expr() as value):
@@ -240,7 +240,7 @@ def final_constants(page: Page, statement: ast.stmt) -> Iterator[tuple[int, int,
 
 
 def edits_of(page: Page, node: ast.ClassDef) -> Iterator[tuple[int, int, str]]:
-    """What changes in a class."""
+    """Generate the edits for a class."""
     bases = {page.segment(base).split("[")[0].split(".")[-1] for base in node.bases}
     if bases & NOT_COMPILED:
         return
@@ -274,14 +274,14 @@ def edits_of(page: Page, node: ast.ClassDef) -> Iterator[tuple[int, int, str]]:
     written = {line.name for line in node.body if isinstance(line, ast.FunctionDef)}
     if INVARIANT in bases:
         added += fork_of_invariant(node)
-    if "__len__" in written and "__bool__" not in written:  # the compiler forgets to look
+    if "__len__" in written and "__bool__" not in written:  # the compiler ignores `__len__` here
         added += ["def __bool__(self) -> bool:", "    return len(self) > 0"]
     assert node.end_lineno is not None
     yield node.end_lineno, node.end_lineno, "".join(f"    {line}\n" for line in added)
 
 
 def copied_slots(node: ast.ClassDef, slots: ast.expr) -> Iterator[tuple[int, int, str]]:
-    """Write out the loop of a `fork`: a compiled attribute is slow to find by its name."""
+    """Unroll the loop in a `fork`, because looking up compiled attributes by name is slow."""
     for loop in fork_loops(node):
         assert loop.end_lineno is not None
         text = "; ".join(f"copy.{name} = self.{name}" for name in ast.literal_eval(slots))
@@ -305,7 +305,7 @@ def fork_of_invariant(node: ast.ClassDef) -> Iterator[str]:
 
 
 def renamed_errors(function: ast.FunctionDef, lines: list[str]) -> Iterator[tuple[int, int, str]]:
-    """Give each `except ... as error` of a function a name of its own: it may have one type."""
+    """Rename each `except ... as error` in a function, since a variable can have only one type."""
     seen: set[str] = set()
     for node in ast.walk(function):
         if not isinstance(node, ast.ExceptHandler) or node.name is None:
@@ -318,7 +318,7 @@ def renamed_errors(function: ast.FunctionDef, lines: list[str]) -> Iterator[tupl
 
 
 def is_exception(page: Page, name: str) -> bool:
-    """Whether a class is one. Compiled exceptions would break Python's garbage collector."""
+    """Whether a class is an exception. Compiling one would break Python's garbage collector."""
     if name in page.classes:
         return any(
             isinstance(base, ast.Name) and is_exception(page, base.id)
@@ -333,7 +333,7 @@ def is_exception(page: Page, name: str) -> bool:
 
 
 def methods(page: Page, node: ast.ClassDef, options: dict[str, bool]) -> Iterator[str]:
-    """What Python would have added to a dataclass."""
+    """Generate the methods that Python would have added to a dataclass."""
     fields = page.fields_of(node.name)
     written = {line.name for line in node.body if isinstance(line, ast.FunctionDef)}
     names = [field.name for field in fields if field.options.get("init") != "False"]
@@ -370,14 +370,14 @@ def methods(page: Page, node: ast.ClassDef, options: dict[str, bool]) -> Iterato
 
 
 def default_of(field: Field) -> str | None:
-    """The default as an expression: of a field, or the field itself if it has options."""
+    """Return a field's default as an expression, or the whole field if it has options."""
     if not field.options:
         return field.default
     return f"_field({', '.join(f'{word}={value}' for word, value in field.options.items())})"
 
 
 def init(page: Page, fields: list[Field], *, has_more: bool) -> Iterator[str]:
-    """The method that sets the fields."""
+    """Generate `__init__`."""
     parameters = []
     body = []
     for each in fields:

@@ -1,43 +1,44 @@
-"""Events: a history in the format of other checkers, and whether it is linearizable.
+"""Checking whether a history in Jepsen's format is linearizable.
 
     process   type     f       value
     0         invoke   write   1
-    1         invoke   read                  in the list in the order in which it was seen
-    0         info     write   1             unknown: it may have been done, or be done later
+    1         invoke   read                  events are listed in the order observed
+    0         info     write   1             unknown: it may take effect at any time, or never
     1         ok       read    1
 
     >>> judge([(0, "invoke", "write", 1), (1, "invoke", "read", None),
     ...        (0, "info", "write", 1), (1, "ok", "read", 1)])
     <Linearizable.LINEARIZABLE: 'linearizable'>
 
-Jepsen writes such lists, and Knossos, Porcupine and Elle read them. An event is a row of these four
-or a mapping with these names; a word may begin with a colon, as in EDN. What can be asked of a
-register is `read`, `write`, `cas` with (old, new), `append` (to a text) and `delete`; `get` and
-`put` are other words for the first two. It begins with None.
+Jepsen produces these histories, and Knossos, Porcupine and Elle consume them. An event is either a
+row with these four columns or a mapping with these keys. Keywords may start with a colon, as in
+EDN. A register starts out as None and supports `read`, `write`, `cas` with (old, new), `append` (to
+a string) and `delete`. `get` and `put` are aliases for the first two.
 
     >>> judge([(0, "invoke", "cas", (None, 1)), (0, "ok", "cas", (None, 1)),
     ...        {":process": 1, ":type": ":invoke", ":f": ":read"},
     ...        {":process": 1, ":type": ":ok", ":f": ":read", ":value": 2}])
     <Linearizable.NOT_LINEARIZABLE: 'not linearizable'>
 
-Of many keys, each value is (key, value), and each key is judged by itself:
+In a multi-key history, each value is a (key, value) pair, and each key is checked separately:
 
     >>> judge([(0, "invoke", "put", ("/x", 1)), (0, "ok", "put", ("/x", 1)),
     ...        (0, "invoke", "get", ("/y", None)), (0, "ok", "get", ("/y", None))], keyed=True)
     <Linearizable.LINEARIZABLE: 'linearizable'>
 
-**The end of an operation.** `ok`: it was done, and the client got the answer. `info`, or no end at
-all: it may have been done at any time since, or never; a `cas` may have failed, too. `fail`: it was
-not done. Checkers disagree about a failed `cas`. For Knossos it says nothing, because the network
-may have lost the request. For Porcupine's model of etcd it says that the value was another one:
-`fail_compares=True`.
+**Outcomes.** `ok` means that the operation took effect and the client received the response.
+`info`, or a missing completion, means that it may have taken effect at any time since, or never; a
+`cas` may also have failed. `fail` means that it did not take effect. Checkers disagree about a
+failed `cas`. Knossos infers nothing from it, because the network may have lost the request.
+Porcupine's etcd model infers that the register held a different value; pass `fail_compares=True`
+for that behavior.
 
     >>> failed = [(0, "invoke", "cas", (None, 1)), (0, "fail", "cas", (None, 1))]
     >>> judge(failed).value, judge(failed, fail_compares=True).value
     ('linearizable', 'not linearizable')
 
-Differs: in a history for `judge`, a read of nil means that the key had no value. In Knossos it fits
-any value.
+Differs: in a history passed to `judge`, a read of nil means that the key had no value. In Knossos
+it matches any value.
 
 Source: Jepsen's and Knossos' histories; Porcupine's models of a register, of etcd and of a map.
 """
@@ -71,11 +72,11 @@ NEMESIS = ("nemesis", ":nemesis")
 
 
 class OperationOutcome(Enum):
-    """The end of an operation, as its client knows it."""
+    """The outcome of an operation, as far as its client knows."""
 
     DONE = "done"
     REFUSED = "refused"
-    """A `cas` that compared, and found another value."""
+    """A `cas` whose comparison failed."""
     UNKNOWN = "unknown"
 
 
@@ -88,7 +89,7 @@ class Operation:
     key: Hashable
     """None if there is only one register."""
     value: Hashable
-    """The written value; of a `cas`, (old, new); of a read, the value that it found."""
+    """The value written, the (old, new) pair of a `cas`, or the value that a read returned."""
     outcome: OperationOutcome
     called: float
     returned: float | None
@@ -102,7 +103,7 @@ def judge(
     fail_compares: bool = False,
     steps: int = STEPS,
 ) -> Linearizable:
-    """Say whether a history is linearizable; `UNKNOWN` if a key takes more steps than this."""
+    """Check linearizability. The result is `UNKNOWN` if a key takes too many steps."""
     history = operations_of(events, keyed=keyed, fail_compares=fail_compares)
     findings = {one.finding for one in verdicts(history, initial, steps).values()}
     for worst in (Linearizable.NOT_LINEARIZABLE, Linearizable.UNKNOWN):
@@ -114,7 +115,7 @@ def judge(
 def verdicts(
     history: Iterable[Operation], initial: Hashable = None, steps: int = STEPS
 ) -> dict[Hashable, LinearizabilityResult[Operation]]:
-    """The result for each key: the order that was found, or the operation that does not fit."""
+    """Return each key's result: a valid order, or the operation that fits into none."""
     by_key: dict[Hashable, list[Operation]] = {}
     for operation in history:
         by_key.setdefault(operation.key, []).append(operation)
@@ -129,7 +130,7 @@ def verdicts(
 
 
 def after(value: Hashable, operation: Operation) -> Hashable | Impossible:
-    """The value of a register after an operation: its model."""
+    """The sequential model: return a register's value after an operation."""
     match operation.f, operation.outcome:
         case "read", OperationOutcome.DONE:
             return value if operation.value == value else IMPOSSIBLE
@@ -153,12 +154,12 @@ def after(value: Hashable, operation: Operation) -> Hashable | Impossible:
 
 
 def first_made_up(operations: Sequence[Operation], initial: Hashable) -> Operation | None:
-    """An operation that found a value before any client wrote it: no order can explain it.
+    """Find an operation that observed a value before any client wrote it.
 
-    It takes no search to see that, and a search might take very long.
+    No ordering can explain such an operation, and finding it avoids a potentially long search.
     """
     if any(one.f == "append" for one in operations):
-        return None  # the result of several appends is the value of none of them
+        return None  # appends can produce a value that no single operation wrote
     written = [(initial, float("-inf"))]
     for one in operations:
         match one.f, one.outcome, one.value:
@@ -186,7 +187,7 @@ def first_made_up(operations: Sequence[Operation], initial: Hashable) -> Operati
 def operations_of(
     events: Iterable[Event], *, keyed: bool = False, fail_compares: bool = False
 ) -> list[Operation]:
-    """Match beginnings and ends; a `UserError` names an event that makes no sense."""
+    """Pair invocations with completions. Raise `UserError` for an invalid event."""
     found: list[Operation] = []
     begun: dict[Hashable, Operation] = {}
     for number, event in enumerate(events):
@@ -214,7 +215,7 @@ def operations_of(
         elif one.f == "cas" and fail_compares:
             found.append(replace(one, outcome=OperationOutcome.REFUSED, returned=number))
     found += begun.values()
-    # A read without an answer says nothing, and changes nothing.
+    # A read without a response has no effect and provides no information.
     return [one for one in found if one.f != "read" or one.outcome is OperationOutcome.DONE]
 
 
@@ -233,7 +234,7 @@ def columns(event: Event, number: int) -> tuple[Hashable, str, str, Any]:
 
 
 def operation(number: int, process: Hashable, f: str, value: Any, *, keyed: bool) -> Operation:  # noqa: ANN401 (whatever was written)
-    """The operation of an event, without its end."""
+    """Build the operation that an event invokes, without its outcome."""
     f, key = OTHER_WORDS.get(f, f), None
     if f not in ASKED:
         raise UserError(f"Event {number}: {f!r} is not known; {', '.join(ASKED)} are.")
@@ -245,14 +246,14 @@ def operation(number: int, process: Hashable, f: str, value: Any, *, keyed: bool
 
 
 def pair(value: object, expected: str, number: int) -> tuple[Any, Any]:
-    """Two values, from any sequence of two."""
+    """Convert any two-element sequence to a pair."""
     if not isinstance(value, tuple | list) or len(value) != 2:
         raise UserError(f"Event {number}: its value is {value!r}; {expected} was expected.")
     return value[0], value[1]
 
 
 def frozen(value: Any) -> Hashable:  # noqa: ANN401 (whatever was written)
-    """A value that can't change any more: lists are tuples."""
+    """Make a value immutable by converting lists to tuples."""
     if isinstance(value, list | tuple):
         return tuple(frozen(one) for one in value)
-    return value  # type: ignore[no-any-return]  # and if it has no hash, Python says so
+    return value  # type: ignore[no-any-return]  # Python reports unhashable values

@@ -1,17 +1,18 @@
-"""Shrinking: the same broken rule, by as few decisions as possible.
+"""Shrinking: reproduce an invariant violation with as few decisions as possible.
 
     284 decisions   ->   142   ->   ...   ->   11        a person can follow 11, not 284
 
-Take some decisions out, play the rest from the start: is the same invariant still broken? Then they
-were not needed. First halves are tried, then quarters, and at last one decision after the other,
-from the back to the front, until none can be missed any more (*delta debugging*).
+The shrinker removes some decisions and replays the rest. If the same invariant is still violated,
+those decisions were unnecessary. It removes halves first, then quarters, and finally single
+decisions, working backward until nothing more can be removed (*delta debugging*).
 
-Some of the remaining decisions may be impossible without the removed ones: these are skipped. But
-the fifth message on a link may be the fourth now. So the shrinker plays *wishes*, which have no
-numbers: deliver the oldest append on the link S1>S2; let any client put 2.
+Decisions that become impossible without the removed ones are skipped. Removal also renumbers
+things, so that the fifth message on a link may become the fourth. The shrinker therefore replays
+*wishes*, which describe decisions without numbers: deliver the oldest append on the link S1>S2, or
+have any client put 2.
 
-At the end it tries all pairs, because an unneeded election and its sync need each other. The result
-may still not be the shortest run there is.
+Finally it tries removing every pair, because an unnecessary election and its sync can only be
+removed together. Even so, the result may not be the shortest possible run.
 
 Source: Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input" (2002).
 """
@@ -30,19 +31,19 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import Impossible, World
 
 PAIRED = 40
-"""With at most so many decisions, all pairs are tried as well: some hundred replays."""
+"""The longest run for which all pairs are also tried, which takes a few hundred replays."""
 
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """A decision, not bound to the numbers of one run."""
+    """A decision described independently of any one run's numbering."""
 
     decision: Decision
     kind: type[Message] | None = None
-    """The kind of its message, if it is about one."""
+    """The type of message that the decision applies to, if any."""
 
     def in_world(self, world: World) -> Decision | None:
-        """The decision that it stands for here; None if there is no such message."""
+        """Return the matching decision in this world, or None if there is no such message."""
         decision = self.decision
         match decision:
             case Deliver() | Drop() | Duplicate():
@@ -66,19 +67,19 @@ class Wish:
 
 @dataclass(frozen=True, slots=True)
 class Broken:
-    """A run up to where it breaks an invariant."""
+    """A run, truncated at the point where it violates an invariant."""
 
     decisions: tuple[Decision, ...]
     violation: Violation
 
 
 def shrink(setup: Setup, decisions: Sequence[Decision], invariant: str) -> Broken:
-    """Leave out all decisions that are not needed to break this invariant."""
+    """Remove every decision that is not needed to violate this invariant."""
     wishes = wishes_of(setup, decisions)
     size = len(wishes)
     while size:
         fewer = without_some(setup, wishes, invariant, size)
-        if size > 1 or len(fewer) == len(wishes):  # one by one until all of them are needed
+        if size > 1 or len(fewer) == len(wishes):  # repeat until no single one can be removed
             size //= 2
         wishes = fewer if size else without_two(setup, fewer, invariant)
         if len(wishes) < len(fewer):
@@ -89,7 +90,7 @@ def shrink(setup: Setup, decisions: Sequence[Decision], invariant: str) -> Broke
 
 
 def without_some(setup: Setup, wishes: list[Wish], invariant: str, size: int) -> list[Wish]:
-    """Leave out blocks of this size, from the back, as long as the invariant still breaks."""
+    """Remove blocks of this size, last first, as long as the violation remains."""
     low = len(wishes)
     while low > 0:
         low -= size
@@ -100,7 +101,7 @@ def without_some(setup: Setup, wishes: list[Wish], invariant: str, size: int) ->
 
 
 def without_two(setup: Setup, wishes: list[Wish], invariant: str) -> list[Wish]:
-    """Leave out two that are needed only for each other: an election, and its sync."""
+    """Remove a pair that only depend on each other, such as an election and its sync."""
     pairs = combinations(range(len(wishes) - 1, -1, -1), 2) if len(wishes) <= PAIRED else ()
     for pair in pairs:
         fewer = [wish for place, wish in enumerate(wishes) if place not in pair]
@@ -110,7 +111,7 @@ def without_two(setup: Setup, wishes: list[Wish], invariant: str) -> list[Wish]:
 
 
 def wishes_of(setup: Setup, decisions: Iterable[Decision]) -> list[Wish]:
-    """The same run, in wishes."""
+    """Convert a run to wishes."""
     world, wishes = World(setup), []
     for decision in decisions:
         kind = None
@@ -123,7 +124,7 @@ def wishes_of(setup: Setup, decisions: Iterable[Decision]) -> list[Wish]:
 
 
 def breaks(setup: Setup, wishes: Iterable[Wish], invariant: str = "") -> Broken | None:
-    """Play wishes until that invariant breaks, or any if none is named; None if it holds."""
+    """Replay wishes until the given invariant (by default, any) is violated, or return None."""
     judge = Judge()
     world, decisions = World(setup, judge=judge), list[Decision]()
     for wish in wishes:

@@ -1,25 +1,25 @@
-"""Crash points: the power fails before every file-system call of a workload; nothing may be lost.
+"""Crash points: simulate a power failure before every file system call, and check for data loss.
 
-    point   the call that was not made any more     what the disk kept of the unsynced
+    point   the call that was never made            unsynced data that survived
       812   write wal/0...3-0...1f.wal               nothing
       813       "                                    everything
-      814       "                                    every sector with a chance of 30 %, of names
-                                                     the first so many changes
+      814       "                                    each sector with probability 30%, and a
+                                                     prefix of the directory changes
 
-At each point a new member starts from the content that the disk would have. It must start, find one
-of the moments that `disk_model` allows, and be able to go on: after one more entry and one more
-power cut, all is still there. The power may also fail during a start that repairs something.
+At each point, a new member starts from what the disk would contain. It must start successfully,
+recover one of the states that `disk_model` allows, and remain usable: after another entry and
+another power failure, everything must still be there. The power may also fail during recovery.
 
-A disk may also be full or fail, and a process may be killed while its machine goes on. So each
-workload runs again, up to one call that goes wrong. After a failure the storage must refuse
-everything. All acknowledged records must be there after a power cut, and for the next process on
-the same machine, which also sees bytes that never reached the disk.
+A disk can also fill up or fail, and a process can be killed while its machine keeps running. Each
+workload is therefore repeated up to a call that fails. After a failure, the storage must reject all
+further calls. Every acknowledged record must survive a power failure, and must also be visible to
+the next process on the same machine, which can see data that never reached the disk.
 
-A crash alone must not make any file unreadable, and etcd must be able to use `db`. The v3 store in
-it, with the committed entries that it lacks, must be the one that all entries make: a write that is
-lost or done twice gives another.
+A crash alone must never make a file unreadable, and etcd must be able to use `db`. Applying the
+missing committed entries to the v3 store in `db` must give the same result as applying the whole
+log, which detects both lost and duplicated writes.
 
-Everything follows from the seed of the workload: a seed and the number of a point are a bug report.
+The workload's seed determines everything, so a seed and a point number reproduce any bug.
 
 Source: Zheng and others, Torturing Databases for Fun and Profit (OSDI 2014); Pillai and others, All
 File Systems Are Not Created Equal (OSDI 2014), for what a disk may keep.
@@ -46,31 +46,31 @@ from learnetcd.verification.crash_points.disk_workloads import ME, ROOT, Workloa
 from learnetcd.verification.random_runs.swarm_plans import Chance
 
 CRASHING = 904
-"""The stream of random numbers for crashes."""
+"""The random number stream for crashes."""
 
 SHARES = (10, 30, 50, 70, 90, 97)
-"""Per cent of the unsynced sectors that a disk may have kept."""
+"""The percentages of unsynced sectors that may survive."""
 
 WAYS_BY_CHANCE = 3
-"""At each call, the disk keeps all, nothing, or one of so many random parts."""
+"""The number of random subsets tried at each call, in addition to keeping all or nothing."""
 
 REPEATS = 20
-"""So often a workload runs again, up to a call that goes wrong."""
+"""How many times a workload is repeated with a failing call."""
 
 
 @dataclass(frozen=True, slots=True)
 class Loss:
-    """A crash after which something is wrong."""
+    """A crash that lost or corrupted data."""
 
     seed: int
     point: int
     call: str
-    """The call that was not carried out any more."""
+    """The call that the crash prevented."""
     sentence: str
 
 
 class Lost(Exception):
-    """A loss, as an exception: its text says what is wrong."""
+    """Raised when a check finds a loss. The message describes it."""
 
 
 @dataclass(slots=True)
@@ -81,11 +81,11 @@ class Crashes:
     points: int = 0
     """How many crashes were tried."""
     call: str = ""
-    """The call at which the last one was."""
+    """The call at which the most recent crash occurred."""
     loss: Loss | None = None
 
     def try_all(self) -> None:
-        """Try all crashes, up to the first loss."""
+        """Try every crash, stopping at the first loss."""
         chance = Chance(self.seed, CRASHING)
         workload = Workload(self.seed)
         workload.on_call = lambda words: self._crash(workload, words, chance)
@@ -105,7 +105,7 @@ class Crashes:
     # --- a power cut -----------------------------------------------------------------------------
 
     def _crash(self, workload: Workload, call: str, chance: Chance) -> None:
-        """The power fails now, in several ways."""
+        """Simulate a power failure at this point, with several possible outcomes."""
         self.call = call
         ways: list[Keeps] = [lambda: False, lambda: True]
         ways += [_by_chance(chance) for _ in range(WAYS_BY_CHANCE)]
@@ -114,7 +114,7 @@ class Crashes:
             self._judge(workload, workload.files.after_power_cut(keeps), chance)
 
     def _judge(self, workload: Workload, left: MemoryFiles, chance: Chance) -> None:
-        """Start from the rest, and from the rest after a crash during that start."""
+        """Check recovery from the surviving data, including a second crash during recovery."""
         image = left.after_power_cut(lambda: True) if chance.one_in(10) else None
         calls = _start(workload, left)
         if image is not None and calls:
@@ -127,7 +127,7 @@ class Crashes:
     # --- an end at one call ----------------------------------------------------------------------
 
     def _end(self, number: int, fault: Fault, chance: Chance) -> None:
-        """Run the workload again; one call goes wrong, and the process ends."""
+        """Repeat the workload, with one failing call that ends the process."""
         self.points += 1
         workload = Workload(self.seed)
         workload.files.faults = {number: fault}
@@ -150,7 +150,7 @@ def _by_chance(chance: Chance) -> Keeps:
 
 
 def _opened(workload: Workload, left: MemoryFiles) -> tuple[Storage, Stored]:
-    """Open the directory after a crash; create it, if there was none yet."""
+    """Open the data directory after a crash, creating it if it did not exist yet."""
     if not is_new(left, Directory(ROOT)):
         return open_storage(left, ROOT, workload.segment_bytes)
     if workload.is_born:
@@ -159,7 +159,7 @@ def _opened(workload: Workload, left: MemoryFiles) -> tuple[Storage, Stored]:
 
 
 def _start(workload: Workload, left: MemoryFiles) -> int:
-    """Open it, compare, and write one more entry. Gives the number of calls of the opening."""
+    """Open, verify and append an entry. Return the number of calls that opening took."""
     before, left.before_call = len(left.calls), lambda words: None
     path = Directory(ROOT).db
     db = left.read(path) if left.exists(path) else b""
@@ -189,7 +189,7 @@ def _start(workload: Workload, left: MemoryFiles) -> int:
 
 
 def _compare_v3(workload: Workload, stored: Stored) -> None:
-    """Apply what the v3 store lacks, as the member will do, and compare it."""
+    """Apply the entries missing from the v3 store, as a member would, and verify it."""
     found = stored.snapshot.v3 or Mvcc()
     assert isinstance(found, Mvcc), "this is the v3 store"
     index = max(found.consistent_index, stored.hard_state.commit_index)
@@ -206,7 +206,7 @@ def _compare_v3(workload: Workload, stored: Stored) -> None:
 
 
 def _refuses_everything(workload: Workload) -> None:
-    """After a failure the storage must refuse every call."""
+    """Check that the storage rejects every call after a failure."""
     storage, calls = workload.storage, len(workload.files.calls)
     assert storage is not None, "it was opened"
     asked: tuple[Callable[[], None], ...] = (

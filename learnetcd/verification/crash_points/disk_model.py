@@ -5,13 +5,14 @@
     5               5 6              5 6 7       (8 never reached the disk)
                                      ^ acknowledged
 
-A disk that loses power keeps the synced records, and any part of the others. A restart must then
-find one of the *moments* of the log since the last finished sync; this model lists them. An older
-moment would lack acknowledged records; any other content was never true.
+After a power failure, a disk retains all synced records and an arbitrary part of the rest. A
+restart must recover one of the *moments* (states) that the log has passed through since the last
+completed sync, and this model enumerates them. An earlier moment would be missing acknowledged
+records, and any other content never existed.
 
-The model is independent of the code that writes. It knows only the order in which a sync writes the
-waiting records (a state from before the first entry, all entries, the last state), and that the
-marker of a snapshot ends such a group.
+The model is independent of the storage code. It assumes only the order in which a sync writes
+pending records (a hard state from before the first entry, then all entries, then the latest hard
+state), and that a snapshot marker ends such a group.
 """
 
 from __future__ import annotations
@@ -32,9 +33,9 @@ class Moment:
     """The content of the disk after one more record."""
 
     base: Snapshot = NOTHING
-    """The snapshot before the log: one from the leader, or none."""
+    """The snapshot that precedes the log, if one was received from the leader."""
     log: tuple[Entry, ...] = ()
-    """All entries after `base`, also those that the member's own snapshot covers."""
+    """All entries after `base`, including those that the member's own snapshot covers."""
     hard_state: HardState = NO_PROMISE
     saved: tuple[Snapshot, ...] = ()
     """All snapshots with a marker."""
@@ -48,16 +49,16 @@ class Moment:
         return Stored(snapshot, self.hard_state, entries)
 
     def after_entry(self, entry: Entry) -> Moment:
-        """Add an entry; it removes the old one of its index and all after it."""
+        """Add an entry, replacing any existing entries at or after its index."""
         kept = tuple(old for old in self.log if old.index < entry.index)
         return replace(self, log=(*kept, entry))
 
     def after_marker(self, snapshot: Snapshot) -> Moment:
-        """A snapshot is complete."""
+        """Record that a snapshot is complete."""
         return replace(self, saved=(*self.saved, snapshot))
 
     def after_state(self, hard_state: HardState) -> Moment:
-        """A state may be the one that makes a snapshot of the leader count."""
+        """Record a hard state, which may make a snapshot from the leader take effect."""
         base, log = self.base, self.log
         for saved in self.saved:
             terms = {old.index: old.term for old in log} | {base.index: base.term}
@@ -74,7 +75,7 @@ class DiskModel:
     moments: list[Moment] = field(default_factory=lambda: [Moment()])
     """All moments since the last start of the member."""
     acknowledged: int = 0
-    """The number of the last durable moment."""
+    """The position of the last durable moment."""
     waiting: list[tuple[Sequence[Entry], HardState | None] | Snapshot] = field(default_factory=list)
     """The records that no sync has covered yet."""
 
@@ -92,7 +93,7 @@ class DiskModel:
         self.waiting.append(snapshot)
 
     def sync_begins(self) -> None:
-        """From now on, a crash may leave any part of the waiting records."""
+        """A sync has started, so a crash may now preserve any part of the pending records."""
         waiting, self.waiting = self.waiting, []
         state: HardState | None = None
         has_entries = False
@@ -116,11 +117,11 @@ class DiskModel:
             self.moments.append(self.last.after_state(hard_state))
 
     def sync_returned(self) -> None:
-        """All records of the sync are acknowledged."""
+        """The sync has completed, and all of its records are acknowledged."""
         self.acknowledged = len(self.moments) - 1
 
     def restarted(self, stored: Stored) -> None:
-        """The member has read this content, and goes on from it."""
+        """The member has restarted from this content."""
         base = stored.snapshot
         saved = (base,) if base.index else ()
         self.moments = [Moment(base, stored.entries, stored.hard_state, saved)]
@@ -133,12 +134,12 @@ class DiskModel:
 
 
 def is_same(one: Stored, other: Stored) -> bool:
-    """Whether a member behaves the same after a start with either of the two."""
+    """Whether a member would behave the same after starting from either state."""
     return _content(one) == _content(other)
 
 
 def _content(stored: Stored) -> Stored:
-    """The snapshot with a digest in place of the store; the v3 store may be further than it."""
+    """Replace a snapshot's store with a digest. The v3 store may be ahead of the snapshot."""
     state = stored.snapshot.state
     digest = state.digest() if isinstance(state, Store) else state
     return replace(stored, snapshot=replace(stored.snapshot, state=digest, v3=None))

@@ -1,19 +1,19 @@
-"""Disk workloads: all that a member may do to its data directory, in random order.
+"""Disk workloads: random sequences of the operations that a member performs on its data.
 
     seed 41    created, vote, 3 entries, sync, commit, 2 entries, sync, killed, opened, a leader
                overwrites entry 4, sync, snapshot at 5, purge, ...
 
-Each step goes to the storage and into the `disk_model`. Log files are small, so that a workload of
-some dozen steps begins and deletes several of them. While a sync runs, the member may go on
-writing; here that happens between two calls of the file system, because only then could a disk see
-a difference.
+Each step is applied to both the storage and the `disk_model`. Log files are kept small, so that a
+few dozen steps create and delete several of them. A member may keep writing during a sync. Here
+those writes happen between file system calls, the only points at which the disk could tell the
+difference.
 
-Raft does not run here: terms, votes and commit indexes are random, but always possible for a real
-member.
+Raft itself does not run. Terms, votes and commit indexes are random, but always values that a real
+member could have.
 
-Every third entry is a write to the v3 store. What is committed and safe is applied, and saved in
-the database now and then. So after a crash the database is behind the log, and the entries that it
-lacks must lead to the store that all of them make.
+Every third entry writes to the v3 store. Entries that are committed and durable are applied, and
+the database is saved periodically. After a crash the database therefore lags behind the log, and
+applying the missing entries must give the same store as applying all of them.
 
 Source: etcd 3.4 etcdserver/raft.go, the order in which `start` saves;
 `learnetcd.core.member.saving`.
@@ -42,42 +42,42 @@ ROOT = "data"
 ME = Metadata(node_id=1, cluster_id=1)
 MEMBERS = Configuration((1, 2, 3))
 WORKLOADS = 903
-"""The stream of random numbers for workloads."""
+"""The random number stream for workloads."""
 
 
 class Workload:
     """One data directory and its member."""
 
     def __init__(self, seed: int) -> None:
-        """Begin before the first call."""
+        """Set up the workload without making any file system calls."""
         self.files = MemoryFiles()
         self.files.before_call = self._call
         self.model = DiskModel()
         self.storage: Storage | None = None
-        """None while there is none, or while it is being opened."""
+        """The storage, or None if it is not open yet."""
         self.is_born = False
-        """Whether the data directory was complete once."""
+        """Whether the data directory has ever been fully created."""
         self.on_call: Callable[[str], None] = lambda words: None
-        """Called before each call of the file system."""
+        """Called before each file system call."""
         self.chance = Chance(seed, WORKLOADS)
         self.segment_bytes = self.chance.pick((512, 1024, 4096))
         self._length = self.chance.between(15, 50)
         self._is_syncing = False
         self._may_write = True
-        # The member's hard state, and the terms of its entries from the snapshot on.
+        # The member's hard state, and the terms of its entries starting at the snapshot.
         self._term, self._vote, self._commit_index, self._snapshot_index = 1, 0, 0, 0
         self._terms: dict[int, int] = {}
         self.entries: dict[int, Entry] = {}
         """All entries that are committed, or may still be."""
         self._safe = 0
-        """The last entry that survives a power cut."""
+        """The last entry that would survive a power failure."""
 
     @property
     def _last(self) -> int:
         return max(self._terms, default=0)
 
     def go(self) -> None:
-        """Carry out all steps."""
+        """Execute all steps."""
         self.storage = create(self.files, ROOT, ME, self.segment_bytes)
         self.is_born = True
         for _ in range(self._length):
@@ -93,18 +93,18 @@ class Workload:
     # --- steps ---------------------------------------------------------------------------------
 
     def append(self) -> None:
-        """Some entries, and what is committed by now."""
+        """Append some entries and update the commit index."""
         first = self._last + 1
         self._write(range(first, first + self.chance.between(1, 4)))
 
     def vote(self) -> None:
-        """A new term and vote, without an entry."""
+        """Write a new term and vote, without any entries."""
         self._term += self.chance.between(1, 2)
         self._vote = self.chance.between(0, 3)
         self._write(range(0))
 
     def commit(self) -> None:
-        """A state that needs no sync."""
+        """Write a new commit index, which does not require a sync."""
         self._commit_index = self.chance.between(self._commit_index, self._last)
         self._write(range(0))
         self._save_v3()
@@ -119,9 +119,9 @@ class Workload:
             self._write(range(first, first + self.chance.between(1, 4)))
 
     def sync(self) -> None:
-        """Make everything safe."""
+        """Make all writes durable."""
         assert self.storage is not None, "a member writes when it is open"
-        # The model goes first: from here on, a crash may leave the new records.
+        # Update the model first, because a crash may now preserve the new records.
         self.model.sync_begins()
         self._is_syncing, last = True, self._last
         try:
@@ -132,7 +132,7 @@ class Workload:
         self._safe = last
 
     def take_snapshot(self) -> None:
-        """One of its own store, at an index that it has applied."""
+        """Take a snapshot of the member's own store at an applied index."""
         if self._snapshot_index < self._commit_index:
             index = self.chance.between(self._snapshot_index + 1, self._commit_index)
             self._save(index, self._terms[index])
@@ -141,7 +141,7 @@ class Workload:
         """A snapshot from the leader replaces the log."""
         self._term, self._vote = self._term + 1, 0
         index = self.chance.between(self._commit_index + 1, self._last + 5)
-        # The leader has other entries from there on, which this member never sees.
+        # The leader's log diverges at that point, and this member never sees those entries.
         self.entries |= {at: self._entry(at) for at in range(self._commit_index + 1, index + 1)}
         self._save(index, self._term)
         self._terms, self._commit_index = {index: self._term}, index
@@ -156,13 +156,13 @@ class Workload:
         self.sync()
 
     def purge(self) -> None:
-        """Delete old files, if that is possible."""
+        """Delete old files if possible."""
         assert self.storage is not None, "a member purges when it is open"
-        with suppress(OSError):  # it is asked again in half a minute
+        with suppress(OSError):  # a real member retries after 30 s
             self.storage.purge(self.chance.between(1, 3), self.chance.between(1, 3))
 
     def restart(self) -> None:
-        """The process ends, by a stop or a kill, and the next one opens the directory."""
+        """Stop or kill the process, then reopen the directory."""
         assert self.storage is not None, "a member ends when it was open"
         if self.chance.one_in(2):
             self.storage.close()
@@ -180,7 +180,7 @@ class Workload:
             self._terms[snapshot.index] = snapshot.term
         self._safe = self._last
         self._term, self._vote = hard_state.term + 1, 0
-        # An entry may be of a later term than the state behind it, which a crash took.
+        # An entry's term may exceed the hard state's, if a crash lost the state that followed it.
         self._term = max(self._term, *self._terms.values(), 1)
 
     # --- parts of the steps --------------------------------------------------------------------
@@ -202,14 +202,14 @@ class Workload:
         return Entry(index, self._term, payload)
 
     def v3_at(self, index: int) -> Mvcc:
-        """The v3 store that all entries up to an index make."""
+        """Return the v3 store that results from applying all entries up to an index."""
         store = Mvcc()
         apply(store, (self.entries[at] for at in range(1, index + 1)))
         store.consistent_index = index
         return store
 
     def _save_v3(self) -> None:
-        """What a member does ten times a second."""
+        """Save the v3 store, as a member does ten times per second."""
         assert self.storage is not None, "a member saves when it is open"
         index = min(self._commit_index, self._safe)
         self.storage.save_v3(Snapshot(index, self._term, MEMBERS, v3=self.v3_at(index)))
@@ -233,12 +233,12 @@ STEPS: tuple[Callable[[Workload], None], ...] = (
     Workload.purge,
     Workload.restart,
 )
-"""The possible steps; one that is listed more often comes more often."""
+"""The possible steps, repeated according to their weights."""
 
 
 @lru_cache(maxsize=256)
 def store_at(index: int, term: int) -> Store:
-    """The store of a snapshot: a different one for each index and term."""
+    """Return a snapshot's store, which is different for each index and term."""
     store = Store(("0", "1"))
     store.set("/1/saved", f"{index}@{term}")
     return store

@@ -1,4 +1,4 @@
-r"""The model checker: it tries all runs within bounds, on the code that serves clients.
+r"""The model checker, which explores every run of the production code within given bounds.
 
                     first state
               /         |         \
@@ -8,30 +8,30 @@ r"""The model checker: it tries all runs within bounds, on the code that serves 
        /    \
       ...   deliver S1>S2 1  ...
 
-A member is one function, and a fork of a world costs next to nothing. So the code itself is the
-model: from each state, the checker makes each move (`moves`) on a fork of its own; it skips states
-whose key (`state_key`) it has seen; and the judge checks the invariants after every step. The first
-finding has the fewest steps.
+Because a member is a pure function and forking a world is cheap, the code itself serves as the
+model. From each state, the checker applies every possible move (`moves`) to a separate fork,
+skipping states whose key (`state_key`) it has already seen. The judge checks the invariants after
+every step. The first violation found is a shortest one.
 
-Each level has two or three times as many states as the one before. The checker tries all states of
-a level up to `WIDTH`; of a wider level it picks that many at random, and from there on the search
-is no proof any more. It reports the last complete level. `random_walk` is the second way to go
-deep: one run after the other with random moves, and with bounds of its own for each run.
+Each level has two or three times as many states as the previous one. The checker explores a level
+completely if it has at most `WIDTH` states. Otherwise it samples that many at random, and the
+search is no longer exhaustive, so it reports the last complete level. `random_walk` is another way
+to reach deep states: it performs a series of runs with random moves, each with its own bounds.
 
-**Moves that commute.** A message reaches S2, and the disk of S3 finishes: both orders lead to the
-same state.
+**Moves that commute.** Suppose that a message reaches S2 and S3's disk completes a sync. Either
+order leads to the same state.
 
-         s --- sync S3 ---> s'          The move from s'' is left out: it leads to the same state
+         s --- sync S3 ---> s'          The move from s'' is skipped: it leads to the same state
          |                   |          as the one from s'. Moves have an order (`rank`): after a
       deliver             deliver       move of one member, a smaller move of another member is
-         v                   v          left out if it could have gone first.
+         v                   v          skipped if it could have gone first.
          s'' -- sync S3 ---> t
 
-The order must not matter to the judge either, so both moves must be *quiet*: they leave the memory
-of the judge as it is. And no state is lost: if the last move into t is left out, there is another
-way into t with a greater last move; this chain ends at a move that is not left out.
+The order must not matter to the judge either, so both moves must be *quiet*, meaning that they
+leave the judge's memory unchanged. No state is missed: if the last move into t is skipped, another
+path into t ends with a higher-ranked move, and this chain must end at a move that is not skipped.
 
-Left out: liveness. A cluster that makes no progress breaks no invariant.
+Left out: liveness. A cluster that makes no progress does not violate any invariant.
 
 Source: explicit-state model checking (Spin, TLC, Stateright); partial orders, Godefroid (1996).
 """
@@ -59,20 +59,20 @@ from learnetcd.verification.model.state_key import (
 from learnetcd.verification.random_runs.swarm_plans import Chance
 
 WIDTH = 1_500
-"""The most worlds of a level: more would not fit into a small machine's memory."""
+"""The maximum number of worlds per level, chosen to fit in a small machine's memory."""
 
 MOST_KEYS = 2_000_000
-"""The most keys in memory, about 150 MB. After that the memory is cleared and fills again."""
+"""The maximum number of state keys to keep (about 150 MB). The set is cleared when full."""
 
 WANDERING = 1_000
-"""The stream of random numbers, one for each start state."""
+"""The first random number stream. Each start state has its own."""
 
 ENDED = object()
 
 
 @dataclass(frozen=True, slots=True)
 class Path:
-    """The way to a state, shared by all states after it."""
+    """The path to a state, shared by all of its successors."""
 
     before: Path | None
     decision: Decision
@@ -89,21 +89,21 @@ class Path:
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """A state that the search goes on from."""
+    """A state on the search frontier."""
 
     world: World
     bounds: Bounds
     path: Path | None
     known: Known
     symmetric: bool
-    """Whether members may be renamed without a difference."""
+    """Whether the members can be renamed without changing the state's behavior."""
     left_out: frozenset[Decision] = frozenset()
-    """Moves that lead to the same states as others."""
+    """Moves to skip because other paths reach the same states."""
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A run that breaks an invariant."""
+    """A run that violates an invariant."""
 
     setup: Setup
     decisions: tuple[Decision, ...]
@@ -111,10 +111,10 @@ class Found:
 
 
 def let_garbage_wait() -> None:
-    """Let Python collect garbage less often: for a process that does nothing but search.
+    """Make garbage collection less frequent, in a process that is dedicated to searching.
 
-    Each collection looks through thousands of living worlds; that took a third of the time. The
-    garbage that waits meanwhile takes some ten megabytes.
+    Each collection scans thousands of live worlds, which by default takes a third of the run time.
+    Deferring it costs on the order of ten megabytes.
     """
     gc.set_threshold(100_000, 50, 50)
 
@@ -123,27 +123,28 @@ class Search:
     """The states seen so far, from all start states."""
 
     def __init__(self, *, depth: int) -> None:
-        """Begin without states."""
+        """Start with no visited states."""
         self.depth = depth
-        """The most decisions of a run, counted from its start state."""
+        """The maximum number of decisions in a run, counted from its start state."""
         self.keys: set[Key] = set()
         self.transitions = 0
         self.left_out = 0
-        """Moves that were not made, because they commute with others."""
+        """The number of moves skipped because they commute with others."""
         self._complete: dict[str, int] = {}
         self.found: Found | None = None
 
     @property
     def complete_to(self) -> int:
-        """Up to this depth all states within the bounds were seen, from each start state."""
+        """The depth to which the bounded search is exhaustive, from every start state."""
         return min(self._complete.values(), default=0)
 
     def rounds(
         self, beginnings: Sequence[StartState], bounds: Bounds | None, seed: int
     ) -> Iterator[None]:
-        """Search from several start states in turn: within bounds level by level, or at random.
+        """Search from several start states in turn, either breadth first or at random.
 
-        Their states don't overlap: a later start state has the same bounds, and a higher term.
+        The searches don't overlap, because a later start state has the same bounds but a higher
+        term.
         """
         turns = []
         for number, beginning in enumerate(beginnings):
@@ -163,7 +164,7 @@ class Search:
     # -- level by level ---------------------------------------------------------------------------
 
     def spread(self, beginning: StartState, bounds: Bounds, chance: Chance) -> Iterator[None]:
-        """Try everything, level by level; yields after each state, so that the caller can stop."""
+        """Search breadth first, yielding after each state so that the caller can stop."""
         world, before = beginning.reach()
         if self._is_broken(world, before):
             return
@@ -181,7 +182,7 @@ class Search:
                     arrived += 1
                     if len(following) < WIDTH:
                         following.append(child)
-                    elif (place := chance.below(arrived)) < WIDTH:  # all with the same probability
+                    elif (place := chance.below(arrived)) < WIDTH:  # uniform reservoir sampling
                         following[place] = child
                 if self.found is not None:
                     return
@@ -192,7 +193,7 @@ class Search:
             level = following
 
     def _children(self, state: State, before: list[Decision]) -> Iterator[State]:
-        """The states after this one that were not seen yet."""
+        """Generate the successors of a state that have not been visited yet."""
         quiet: list[tuple[Decision, int, Rank]] = []
         ghosts = common_ghosts(state.world.judge)
         ranked = [(rank(state.world, move), move) for move in moves(state.world, state.bounds)]
@@ -219,13 +220,13 @@ class Search:
     # -- by chance --------------------------------------------------------------------------------
 
     def random_walk(self, beginning: StartState, chance: Chance) -> Iterator[None]:
-        """One run after the other with random moves; yields after each run."""
+        """Perform runs with random moves, yielding after each run."""
         start, before = beginning.reach()
         if self._is_broken(start, before):
             return
         while self.found is None:
             world, bounds = start.fork(), drawn(chance)
-            deaf = chance.pick((0, *world.member_ids))  # no message reaches it; 0: none is cut off
+            deaf = chance.pick((0, *world.member_ids))  # receives no messages; 0 means no member
             path: Path | None = None
             known: Known = {}
             for _ in range(self.depth):
@@ -264,7 +265,7 @@ class Search:
         return True
 
     def _is_broken(self, world: World, before: list[Decision], path: Path | None = None) -> bool:
-        """Whether an invariant was broken on the way here; then the search is over."""
+        """Whether the path to this state violated an invariant, which ends the search."""
         assert world.judge is not None, "a search is judged"
         if not world.judge.violations:
             return False
@@ -279,7 +280,7 @@ Rank = tuple[int, str, int]
 
 
 def rank(world: World, decision: Decision) -> Rank:
-    """The place of a move in an order that does not depend on the names of members."""
+    """Rank a move in an order that does not depend on member names."""
     match decision:
         case Sync():
             return (0, "", 0)
@@ -293,7 +294,7 @@ def rank(world: World, decision: Decision) -> Rank:
 
 
 def who_moves(decision: Decision) -> int:
-    """The one member that a move concerns; 0 for moves that concern more than that."""
+    """Return the only member that a move affects, or 0 if its effect is wider."""
     match decision:
         case Sync(member) | ApplyCommitted(member):
             return member
@@ -304,7 +305,7 @@ def who_moves(decision: Decision) -> int:
 
 
 def receiver_of(decision: Decision) -> int:
-    """The receiver of a message; 0 for other moves."""
+    """Return the receiver of a message, or 0 for other moves."""
     return decision.receiver if isinstance(decision, Deliver) else 0
 
 
@@ -312,7 +313,7 @@ def receiver_of(decision: Decision) -> int:
 
 
 def chosen(possible: list[Decision], chance: Chance) -> Decision:
-    """Choose a move at random: most of the time one that continues running work."""
+    """Choose a move at random, favoring those that continue work in progress."""
     flowing = [decision for decision in possible if not kind_of(decision)]
     others = [decision for decision in possible if kind_of(decision)]
     if not others or (flowing and not chance.one_in(4)):
@@ -331,10 +332,10 @@ MOST = Bounds(
     losses=1,
     clocks=1,
 )
-"""The highest bounds of a random walk."""
+"""The upper limits for a random walk's bounds."""
 
 
 def drawn(chance: Chance) -> Bounds:
-    """Random bounds of one run: much of one kind, nothing of another."""
+    """Draw the bounds for one run, which may allow many events of one kind and none of another."""
     names = [field.name for field in fields(Bounds)]
     return Bounds(**{name: chance.below(getattr(MOST, name) + 1) for name in names})

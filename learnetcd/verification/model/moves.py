@@ -1,17 +1,18 @@
-"""Moves: all that may happen next in a search, and the bounds on faults and requests.
+"""The moves that are possible in each state, and the bounds on faults and requests.
 
-    S1 leads, an append is on its way to S2     deliver S1>S2 4     put S1 c2 /x 2    campaign S2
+    S1 leads, an append is in flight to S2      deliver S1>S2 4     put S1 c2 /x 2    campaign S2
                                                 crash S1 ...        (what the bounds still allow)
 
-In a simulation each event has its time. A search has no time: any message or task may be next, and
-the others are just late. So there are no delays and no cuts here: a message that never arrives
-counts as lost, and an election timer may fire at any time (`campaign`).
+In a simulation, every event has a time. A search has no clock: any message or task may be next, and
+the others are simply late. Delays and partitions therefore need no moves of their own. A message
+that never arrives counts as lost, and an election timer may fire at any time (`campaign`).
 
-Without bounds a search would never end, because another election may follow each one. So each run
-has a highest number of elections, writes, crashes ... (`Bounds`). Most bugs need very few of each:
-that is the small scope hypothesis, and `check model --broken all` confirms it here.
+An unbounded search would never end, because there can always be another election. Each run
+therefore has a limit on the number of elections, writes, crashes and so on (`Bounds`). According to
+the small scope hypothesis, most bugs need very few of each, and `check model --broken all` confirms
+that here.
 
-Writes and reads go to members that believe to lead; the others would only forward them.
+Requests go only to members that believe they are the leader, since others would just forward them.
 
 Source: small scopes, Jackson, *Software Abstractions*.
 """
@@ -43,16 +44,16 @@ from learnetcd.simulator.setup import FILES
 from learnetcd.simulator.world import World
 
 HOUR_MS = 3_600_000
-"""A wrong clock is ahead by this time."""
+"""How far ahead a skewed clock is."""
 
 TEARS = 4
-"""The outcomes of a torn crash that are tried; there are many more."""
+"""How many of the many possible outcomes of a torn write are tried."""
 
 LONG = 2_000
-"""Characters of a value that takes several sectors of a disk."""
+"""The length of a value that spans several disk sectors."""
 
 TTL = 60
-"""Seconds that a key lives in runs in which clocks are wrong."""
+"""The TTL of keys, in seconds, in runs with clock skew."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,12 +65,12 @@ class Bounds:
     crashes: int = 1
     reads: int = 0
     changes: int = 0
-    """Members removed."""
+    """Member removals."""
     heartbeats: int = 0
     duplicates: int = 0
     losses: int = 0
     clocks: int = 0
-    """Wall clocks set an hour ahead; while there may be one, writes have a time to live."""
+    """Jumps of a wall clock by an hour. While one is still allowed, writes have a TTL."""
 
     def after(self, decision: Decision) -> Bounds:
         """The bounds after an event of this kind."""
@@ -77,9 +78,9 @@ class Bounds:
         return one_less(self, kind) if kind else self
 
 
-@cache  # a search meets the same few again and again
+@cache  # a search sees the same few bounds repeatedly
 def one_less(bounds: Bounds, kind: str) -> Bounds:
-    """The bounds with one event less of a kind."""
+    """Return the bounds with one fewer event of this kind."""
     return replace(bounds, **{kind: getattr(bounds, kind) - 1})
 
 
@@ -91,11 +92,11 @@ KINDS: dict[type[Decision], str] = {
     Drop: "losses",
     SetWallClock: "clocks",
 }
-"""The bound for each kind of decision; for requests, the kind of request decides."""
+"""The bound that each type of decision counts against. For requests, it depends on the request."""
 
 
 def kind_of(decision: Decision) -> str:
-    """The bound that a decision counts against; "" if it counts against none."""
+    """Return the bound that a decision counts against, or "" if there is none."""
     if not isinstance(decision, Submit):
         return KINDS.get(type(decision), "")
     request = decision.request
@@ -105,12 +106,12 @@ def kind_of(decision: Decision) -> str:
 
 
 def moves(world: World, bounds: Bounds) -> list[Decision]:
-    """All possible next decisions: running work first, faults last."""
+    """List all possible next decisions, with work in progress first and faults last."""
     return [*under_way(world, bounds), *asked(world, bounds), *trouble(world, bounds)]
 
 
 def under_way(world: World, bounds: Bounds) -> Iterator[Decision]:
-    """Messages on their way, and running tasks of members."""
+    """Moves for in-flight messages and the members' running tasks."""
     for member in world.alive_ids:
         machine = world.machine(member)
         if machine.sync is not None:
@@ -126,7 +127,7 @@ def under_way(world: World, bounds: Bounds) -> Iterator[Decision]:
 
 
 def oldest_packets(world: World) -> list[tuple[int, int, int, int]]:
-    """On each link the oldest message, and all copies."""
+    """The oldest message on each link, plus all duplicates."""
     found = []
     last_sender = last_receiver = 0
     for key in sorted(world.network.packets):
@@ -140,7 +141,7 @@ def oldest_packets(world: World) -> list[tuple[int, int, int, int]]:
 
 
 def asked(world: World, bounds: Bounds) -> Iterator[Decision]:
-    """Requests of clients to leaders, and the leaders' timers."""
+    """Moves for client requests to leaders, and for the leaders' timers."""
     next_id = world.clients.last_id + 1
     for member in world.alive_ids:
         raft = world.member(member).raft
@@ -160,18 +161,18 @@ def asked(world: World, bounds: Bounds) -> Iterator[Decision]:
 
 
 def write(world: World, bounds: Bounds) -> Request:
-    """A put; no two put the same value. In files, a long one: so that a crash can tear it."""
+    """A put of a unique value. With file-backed disks, it is long enough for a crash to tear."""
     value = str(world.clients.last_id + 1) * (LONG if world.setup.disks == FILES else 1)
     return KeyRequest(Method.PUT, "/x", value, ttl=TTL if bounds.clocks else None)
 
 
 def removal_of(member: int) -> Request:
-    """A change of members."""
+    """A membership change that removes a member."""
     return MembershipRequest(ConfigChange((Change(ChangeKind.REMOVE, member),)))
 
 
 def trouble(world: World, bounds: Bounds) -> Iterator[Decision]:
-    """Faults."""
+    """Moves that inject faults."""
     for member in world.member_ids:
         if not world.alive(member):
             yield Restart(member)

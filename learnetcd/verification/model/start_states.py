@@ -3,15 +3,16 @@
     nothing yet       three members without a leader               which elections are possible?
     a leader          S1 leads                                     writes, acknowledgements
     a late word       x=1 is committed, and only S1 knows it       what does the next leader know?
-    two leaders       S2 leads, S1 has not heard of it             what does the old one still do?
+    two leaders       S2 leads, S1 does not know it yet            what does the old one still do?
     two histories     S1 and S2 have different entries at 1        which of them stays?
     a leader, on files    the same, on disks that crashes can tear     what does a restart find?
 
-A broken log needs a leader and a write first. That alone takes ten decisions, and an exhaustive
-search would try millions of states before it gets there. A *staged* search plays the acts of a
-scene first, and tries everything from there on. Its findings are still runs from the very start.
+Corrupting the log requires a leader and a write. That alone takes ten decisions, and an exhaustive
+search would visit millions of states before getting there. A *staged* search first runs a scene's
+commands and explores exhaustively from the result. Its findings are still complete runs from the
+initial state.
 
-Left out: other numbers of members for `two histories`: acts name members.
+Left out: other cluster sizes for `two histories`, whose commands name specific members.
 
 Source: staged search, Michael and others, "Teaching rigorous distributed systems with efficient
 model checking" (2019), DSLabs.
@@ -41,14 +42,14 @@ class StartState:
     acts: tuple[Act, ...]
 
     def reach(self) -> tuple[World, list[Decision]]:
-        """Go there; with a broken rule, an invariant may already break on the way."""
+        """Run the commands that lead to this state. A broken rule may already cause a violation."""
         world = World(self.setup, judge=Judge())
         decisions: list[Decision] = []
         for act in self.acts:
             try:
                 plan = act.plan(world)
             except UserError:
-                break  # a broken rule led elsewhere: the search begins there
+                break  # a broken rule changed the outcome, so search from here
             for decision in plan:
                 world.decide(decision)
                 decisions.append(decision)
@@ -65,7 +66,7 @@ STAGES = {
     "two histories": "elect S1; cut 1|23; put S1 x=1; time out S2; run until S2 leads; "
     "put S2 x=2; heal",
 }
-"""The name of each start state, and its acts."""
+"""The commands that lead to each start state, by name."""
 
 
 def start_states(setup: Setup) -> list[StartState]:
@@ -88,5 +89,5 @@ def of_scene(name: str, broken_rules: tuple[str, ...]) -> StartState:
 
 
 def parsed(lines: Iterable[str]) -> tuple[Act, ...]:
-    """Parse typed acts."""
+    """Parse scene commands."""
     return tuple(acts.parse(line) for line in lines if line)

@@ -1,29 +1,29 @@
-"""The key of a state: a number, equal for states from which the same can happen.
+"""State keys: hashes that are equal for states with the same possible futures.
 
     S1 leads, S2 has the entry, S3 has not   \
                                               one key: the names of members do not matter
     S3 leads, S1 has the entry, S2 has not   /
 
-The model checker skips a state that it has seen before, on any way. The key tells: two states have
-one key if no future run can show a difference between them. So the key leaves out the time (a
-search has none, see `moves`), the numbers of messages and batches, and the count of drawn timeouts.
-Names don't matter either: the key sorts the members by their facts and names them by their places
-(*symmetry*).
+The model checker uses keys to skip states that it has already reached by any path. Two states have
+the same key if no future run can distinguish them. The key therefore omits the time (a search has
+none; see `moves`), message and batch numbers, and the count of random timeouts drawn. Member names
+don't matter either, so the key sorts the members by their facts and identifies them by position
+(*symmetry reduction*).
 
     facts of a member    plain     term, log, the content of its disk, its running tasks
-                         names     its vote, its leader: to be renamed
-                         peers     its knowledge of the others: to be put into the new order
+                         names     its vote, its leader: these are renamed
+                         peers     its knowledge of the others: this is reordered
 
-The facts of a member are computed once, and again only after it has moved.
+A member's facts are cached, and recomputed only after it moves.
 
-The memory of the judge (the leader of each term, votes, answers) belongs to the state. Without it,
-a state after a lost vote would be equal to one without that vote.
+The judge's memory (each term's leader, votes, responses) is part of the state. Otherwise, a state
+in which a vote was lost would equal a state in which it was never cast.
 
-`simulator.digest` covers more: everything, down to the last counter, with the same result on every
-machine. This key is valid in one process only.
+`simulator.digest` is stricter: it covers every last counter and gives the same result on every
+machine, whereas this key is valid only within one process.
 
-Left out: two members with equal facts that a third one treats differently. They keep their order,
-so such a state may be visited twice.
+Left out: reordering two members that have equal facts but are treated differently by a third. Such
+a state may be visited twice.
 
 Source: symmetry reduction, Ip and Dill, "Better verification through symmetry" (1996).
 """
@@ -58,24 +58,24 @@ class Facts:
     """The facts of one member."""
 
     plain: int
-    """The hash of all that names no member."""
+    """The hash of the facts that don't refer to any member."""
     names: list[int]
-    """The members that it names; 0 for none."""
+    """The members that this member refers to, with 0 for none."""
     peers: dict[int, int]
-    """For each other member, the hash of what it knows of it, and of waiting messages to it."""
+    """For each peer, a hash of this member's view of it and of the messages queued for it."""
 
 
 Known = dict[int, tuple[Machine, int, Facts]]
-"""The facts of each member, with its machine and its count of inputs, negative if it is dead."""
+"""Cached facts for each member, with its machine and input count (negative if it is down)."""
 
 Letters = dict[int, dict[int, int]]
-"""By sender and receiver: the hash of the messages on their way."""
+"""The hash of the in-flight messages, by sender and receiver."""
 
 
 def key_of(world: World, bounds: Bounds, known: Known, *, symmetric: bool) -> tuple[Key, Known]:
-    """The key of a state, and the facts of all members; `known` are those of the state before it.
+    """Return a state's key and all members' facts. `known` holds the previous state's facts.
 
-    Not `symmetric`: names count, for there are entries that name members.
+    If `symmetric` is false, names are significant, because log entries refer to members.
     """
     assert world.judge is not None, "a search is judged"
     now_known: Known = {}
@@ -98,7 +98,7 @@ def key_of(world: World, bounds: Bounds, known: Known, *, symmetric: bool) -> tu
 
 
 def known_facts(known: Known, machine: Machine, judge: Judge) -> tuple[Machine, int, Facts]:
-    """The facts of a member: those that are known, unless it has moved since."""
+    """Return a member's cached facts, or recompute them if it has moved."""
     # A fork copies a machine before its first move; the later ones change it in place.
     inputs = machine.inputs if machine.member is not None else -machine.inputs
     old = known.get(machine.id)
@@ -108,23 +108,23 @@ def known_facts(known: Known, machine: Machine, judge: Judge) -> tuple[Machine, 
 
 
 def names_members(world: World) -> bool:
-    """Whether some entry changes the members, and so names them."""
+    """Whether any entry is a membership change, and so refers to members by name."""
     logs = [world.member(member).raft.log for member in world.alive_ids]
     entries = [entry for log in logs for entry in log.entries(log.first_index, log.last_index)]
     return any(isinstance(entry.payload, ConfigChange) for entry in entries)
 
 
 def in_order(taken: dict[int, Facts], letters: Letters) -> list[int]:
-    """Put members into an order that does not depend on their names."""
+    """Sort members into an order that does not depend on their names."""
     by_plain = {facts.plain: member for member, facts in taken.items()}
-    if len(by_plain) == len(taken):  # most of the time, this tells them apart
+    if len(by_plain) == len(taken):  # this is usually enough to distinguish them
         return [by_plain[plain] for plain in sorted(by_plain)]
     ranked = [(nameless(member, facts, letters), member) for member, facts in taken.items()]
     return [member for _, member in sorted(ranked)]
 
 
 def nameless(member: int, facts: Facts, letters: Letters) -> int:
-    """The hash of a member with its messages, whichever members they are from or for."""
+    """Hash a member and its messages, ignoring their senders and receivers."""
     coming = [sent[member] for sent in letters.values() if member in sent]
     rows = (facts.peers.values(), letters[member].values(), coming)
     return hash((facts.plain, *[tuple(sorted(row)) for row in rows]))
@@ -191,7 +191,7 @@ def record_facts(record: Record) -> object:
 
 
 def add_configuration(raft: Raft, peers: dict[int, list[object]]) -> None:
-    """Add the configuration that the member believes in."""
+    """Add the member's current view of the configuration."""
     configuration = raft.configuration
     for member in (*configuration.voters, *configuration.outgoing, *configuration.learners):
         is_old = member in configuration.outgoing
@@ -199,7 +199,7 @@ def add_configuration(raft: Raft, peers: dict[int, list[object]]) -> None:
 
 
 def add_promises(raft: Raft, plain: list[object], peers: dict[int, list[object]]) -> None:
-    """Add the messages that wait for the disk."""
+    """Add the messages that are waiting for a disk sync."""
     for number, batch in enumerate(raft.batches):
         plain.append((batch.term, batch.last_index, batch.last_term))
         for message in batch.promises:
@@ -213,7 +213,7 @@ def add_promises(raft: Raft, plain: list[object], peers: dict[int, list[object]]
 def add_role(
     raft: Raft, plain: list[object], names: list[int], peers: dict[int, list[object]]
 ) -> None:
-    """Add the state of its role."""
+    """Add the state that is specific to the member's role."""
     match raft.role:
         case Candidate(votes=votes):
             for voter, granted in votes.items():
@@ -250,7 +250,7 @@ def progress_facts(progress: Progress) -> tuple[object, ...]:
 
 
 def letters_of(world: World) -> Letters:
-    """The hash of the messages on each link in their order; copies come last."""
+    """Hash the messages on each link in order, with duplicates last."""
     letters: Letters = {member: {} for member in world.member_ids}
     copies: list[tuple[int, int, int]] = []
     for packet in world.network.packets.values():
@@ -282,7 +282,7 @@ def content_of(kind: type[Message]) -> Callable[[Message], object]:
 
 
 def add_ghosts(judge: Judge, member: int, plain: list[object], names: list[int]) -> None:
-    """Add the judge's memory of a member: the terms that it led, its last vote, its open reads."""
+    """Add the judge's memory of a member: the terms it led, its last vote and pending reads."""
     for one in judge.invariants:
         if isinstance(one, ElectionSafety):
             terms = range(one.leaders.start, one.leaders.end)
@@ -296,7 +296,7 @@ def add_ghosts(judge: Judge, member: int, plain: list[object], names: list[int])
 
 
 def common_ghosts(judge: Judge | None) -> tuple[object, ...]:
-    """The judge's memory of the cluster: committed entries, and the highest answered index."""
+    """The judge's memory of the cluster: committed entries and the highest acknowledged index."""
     assert judge is not None, "a search is judged"
     history = judge.history
     assert history is not None, "members were started"

@@ -1,8 +1,8 @@
-"""Access mutants: bugs of accounts, A01 to A10, and of the proxy, P01 to P05.
+"""Access mutants: bugs in authentication (A01 to A10) and the proxy (P01 to P05).
 
-A member that accepts a wrong password breaks no rule of Raft: all members agree on what the thief
-wrote. And a proxy that sends a request twice leaves a correct log. So random runs can't notice
-these bugs; the tests of each page must.
+A member that accepts a wrong password violates no Raft rule, since all members agree on what the
+intruder wrote. Likewise, a proxy that sends a request twice leaves a valid log. Random runs
+therefore can't detect these bugs, and each module's unit tests must.
 
 Source: what etcd 3.4 does at each of these places (etcdserver/api/v2auth, v2http/client_auth.go,
 proxy/httpproxy), and where SECURITY.md promises more.
@@ -167,7 +167,7 @@ ACCOUNTS = (
         tests=OF_ACCOUNTS,
     ),
 )
-"""Bugs of accounts."""
+"""Bugs in authentication and authorization."""
 
 PROXIES = (
     Mutant(
@@ -246,6 +246,6 @@ PROXIES = (
         tests=OF_THE_PROXY,
     ),
 )
-"""Bugs of the proxy."""
+"""Bugs in the proxy."""
 
 ACCESS_MUTANTS = (*ACCOUNTS, *PROXIES)

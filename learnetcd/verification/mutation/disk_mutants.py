@@ -1,8 +1,7 @@
-"""Disk mutants: bugs of the log and the snapshots on disk, S01 to S10.
+"""Disk mutants: bugs in the WAL and snapshot files, S01 to S10.
 
-A member may agree with all others about its log and still lose it: when a crash cuts a record in
-two, when a bit flips, when a sync fails or is left out, and when it writes on after the rest of a
-torn record.
+A member can agree with all its peers about the log and still lose it: a crash can tear a record, a
+bit can flip, a sync can fail or be skipped, and new writes can be appended after a torn record.
 
 Source: the issues named at each mutant; Alagappan and others, Protocol-Aware Recovery (FAST 2018);
 Rebello and others, Can Applications Recover from fsync Failures? (ATC 2020).
@@ -191,4 +190,4 @@ DISK_MUTANTS = (
         tests=OF_THE_DISK,
     ),
 )
-"""Bugs of the disk."""
+"""Bugs in disk storage."""

@@ -1,17 +1,17 @@
-"""A mutant: a classic bug, as a small change of our own source.
+"""Mutants: classic bugs, expressed as small edits to our own source.
 
     - return theirs >= (facts.last_term, facts.last_index)
     + return True                                           B03: a leader without committed entries
 
-A check that never fails may be a good check of good code, or no check at all. So we break the code
-on purpose, one rule at a time, and see whether a check notices: a test, a scene, or an invariant in
-a random run. A mutant that no check notices *survives*, and shows a gap in the checks.
+A check that never fails might be confirming correct code, or might be checking nothing. To find
+out, we deliberately break one rule at a time and see whether a test, a scene or an invariant in a
+random run detects it. A mutant that goes undetected *survives*, revealing a gap in the checks.
 
-Real programs had all of these bugs; `known_from` names one where we know it. Many are one line. For
-some bugs our structure has no line to remove (votes are a dictionary, so a voter can't be counted
-twice); there the mutant adds the lines that make the mistake.
+All of these bugs have occurred in real programs, and `known_from` cites one where we know of it.
+Many are one-line changes. Our design rules out some bugs (votes are stored in a dictionary, so a
+voter can't be counted twice), and in those cases the mutant adds the faulty code.
 
-Each `old` text occurs exactly once in its module, so it also says where the change belongs.
+Each `old` string occurs exactly once in its module, so it also locates the edit.
 """
 
 from __future__ import annotations
@@ -24,13 +24,13 @@ class Edit:
     """A replacement of a piece of text in a module."""
 
     module: str
-    """Of `learnetcd`: `raft.election`."""
+    """The module's name within `learnetcd`, such as `raft.election`."""
     old: str
-    """Occurs exactly once there."""
+    """The text to replace, which must occur exactly once in the module."""
     new: str
 
     def apply(self, source: str) -> str:
-        """The module's source with the bug in it."""
+        """Return the module's source with the edit applied."""
         found = source.count(self.old)
         assert found == 1, f"{self.old!r} occurs {found} times in learnetcd.{self.module}, not once"
         return source.replace(self.old, self.new)
@@ -52,14 +52,14 @@ class Mutant:
     title: str
     """What the broken member does: "votes twice in a term"."""
     breaks: str
-    """The property that it breaks: a safety property, durability, or progress."""
+    """The property that it violates: a safety property, durability or progress."""
     edits: tuple[Edit, ...]
     hint: str = "any"
-    """The kind of random runs that shows it soonest: of `swarm_plans.HINTS`, or `NO_RUN`."""
+    """The kind of random run that detects it fastest: one of `swarm_plans.HINTS`, or `NO_RUN`."""
     known_from: str = ""
     """A program or an issue with this bug."""
     tests: tuple[str, ...] = ("tests/paper", "tests/core/raft", "tests/core/member")
-    """The unit tests to run when random runs and scenes have not noticed it."""
+    """The unit tests to run if random runs and scenes don't detect it."""
 
     @property
     def modules(self) -> frozenset[str]:
@@ -67,14 +67,14 @@ class Mutant:
         return frozenset(f"learnetcd.{edit.module}" for edit in self.edits)
 
     def diff(self) -> str:
-        """All its changes."""
+        """All of its edits as a unified diff."""
         return "\n".join(edit.diff() for edit in self.edits)
 
 
 NO_RUN = ""
-"""The hint of a mutant that no random run can show, such as one about flipped bits."""
+"""The hint for a mutant that random runs can't detect, such as one that involves bit flips."""
 
-# The broken properties. The first four are from Raft's Figure 3.
+# The violated properties. The first four are from Figure 3 of the Raft paper.
 ELECTION_SAFETY = "election safety"
 LOG_MATCHING = "log matching"
 LEADER_COMPLETENESS = "leader completeness"
@@ -84,6 +84,6 @@ FRESH_READS = "fresh reads"
 PROGRESS = "progress"
 WATCHES = "watches"
 SERVICE = "answers"
-"""Each answer to a client is true and complete."""
+"""Every response to a client is correct and complete."""
 PRIVACY = "privacy"
-"""A client reads and writes only what its user may."""
+"""A client can read and write only what its user has permission for."""

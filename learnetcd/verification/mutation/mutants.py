@@ -1,13 +1,13 @@
-"""The mutants, all of them.
+"""The complete list of mutants.
 
-    B01 to B42    of consensus                                    `raft_mutants`
-    S01 to S10    of the disk                                     `disk_mutants`
-    S11 to S33    of the store, and of the answers to clients     `store_mutants`, `server_mutants`
-    A01 to A10    of accounts                                     `access_mutants`
-    P01 to P05    of the proxy                                    `access_mutants`
-    V01 to V30    of the v3 store                                 `v3_mutants`
+    B01 to B42    consensus                                       `raft_mutants`
+    S01 to S10    the disk                                        `disk_mutants`
+    S11 to S33    the store and client responses                  `store_mutants`, `server_mutants`
+    A01 to A10    accounts                                        `access_mutants`
+    P01 to P05    the proxy                                       `access_mutants`
+    V01 to V30    the v3 store                                    `v3_mutants`
 
-`mutant` says what a mutant is, and `runner` how the checks look for it.
+`mutant` defines what a mutant is, and `runner` describes how the checks detect one.
 """
 
 from __future__ import annotations
@@ -28,4 +28,4 @@ MUTANTS = tuple(
         key=lambda mutant: mutant.id,
     )
 )
-"""By their ids."""
+"""All mutants, sorted by ID."""

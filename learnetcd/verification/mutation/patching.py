@@ -1,16 +1,16 @@
-"""Patching: how a mutant gets into a program without any file being changed.
+"""Patching: loading a mutant into a process without modifying any files.
 
     python -m learnetcd.verification.jobs.child B03 ...
-        patch(mutant)                 before anything of learnetcd.core.raft is imported
-        import learnetcd.core.raft.rules   the finder below is asked first
+        patch(mutant)                 before anything in learnetcd.core.raft is imported
+        import learnetcd.core.raft.rules   the finder below is consulted first
             its source is read, `old` becomes `new`, and *that* is compiled
 
-To import a module, Python asks one finder of `sys.meta_path` after the other. Ours comes first,
-loads the modules that a mutant changes, and leaves all others alone. The compiled result is not
-cached, so no later program can load it by accident.
+To import a module, Python tries each finder in `sys.meta_path` in turn. Ours comes first, and
+handles only the modules that the mutant edits. The resulting bytecode is not cached, so no later
+program can load it by accident.
 
-Only a fresh process can be patched: a module that was imported before would keep the correct code,
-and other modules may hold parts of it (`from ... import majority`).
+Only a new process can be patched. A module that is already imported would keep its correct code,
+and other modules may hold references into it (`from ... import majority`).
 
 Source: the Python reference, "The import system".
 """
@@ -26,15 +26,15 @@ from learnetcd.verification.mutation.mutant import Mutant
 
 
 class PatchingLoader(SourceFileLoader):
-    """Reads a module's source and puts the bug in."""
+    """Reads a module's source and applies the mutant's edits."""
 
     def __init__(self, fullname: str, path: str, mutant: Mutant) -> None:
-        """Load `fullname` from `path`, with what the mutant changes there."""
+        """Load `fullname` from `path`, applying the mutant's edits."""
         super().__init__(fullname, path)
         self._mutant = mutant
 
     def get_code(self, fullname: str) -> CodeType:
-        """Compile the changed source, without Python's cache of the correct one."""
+        """Compile the edited source, bypassing Python's bytecode cache."""
         source = self.get_data(self.path).decode("utf-8")
         for edit in self._mutant.edits:
             if fullname == f"learnetcd.{edit.module}":
@@ -47,7 +47,7 @@ class PatchingFinder:
     """Finds the modules that a mutant changes."""
 
     def __init__(self, mutant: Mutant) -> None:
-        """Stand in front of the finders that know where modules are."""
+        """Create a finder that takes priority over the standard ones."""
         self._mutant = mutant
 
     def find_spec(
@@ -64,7 +64,7 @@ class PatchingFinder:
 
 
 def patch(mutant: Mutant) -> None:
-    """Let this process import the broken modules from now on."""
+    """Make future imports in this process load the mutated modules."""
     too_late = sorted(mutant.modules & sys.modules.keys())
     assert not too_late, f"{too_late} are imported already: patch a fresh process"
     sys.meta_path.insert(0, PatchingFinder(mutant))

@@ -1,7 +1,7 @@
-"""Raft mutants: bugs of consensus, B01 to B42.
+"""Raft mutants: consensus bugs, B01 to B42.
 
-They are about votes, logs, quorums, and messages that leave before a sync. Each is a bug that some
-implementation of Raft had, or that its authors feared.
+They involve votes, logs, quorums, and messages that are sent before a sync. Each is a bug that a
+Raft implementation has had, or that its authors were concerned about.
 
 Source: etcd/raft, its issues and its fixes; Ongaro's thesis; the trackers named at each mutant.
 """
@@ -269,7 +269,7 @@ ELECTIONS = (
         hint="members",
     ),
 )
-"""Bugs of elections."""
+"""Bugs in elections."""
 
 REPLICATION = (
     Mutant(
@@ -479,7 +479,7 @@ REPLICATION = (
         hint="small messages",
     ),
 )
-"""Bugs of replication."""
+"""Bugs in replication."""
 
 DISKS = (
     Mutant(
@@ -562,7 +562,7 @@ DISKS = (
         hint="snapshots",
     ),
 )
-"""Bugs of what is durable."""
+"""Bugs in durability."""
 
 QUORUMS = (
     Mutant(
@@ -633,7 +633,7 @@ QUORUMS = (
         hint="members",
     ),
 )
-"""Bugs of quorums and membership."""
+"""Bugs in quorums and membership."""
 
 READS = (
     Mutant(
@@ -661,6 +661,6 @@ READS = (
         known_from="etcd #741",
     ),
 )
-"""Bugs of reads without a log entry."""
+"""Bugs in reads that bypass the log."""
 
 RAFT_MUTANTS = (*ELECTIONS, *REPLICATION, *DISKS, *QUORUMS, *READS)

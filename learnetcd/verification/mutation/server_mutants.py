@@ -1,7 +1,6 @@
-"""Server mutants: wrong answers to clients, and clusters without progress: S11, S12, S21 to S29.
+"""Server mutants: incorrect responses and stalled clusters (S11, S12, S21 to S29).
 
-Two of the known bugs can't be built here as they were elsewhere; their mutants come as near as
-possible:
+Two of the known bugs can't be reproduced exactly in this design, so their mutants approximate them:
 
     S25  a leader whose disk hangs keeps its followers quiet. Ours may: they commit without its
          copy (scene commit-by-followers). The mutant sends nothing that it has not written itself.
@@ -136,7 +135,7 @@ CLIENTS = (
         tests=("tests/recipes",),
     ),
 )
-"""Bugs of answers, and of clients that use them."""
+"""Bugs in responses, and in the clients that use them."""
 
 CLUSTERS = (
     Mutant(
@@ -185,6 +184,6 @@ CLUSTERS = (
         known_from="Cloudflare, November 2020",
     ),
 )
-"""Bugs of clusters that make no progress."""
+"""Bugs that prevent a cluster from making progress."""
 
 SERVER_MUTANTS = (*CLIENTS, *CLUSTERS)

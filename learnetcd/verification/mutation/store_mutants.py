@@ -1,11 +1,11 @@
-"""Store mutants: bugs of the store and its watchers, S13 to S20, S30 to S33.
+"""Store mutants: bugs in the store and its watchers, S13 to S20, S30 to S33.
 
-The store must be the same on all members, for any clock of a member and after any snapshot; and a
-watcher must get each change of its key once.
+The store must be identical on all members, regardless of their clocks and after any snapshot. A
+watcher must receive each change to its key exactly once.
 
-One of the known bugs can't be built here as it was elsewhere: S14, a leader's fast clock that lets
-keys expire early. No code prevents that, here or in etcd, because two clocks measure the beginning
-and the end. The mutant adds a wrong time to the leader's commands instead.
+One known bug can't be reproduced exactly: S14, in which a leader's fast clock expires keys early.
+No code prevents that, here or in etcd, because the start and end of a TTL are measured on different
+clocks. Instead, the mutant puts an incorrect time in the leader's commands.
 
 Source: the issues named at each mutant.
 """
@@ -197,4 +197,4 @@ STORE_MUTANTS = (
         tests=OF_THE_STORE,
     ),
 )
-"""Bugs of the store and its watchers."""
+"""Bugs in the store and its watchers."""

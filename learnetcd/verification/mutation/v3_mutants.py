@@ -1,8 +1,8 @@
 """Mutants of the v3 store: V01 to V30.
 
-Each breaks a promise that programs build on: a lock has one owner, an address goes with the program
-that wrote it, a revision can be read until it is compacted. Each page of `core.mvcc` that decides
-something has one.
+Each violates a guarantee that programs rely on: a lock has one owner, an address disappears with
+the program that wrote it, a revision is readable until it is compacted. Every module in `core.mvcc`
+that contains logic has a mutant.
 """
 
 from __future__ import annotations
@@ -451,4 +451,4 @@ V3_MUTANTS = (
         tests=OF_THE_V3_STORE,
     ),
 )
-"""Bugs of the v3 store and its leases."""
+"""Bugs in the v3 store and its leases."""

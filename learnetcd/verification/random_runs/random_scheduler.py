@@ -1,13 +1,13 @@
-"""The random scheduler: it decides what happens next in a random run.
+"""The random scheduler, which decides what happens next in a random run.
 
     what is due      deliver S1>S2 4     timer S3     sync S1     deliver S2>S1 3 ...
     disturbances                   put S2 c9 /a 9            crash S1 keep 1
 
-Most of the time the next decision is the one that is due first. In between, as often as the plan
-says, a client sends a request or something breaks. The member is drawn at random; leaders are drawn
-more often, because most rules are about them.
+Usually the next decision is the one that is due soonest. At intervals set by the plan, a client
+sends a request or a fault occurs. The target member is random, with a bias toward leaders because
+most rules concern them.
 
-Impossible disturbances, such as a crash of a dead member, are left out.
+Impossible disturbances, such as crashing a member that is already down, are skipped.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ class RandomScheduler:
         self._soonest = min(self._due.values(), default=NEVER)
 
     def next_decision(self, world: World) -> Decision | None:
-        """The next decision; None if nothing will ever happen by itself."""
+        """Return the next decision, or None if nothing more will happen on its own."""
         if world.now >= self._soonest:
             disturbance = self._disturb(world)
             if disturbance is not None:
@@ -92,7 +92,7 @@ class RandomScheduler:
 
 
 def leaders(world: World) -> list[int]:
-    """The members that believe to lead."""
+    """The members that believe they are the leader."""
     return [m for m in world.alive_ids if isinstance(world.member(m).raft.role, Leader)]
 
 
@@ -102,7 +102,7 @@ def awake(world: World) -> list[int]:
 
 
 def somebody(world: World, chance: Chance) -> int:
-    """A random living member, half of the time a leader; 0 if there is none."""
+    """Pick a running member, preferring a leader half of the time. Return 0 if all are down."""
     leading = [member for member in leaders(world) if not world.paused(member)]
     if leading and chance.one_in(2):
         return chance.pick(leading)
@@ -114,18 +114,18 @@ def somebody(world: World, chance: Chance) -> int:
 
 
 def ask(world: World, member: int, request: Request) -> Decision | None:
-    """Let a client send a request to a member."""
+    """Have a client send a request to a member."""
     return Submit(member, world.clients.last_id + 1, request) if member else None
 
 
 def put(world: World, chance: Chance) -> Decision | None:
-    """A write; now and then a delete."""
+    """A write, or occasionally a delete."""
     member, key = somebody(world, chance), chance.pick(KEYS)
     if chance.one_in(10):
         return ask(world, member, KeyRequest(Method.DELETE, key))
     value = str(world.clients.last_id + 1)
     if world.setup.disks == FILES:
-        value += " " * chance.below(1000)  # so that records lie across the borders of sectors
+        value += " " * chance.below(1000)  # so that records span sector boundaries
     return ask(world, member, KeyRequest(Method.PUT, key, value))
 
 
@@ -137,7 +137,7 @@ def read(world: World, chance: Chance) -> Decision | None:
 
 
 def lease(world: World, chance: Chance) -> Decision | None:
-    """A key with a short time to live, or a new deadline for one."""
+    """A write with a short TTL, or a refresh."""
     key, ttl = chance.pick(LEASES), chance.pick((0, 1, 2, 5))
     if chance.one_in(3):
         request = KeyRequest(Method.PUT, key, prev_exist=True, ttl=ttl, refresh=True)
@@ -147,7 +147,7 @@ def lease(world: World, chance: Chance) -> Decision | None:
 
 
 def write(world: World, chance: Chance) -> Decision | None:
-    """A write under a condition, or one that is about a directory."""
+    """A conditional write, or a directory operation."""
     value, old = str(world.clients.last_id + 1), str(chance.between(1, world.clients.last_id + 1))
     key, path = chance.pick(KEYS), chance.pick(TREE)
     request = chance.pick(
@@ -166,7 +166,7 @@ def write(world: World, chance: Chance) -> Decision | None:
 
 
 def watch(world: World, chance: Chance) -> Decision | None:
-    """A watch: for one event or a stream, for new events or from an old index on."""
+    """A one-shot or streaming watch, for new events or starting at an earlier index."""
     since = chance.pick((0, 0, 0, 1, chance.between(1, 200)))
     key = chance.pick((*KEYS, *LEASES, *TREE, "/"))
     request = WatchRequest(key, chance.one_in(2), chance.one_in(3), since)
@@ -174,13 +174,13 @@ def watch(world: World, chance: Chance) -> Decision | None:
 
 
 def v3(world: World, chance: Chance) -> Decision | None:
-    """A request of the v3 interface."""
+    """A v3 API request."""
     about = chance.pick((v3_requests.about_one_key, v3_requests.about_many))
     return ask(world, somebody(world, chance), about(world.clients.last_id + 1, chance))
 
 
 def cancel(world: World, chance: Chance) -> Decision | None:
-    """A client goes away."""
+    """A client disconnects."""
     waiting = (*world.clients.pending, *world.clients.watching)
     if not waiting:
         return None
@@ -189,7 +189,7 @@ def cancel(world: World, chance: Chance) -> Decision | None:
 
 
 def change(world: World, chance: Chance) -> Decision | None:
-    """A change of members, sensible or not."""
+    """A membership change, which may be invalid."""
     member = somebody(world, chance)
     if not member:
         return None
@@ -208,13 +208,13 @@ def change(world: World, chance: Chance) -> Decision | None:
 
 
 def campaign(world: World, chance: Chance) -> Decision | None:
-    """A member stands for election."""
+    """A member starts an election."""
     living = awake(world)
     return Campaign(chance.pick(living)) if living else None
 
 
 def transfer(world: World, chance: Chance) -> Decision | None:
-    """A leader is asked to hand over leadership."""
+    """A leader is asked to transfer leadership."""
     member = somebody(world, chance)
     return Transfer(member, chance.pick(world.member_ids)) if member else None
 
@@ -232,7 +232,7 @@ def unreachable(world: World, chance: Chance) -> Decision | None:
 
 
 def upgrade(world: World, chance: Chance) -> Decision | None:
-    """A member has another profile from its next start on."""
+    """A member switches to another profile at its next start."""
     profile = chance.pick(("etcd-3.3", "etcd-3.5", "etcd-3.5"))
     return SetProfile(profile, chance.pick(world.member_ids))
 
@@ -241,7 +241,7 @@ def upgrade(world: World, chance: Chance) -> Decision | None:
 
 
 def crash(world: World, chance: Chance) -> Decision | None:
-    """A member loses power; some of what was not synced may be on its disk all the same."""
+    """A member loses power. Some of its unsynced data may survive."""
     living = leaders(world) if chance.one_in(2) else world.alive_ids
     if not living:
         return None
@@ -253,20 +253,20 @@ def crash(world: World, chance: Chance) -> Decision | None:
 
 
 def restart(world: World, chance: Chance) -> Decision | None:
-    """A dead member comes back."""
+    """A crashed member restarts."""
     dead = [member for member in world.member_ids if not world.alive(member)]
     return Restart(chance.pick(dead)) if dead else None
 
 
 def start(world: World, chance: Chance) -> Decision | None:
-    """A member that was added and has no machine yet starts."""
+    """A newly added member starts for the first time."""
     known = {m for one in world.alive_ids for m in world.member(one).raft.configuration.members}
     new = sorted(known - set(world.member_ids))
     return StartMember(chance.pick(new)) if new else None
 
 
 def cut(world: World, chance: Chance) -> Decision | None:
-    """The network falls into two parts, or loses one link one way."""
+    """The network splits into two partitions, or one link fails in one direction."""
     members = world.member_ids
     if len(members) < 2:
         return None
@@ -279,7 +279,7 @@ def cut(world: World, chance: Chance) -> Decision | None:
 
 
 def cut_leader(world: World, chance: Chance) -> Decision | None:
-    """A leader is cut off, alone or with one other."""
+    """A leader is partitioned from the cluster, alone or with one other member."""
     leading, members = leaders(world), world.member_ids
     if not leading:
         return None
@@ -288,14 +288,14 @@ def cut_leader(world: World, chance: Chance) -> Decision | None:
 
 
 def between(part: list[int], members: tuple[int, ...]) -> Decision | None:
-    """A cut between some members and all others."""
+    """A partition between some members and the rest."""
     rest = [member for member in members if member not in part]
     links = {link for a in part for b in rest for link in ((a, b), (b, a))}
     return Cut(tuple(sorted(links))) if links else None
 
 
 def heal(world: World, chance: Chance) -> Decision | None:
-    """All links are whole again."""
+    """All links are restored."""
     return Heal() if world.cuts else None
 
 
@@ -306,25 +306,25 @@ def hold(world: World, chance: Chance) -> Decision | None:
 
 
 def release(world: World, chance: Chance) -> Decision | None:
-    """A held message goes on."""
+    """A held message is released."""
     packets = [packet for packet in world.packets() if packet.held]
     return Release(*chance.pick(packets).key) if packets else None
 
 
 def pause(world: World, chance: Chance) -> Decision | None:
-    """A process stops."""
+    """A process is paused."""
     living = awake(world)
     return Pause(chance.pick(living)) if living else None
 
 
 def resume(world: World, chance: Chance) -> Decision | None:
-    """A process goes on."""
+    """A paused process resumes."""
     paused = [member for member in world.alive_ids if world.paused(member)]
     return Resume(chance.pick(paused)) if paused else None
 
 
 def slow(world: World, chance: Chance) -> Decision | None:
-    """A disk is fast for a while, or slow again."""
+    """A disk becomes fast for a while, or slows down again."""
     return SlowDisk(chance.pick(world.member_ids), 1, chance.pick((3, world.setup.disk_ms[1])))
 
 
@@ -334,12 +334,12 @@ def lag(world: World, chance: Chance) -> Decision | None:
 
 
 def skew(world: World, chance: Chance) -> Decision | None:
-    """A clock runs wrong."""
+    """A clock runs fast or slow."""
     return Skew(chance.pick(world.member_ids), chance.pick((500, 900, 1000, 1100, 2000)))
 
 
 def leap(world: World, chance: Chance) -> Decision | None:
-    """A later decision goes first: all before it are overdue."""
+    """A later decision jumps the queue, making all earlier ones overdue."""
     choices = world.choices()[:20]
     return chance.pick(choices).decision if choices else None
 

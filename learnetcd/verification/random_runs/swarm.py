@@ -1,14 +1,14 @@
-"""The swarm: one random run after the other, until one breaks an invariant.
+"""The swarm: a series of random runs that continues until one violates an invariant.
 
     run(plan_of(41))   ->  Run(steps 5231, finding None)
     run(plan_of(42))   ->  Run(steps 817, finding "G1 election safety: S1 and S3 were both elected
                            in term 4")
 
-A run has a plan (`swarm_plans`) and random decisions (`random_scheduler`). The judge checks every
-invariant after each step; at the end all faults are repaired, and `verdict` checks the whole run.
-Everything follows from the seed: it gives the same run on every machine, so a seed is a bug report.
-A finding is also written to a recording, which stays valid when a later version draws other plans
-for the seeds; the terminal UI opens it.
+A run consists of a plan (`swarm_plans`) and random decisions (`random_scheduler`). The judge checks
+every invariant after each step. At the end, all faults are repaired and `verdict` checks the run as
+a whole. A seed produces the same run on every machine, so it is enough to reproduce a bug. Each
+finding is also saved as a recording, which opens in the TUI and remains valid even if a later
+version generates different plans from the same seeds.
 
 A failed assertion in the code counts as a finding, too.
 """
@@ -29,7 +29,7 @@ from learnetcd.verification.random_runs.random_scheduler import RandomScheduler
 from learnetcd.verification.random_runs.swarm_plans import Plan
 
 ASSERTION = "assertion"
-"""The name of a finding that an assertion in the code made."""
+"""The name used for findings that come from a failed assertion."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +37,7 @@ class SwarmFinding:
     """A finding of a random run."""
 
     what: str
-    """The invariant, "G1 election safety", or the check of the whole run: "progress"."""
+    """The invariant ("G1 election safety") or whole-run check ("progress") that failed."""
     sentence: str
     step: int
     """The decision at which it was found."""
@@ -47,14 +47,14 @@ class Broken(Exception):
     """Ends the run with a finding."""
 
     def __init__(self, what: str, sentence: str) -> None:
-        """Take the fields of a `SwarmFinding`."""
+        """Store the fields of a `SwarmFinding`."""
         super().__init__(what, sentence)
         self.what = what
         self.sentence = sentence
 
 
 class Run:
-    """One random run, with all that a recording needs."""
+    """One random run, with everything needed to record it."""
 
     def __init__(self, plan: Plan) -> None:
         """Build the cluster."""
@@ -69,7 +69,7 @@ class Run:
 
     @property
     def steps(self) -> int:
-        """How many decisions were carried out."""
+        """The number of decisions executed."""
         return len(self.decisions)
 
     @property
@@ -147,7 +147,7 @@ class Run:
         except Impossible as impossible:
             if decision == self.world.next_decision():
                 raise Broken(ASSERTION, f"due and not possible: {impossible}") from impossible
-            return  # nothing was changed; a random decision may be impossible
+            return  # a random decision may be impossible, and then has no effect
         except Exception as error:
             raise Broken(
                 "assertion", f"at {decision.text()!r}: {type(error).__name__}: {error}"
@@ -162,8 +162,8 @@ class Run:
     def recording(self) -> Recording:
         """The run as a recording.
 
-        A failed assertion leaves a half changed state. So the recording ends with the decision
-        before it; the next one that is due shows the failure.
+        A failed assertion leaves the state partially updated, so the recording ends just before it.
+        Executing the next due decision reproduces the failure.
         """
         world = self.world
         if self.finding is not None and self.finding.what == ASSERTION:

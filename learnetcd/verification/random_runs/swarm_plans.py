@@ -1,16 +1,16 @@
 """Swarm plans: the cluster and the kinds of faults of each random run.
 
     plan_of(seed=41)             five members, small messages, crashes, slow disks; nothing else
-    plan_of(seed=42)             three members, pre-vote, cuts and reads
-    plan_of(42, "slow disk")     the same, but the disks are slow for sure
+    plan_of(seed=42)             three members, pre-vote, partitions and reads
+    plan_of(42, "slow disk")     the same, but always with slow disks
 
-A run with all faults at once finds little: no leader stays long enough to do anything. So each seed
-switches every *feature* on or off at random. Some of the runs then have slow disks and no crashes,
-for a bug that needs just that. A *hint* is a feature that is on in all runs: a mutant names the one
-that shows it soonest.
+A run with every fault enabled finds little, because no leader lasts long enough to do anything.
+Instead, each seed enables a random subset of *features*. Some runs then have slow disks but no
+crashes, for example, which may be exactly what a bug needs. A *hint* forces a feature on in every
+run, and each mutant names the hint that exposes it fastest.
 
-All times follow from one: the election timeout E. A fault that comes once in 3 E lets a leader do
-some work in between.
+All intervals are derived from the election timeout, E. A fault that occurs once every 3 E leaves a
+leader time to do some work.
 
 Source: "swarm testing" (Groce and others, 2012); FoundationDB's simulator for the kinds of faults.
 """
@@ -29,16 +29,16 @@ from learnetcd.simulator.setup import FILES, VALUES, Knob, Setup
 Item = TypeVar("Item")
 
 PLANNING, DISTURBING, FILING, KEYING = 901, 902, 903, 904
-"""The streams of random numbers; members, links and disks have lower numbers."""
+"""IDs of random number streams. Members, links and disks use lower IDs."""
 
 
 class Chance:
-    """A stream of random numbers: the same for the same seed, on every machine."""
+    """A stream of random numbers that depends only on the seed, not on the machine."""
 
     __slots__ = ("_counter", "_kind", "_seed")
 
     def __init__(self, seed: int, kind: int) -> None:
-        """Begin a stream; each kind has its own."""
+        """Start a stream. Each kind of choice uses its own."""
         self._seed = seed
         self._kind = kind
         self._counter = 0
@@ -49,15 +49,15 @@ class Chance:
         return draw(self._seed, self._kind, self._counter, limit)
 
     def between(self, low: int, high: int) -> int:
-        """A number from low to high, both included."""
+        """A number from low to high, inclusive."""
         return low + self.below(high - low + 1)
 
     def one_in(self, count: int) -> bool:
-        """Yes, once in so many times."""
+        """Return True with a probability of one in the given number."""
         return self.below(count) == 0
 
     def pick(self, items: Sequence[Item]) -> Item:
-        """One of them."""
+        """Pick an item at random."""
         return items[self.below(len(items))]
 
 
@@ -72,24 +72,24 @@ class Plan:
     learners: int = 0
     profile: str = "etcd-3.3"
     election_ms: int = 200
-    """The shortest election timeout, E: all else is measured by it."""
+    """The minimum election timeout, E, from which all other intervals are derived."""
     knobs: dict[str, Knob] = field(default_factory=dict)
     network_ms: tuple[int, int] = (1, 20)
     disk_ms: tuple[int, int] = (1, 5)
     apply_ms: tuple[int, int] = (0, 5)
     weather: tuple[int, int, int] = (0, 0, 0)
     every: dict[str, int] = field(default_factory=dict)
-    """By kind of disturbance: the average time between two, in milliseconds."""
+    """The mean interval between disturbances of each kind, in milliseconds."""
     broken_rules: tuple[str, ...] = ()
     disks: str = VALUES
-    """The form of the disks: one run of four has files, which a crash may tear."""
+    """The disk representation. One run in four uses files, where a crash can tear a write."""
     steps: int = 4_000
     """The number of decisions before everything is repaired."""
     own: StudentCode | None = None
-    """A learner's code in place of parts of all members."""
+    """Student code that replaces parts of every member."""
 
     def setup(self) -> Setup:
-        """The cluster at the beginning."""
+        """The initial cluster."""
         tick_ms = self.election_ms // 10
         knobs: dict[str, Knob] = {
             "tick_ms": tick_ms,
@@ -115,7 +115,7 @@ class Plan:
 
 
 def often(plan: Plan, kind: str, tenths_of_election: int) -> None:
-    """Let a disturbance come at least once in so many tenths of an election timeout."""
+    """Limit a disturbance's mean interval, given in tenths of an election timeout."""
     every = max(1, plan.election_ms * tenths_of_election // 10)
     plan.every[kind] = min(plan.every.get(kind, every), every)
 
@@ -124,13 +124,13 @@ def often(plan: Plan, kind: str, tenths_of_election: int) -> None:
 
 
 def crashes(plan: Plan) -> None:
-    """Members lose power, and come back."""
+    """Members lose power and restart."""
     often(plan, "crash", plan.chance.pick((20, 50, 100)))
     often(plan, "restart", plan.chance.pick((10, 20, 40)))
 
 
 def cuts(plan: Plan) -> None:
-    """Links are cut, both ways or one way."""
+    """Links fail in one or both directions."""
     often(plan, "cut", plan.chance.pick((30, 60, 100)))
     often(plan, "heal", plan.chance.pick((30, 60)))
 
@@ -156,14 +156,14 @@ def duplicates(plan: Plan) -> None:
 
 
 def overtaking(plan: Plan) -> None:
-    """Messages overtake one another, some by far."""
+    """Messages are reordered, sometimes drastically."""
     plan.weather = (*plan.weather[:2], plan.chance.pick((50, 200, 400)))
     often(plan, "hold", 5)
     often(plan, "release", 10)
 
 
 def small_messages(plan: Plan) -> None:
-    """One entry in each message, and short windows: long tails take many messages to repair."""
+    """Single-entry messages and small windows, so that log repair takes many messages."""
     plan.knobs["max_append_bytes"] = 0
     plan.knobs["max_inflight_appends"] = plan.chance.pick((1, 2, 8))
     often(plan, "put", 1)
@@ -179,7 +179,7 @@ def slow_disk(plan: Plan) -> None:
 
 
 def slow_apply(plan: Plan) -> None:
-    """Stores that lag behind, also behind elections; members change meanwhile."""
+    """Stores that apply entries slowly, even across elections and membership changes."""
     plan.apply_ms = (1, plan.election_ms * plan.chance.pick((1, 4, 8)))
     plan.members = plan.chance.pick((2, 3, 4))
     often(plan, "campaign", plan.chance.pick((5, 20)))
@@ -190,7 +190,7 @@ def slow_apply(plan: Plan) -> None:
 
 
 def snapshots(plan: Plan) -> None:
-    """Logs are cut short, so that a member that was away needs a snapshot."""
+    """Logs are compacted, so that a lagging member needs a snapshot."""
     plan.knobs["snapshot_entries"] = plan.chance.pick((3, 10))
     plan.knobs["keep_entries"] = plan.chance.pick((0, 1, 5))
     plan.weather = (*plan.weather[:2], plan.chance.pick((0, 300)))
@@ -202,7 +202,7 @@ def snapshots(plan: Plan) -> None:
 
 
 def members(plan: Plan) -> None:
-    """Members come, go, are promoted and demoted, one by one or jointly."""
+    """Members are added, removed, promoted and demoted, singly or by joint consensus."""
     plan.learners = max(plan.learners, plan.chance.pick((0, 1)))
     often(plan, "change", plan.chance.pick((5, 20)))
     often(plan, "start", 10)
@@ -216,7 +216,7 @@ def even(plan: Plan) -> None:
 
 
 def reads(plan: Plan) -> None:
-    """Many reads by the read index, at all members that believe to lead, also deposed ones."""
+    """Many ReadIndex reads on all members that consider themselves leader, even if deposed."""
     plan.profile = plan.chance.pick(("paper", "etcd-3.3"))
     often(plan, "read", 1)
     often(plan, "put", 2)
@@ -225,32 +225,32 @@ def reads(plan: Plan) -> None:
 
 
 def transfers(plan: Plan) -> None:
-    """Leadership is handed over, and leaders are forgotten."""
+    """Leadership is transferred, and followers forget their leader."""
     often(plan, "transfer", plan.chance.pick((20, 50)))
     often(plan, "forget", 50)
 
 
 def clocks(plan: Plan) -> None:
-    """Clocks run fast or slow; processes stop for a while."""
+    """Clocks run fast or slow, and processes pause."""
     often(plan, "skew", 50)
     often(plan, "pause", 40)
     often(plan, "resume", 20)
 
 
 def leaps(plan: Plan) -> None:
-    """Something happens long before all that was due before it."""
+    """An event occurs far ahead of others that were due earlier."""
     often(plan, "leap", plan.chance.pick((5, 20)))
     often(plan, "unreachable", 30)
 
 
 def pre_vote(plan: Plan) -> None:
-    """Members that first ask whether they could win."""
+    """Members use pre-vote to check whether they could win an election."""
     plan.profile = "etcd-3.5"
     cuts(plan)
 
 
 def upgrades(plan: Plan) -> None:
-    """A rolling upgrade to pre-vote, and sometimes back: members with and without it."""
+    """A rolling upgrade to pre-vote, and sometimes back, so that the cluster is mixed."""
     plan.profile = "etcd-3.3"
     plan.members = min(plan.members, plan.chance.pick((2, 3, 5)))
     often(plan, "upgrade", 20)
@@ -260,7 +260,7 @@ def upgrades(plan: Plan) -> None:
 
 
 def check_quorum(plan: Plan) -> None:
-    """Leaders that step down without answers from a quorum."""
+    """Leaders step down when a quorum stops responding."""
     plan.profile = plan.chance.pick(("etcd-3.3", "etcd-3.5"))
     elections(plan)
     cuts(plan)
@@ -290,17 +290,17 @@ FEATURES: dict[str, Callable[[Plan], None]] = {
 """All features, by their names as hints."""
 
 CRASHING = (FILES, "crashes")
-"""A run on files also has crashes: without a restart, no member reads them."""
+"""Runs on files always include crashes, because a member reads its files only on restart."""
 
 KEYS = "keys"
 """The hint for runs in which clients use the whole v2 interface."""
 
 V3 = "v3"
-"""The hint for runs in which clients also use the v3 interface. No other run has such clients, so
-that the runs of a seed stay what they were."""
+"""The hint for runs in which clients also use the v3 API. Other runs have no v3 clients, so that
+existing seeds produce the same runs as before."""
 
 HINTS = ("any", "healthy", FILES, KEYS, V3, *FEATURES)
-"""All hints of mutants."""
+"""All hints that a mutant can use."""
 
 
 def plan_of(seed: int, hint: str = "any", *, broken_rules: tuple[str, ...] = ()) -> Plan:
@@ -308,7 +308,7 @@ def plan_of(seed: int, hint: str = "any", *, broken_rules: tuple[str, ...] = ())
     chance = Chance(seed, PLANNING)
     plan = Plan(seed, chance, broken_rules=broken_rules)
     plan.members = chance.pick((1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 5, 7))
-    # A stream of its own: on files and on values the run is the same, until a crash tears a file.
+    # A separate stream keeps runs on files and on values identical until a crash tears a file.
     on_files = hint == FILES or Chance(seed, FILING).one_in(4)
     plan.disks = FILES if on_files else VALUES
     plan.profile = chance.pick(("paper", "etcd-3.3", "etcd-3.5"))
@@ -324,7 +324,7 @@ def plan_of(seed: int, hint: str = "any", *, broken_rules: tuple[str, ...] = ())
     for name in plan.features:
         FEATURES[name](plan)
     plan.learners = min(plan.learners, 7 - plan.members)
-    # A stream of its own, too: these clients leave the faults as they are.
+    # Also a separate stream, so that these clients don't change the faults.
     if hint == KEYS or Chance(seed, KEYING).one_in(3):
         keys(plan)
     if hint == V3:
@@ -340,7 +340,7 @@ def v3(plan: Plan) -> None:
 
 
 def keys(plan: Plan) -> None:
-    """Clients also use times to live, conditions, directories and watches."""
+    """Clients also use TTLs, conditions, directories and watches."""
     plan.features += (KEYS,)
     often(plan, "lease", 10)
     often(plan, "write", 5)

@@ -1,10 +1,10 @@
-"""Random requests of the v3 interface.
+"""Random v3 API requests.
 
     v3 a, b, c          puts, deletes, reads and compare-and-swap: each key has a history of its own
-    v3 lease/1 ...      keys that end with a lease, and requests about many keys at once
+    v3 lease/1 ...      keys attached to leases, and multi-key requests
 
-So the histories of the first keys can be judged (`learnetcd.simulator.histories.v3_history`),
-whatever happens to the others.
+Keeping the two groups separate means that the first group's histories can be checked
+(`learnetcd.simulator.histories.v3_history`) regardless of what happens to the second.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ LEASED = b"lease/"
 
 
 def about_one_key(number: int, chance: Chance) -> V3Request:
-    """A request about one of the keys whose history is judged; `number` makes its value."""
+    """A request for a key whose history is checked. The value is derived from `number`."""
     key, value, old = chance.pick(KEYS), b"%d" % number, b"%d" % chance.between(1, number)
     is_old = Compare(target=CompareTarget.VALUE, key=key, value=old)
     put, read = PutRequest(key, value, prev_kv=True), RequestOp(request_range=RangeRequest(key))
@@ -50,7 +50,7 @@ def about_one_key(number: int, chance: Chance) -> V3Request:
 
 
 def about_many(number: int, chance: Chance) -> V3Request:
-    """A request about leases and their keys, about several keys, or about the past."""
+    """A request that involves leases and their keys, multiple keys or an earlier revision."""
     lease, value = chance.pick(LEASES), b"%d" % number
     key = LEASED + value[-1:]
     put = PutRequest(key, value, lease=chance.pick((0, lease)))

@@ -1,17 +1,18 @@
-"""The verdict on a whole run: properties that no single step can break.
+"""The verdict on a whole run: properties that no single step can violate.
 
-    a run with faults ->  all is repaired ->  within 60 election timeouts:
+    a run with faults ->  faults repaired ->  within 60 election timeouts:
                                               a member leads, and a new write reaches all members
-                                          ->  the stores are equal, and no answered write is missing
+                                          ->  stores are equal, and no acknowledged write is lost
 
-No single step can break "sooner or later a leader is elected", so no invariant says it; but the end
-of a run can show it. Raft promises progress only while a majority can communicate, and only while
-messages and syncs take much less time than an election timeout (Raft §5.6). So first all links are
-repaired, paused processes resumed, clocks set right, disks made fast, dead members restarted;
-removed members are stopped, because without pre-vote they disturb the others for ever (Raft §6).
+No single step can violate "a leader is eventually elected", so this can't be an invariant, but it
+can be checked at the end of a run. Raft guarantees progress only while a majority can communicate,
+and while messages and syncs take much less than an election timeout (Raft §5.6). The check
+therefore first restores all links, resumes paused processes, corrects clocks, speeds up disks and
+restarts crashed members. It also stops removed members, which without pre-vote would disrupt the
+others indefinitely (Raft §6).
 
-And the answers of a run must be linearizable (`linearizability`). That is a search; if it takes too
-long, it gives no finding, and only the check of answered writes counts.
+The run's responses must also be linearizable (`linearizability`). If that search takes too long, it
+reports nothing, and only the check of acknowledged writes applies.
 """
 
 from __future__ import annotations
@@ -47,22 +48,22 @@ from learnetcd.verification.random_runs.random_scheduler import leaders
 from learnetcd.verification.random_runs.swarm_plans import Plan
 
 TIMEOUT_ELECTIONS = 60
-"""The cluster must make progress within so many election timeouts ..."""
+"""The cluster must make progress within this many election timeouts ..."""
 
 MOST_STEPS = 50_000
-"""... and so many decisions: an idle cluster needs few messages."""
+"""... and this many decisions. An idle cluster needs few messages."""
 
 FAST = (1, 3)
-"""The milliseconds of a fast disk and a fast store."""
+"""The latency of a fast disk and a fast store, in milliseconds."""
 
 LINEARIZABILITY = "linearizability"
-"""The name of a finding about answers that are not linearizable."""
+"""The name used for findings about responses that are not linearizable."""
 
 LAST_WRITE = KeyRequest(Method.PUT, "/settled", "yes")
 
 
 def timeout_ms(plan: Plan, world: World) -> int:
-    """How long to wait for progress; a slow store and a long log to copy take longer."""
+    """How long to wait for progress, allowing extra for a slow store or a long log to replicate."""
     last = max((world.member(m).raft.log.last_index for m in world.alive_ids), default=0)
     applied = min((world.member(m).applied_index for m in world.alive_ids), default=0)
     # At worst the entries are copied one by one, with a round trip and a sync for each.
@@ -92,7 +93,7 @@ def mending(world: World) -> Iterator[Decision]:
 
 
 def keeping_up(world: World, member: int) -> Iterator[Decision]:
-    """Its disk and its store are fast."""
+    """Make a member's disk and store fast."""
     machine = world.machine(member)
     if machine.disk_ms != FAST:
         yield SlowDisk(member, *FAST)
@@ -101,18 +102,18 @@ def keeping_up(world: World, member: int) -> Iterator[Decision]:
 
 
 def newest_configuration(world: World) -> Configuration:
-    """The configuration of the member that has applied most entries."""
+    """The configuration of the member that has applied the most entries."""
     living = [world.member(member) for member in world.alive_ids]
     return max(living, key=lambda member: member.applied_index).raft.configuration
 
 
 def newest_members(world: World) -> tuple[int, ...]:
-    """All members of that configuration, learners too."""
+    """All members of that configuration, including learners."""
     return newest_configuration(world).members
 
 
 def caring(world: World) -> Iterator[Decision]:
-    """Start the current members and stop the removed ones; repeated until the end."""
+    """Start current members and stop removed ones. This is repeated until the run ends."""
     needed = newest_members(world)
     for member in needed:
         if member not in world.member_ids:
@@ -132,7 +133,7 @@ def caring(world: World) -> Iterator[Decision]:
 
 
 def asking(world: World, since: int) -> Iterator[Decision]:
-    """A write at every leader, until one is done."""
+    """Send a write to every leader until one completes."""
     if not last_writes(world, since):
         for member in leaders(world):
             yield Submit(member, world.clients.last_id + 1, LAST_WRITE)
@@ -151,7 +152,7 @@ def last_writes(world: World, since: int) -> list[int]:
 
 
 def settled(world: World, since: int) -> bool:
-    """Whether a write after the request `since` is done, and all members have it."""
+    """Whether a write after the request `since` has completed and reached all members."""
     done = last_writes(world, since)
     if not done:
         return False
@@ -165,9 +166,10 @@ def settled(world: World, since: int) -> bool:
 def beyond_help(world: World) -> bool:
     """Whether the cluster can never elect a leader, by Raft's own rules.
 
-    S1 and S2 vote; S2 leads and removes itself; before S1 hears that this is committed, S2 is cut
-    off. It may not stand any more, and its log is longer, so S1 does not get its vote and cannot
-    win. etcd/raft's README warns of it: have three voters or more.
+    Suppose that S1 and S2 are the voters, and the leader S2 removes itself but is partitioned
+    before S1 learns that the removal is committed. S2 can no longer campaign, and it won't vote for
+    S1 because its own log is longer, so S1 can't win. etcd/raft's README warns about this and
+    recommends at least three voters.
     """
     newest = newest_configuration(world)
     voters = {*newest.voters, *newest.outgoing}
@@ -182,7 +184,7 @@ def beyond_help(world: World) -> bool:
 
 
 def why_not_settled(world: World, since: int) -> str:
-    """The state of each member, as the reason for no progress."""
+    """Describe each member's state to explain the lack of progress."""
     members = ", ".join(
         f"{member_name(m)} is {type(world.member(m).raft.role).__name__.lower()} of term "
         f"{world.member(m).raft.term} and has applied {world.member(m).applied_index}"
@@ -198,7 +200,7 @@ def why_not_settled(world: World, since: int) -> str:
 
 
 def stores_differ(world: World) -> str:
-    """Stores that have applied the same entries must be equal: what was found if they are not."""
+    """Describe any difference between stores that have applied the same entries."""
     first: dict[int, tuple[int, str]] = {}
     for member_id in world.alive_ids:
         member = world.member(member_id)
@@ -213,7 +215,7 @@ def stores_differ(world: World) -> str:
 
 
 def missing_write(world: World) -> str:
-    """Writes that were answered must be there, or have been written over since."""
+    """Check that every acknowledged write is either present or has been overwritten."""
     newest = max((world.member(m) for m in world.alive_ids), key=lambda one: one.applied_index)
     by_key: dict[str, list[ClientRecord]] = {}
     for record in world.clients.values():
@@ -222,21 +224,21 @@ def missing_write(world: World) -> str:
     tied = [key for key, records in by_key.items() if not all(map(is_plain, records))]
     for key, records in by_key.items():
         if any(same_branch(key, other) for other in tied):
-            continue  # it may be gone, or changed, by what was done to another key, or by itself
+            continue  # it may have expired, or been affected by an operation on another key
         if found := _missing(key, records, newest.node_at(key), world.setup.weather[1] > 0):
             return found
     return ""
 
 
 def is_plain(record: ClientRecord) -> bool:
-    """Whether it puts or deletes one key without a condition."""
+    """Whether a request is an unconditional put or delete of a single key."""
     request = record.request
     assert isinstance(request, KeyRequest), f"{request} writes no key"
     return request.method is not Method.POST and not request.options
 
 
 def not_linearizable(world: World, witness: Witness) -> str:
-    """Why the answers are not linearizable; an empty text if they are."""
+    """Explain why the responses are not linearizable, or return an empty string if they are."""
     of_both_stores = histories(world, witness) | v3_histories(world, witness)
     for key, operations, verdict in judged(of_both_stores):
         if (stuck := verdict.stuck) is not None:
@@ -255,8 +257,8 @@ def _missing(key: str, records: list[ClientRecord], node: Node | None, doubles: 
     request = last.request
     assert isinstance(request, KeyRequest), f"{request} writes nothing"
     if node is None:
-        # It is gone. That is right if a client deleted it without getting an answer, or if the
-        # network duplicated an answered delete on its way to the leader.
+        # A missing key is legitimate if a client's delete got no response, or if the network
+        # duplicated an acknowledged delete before it reached the leader.
         deletes = [record for record in records if _deletes(record)]
         unsure = any(doubles or not _is(record, Outcome.DONE) for record in deletes)
         if request.method is Method.DELETE or unsure:
@@ -296,11 +298,11 @@ def leaders_of_terms(invariants: Iterable[object]) -> Iterable[int]:
 
 
 def unreadable_disk(world: World) -> str:
-    """The disk of a dead member must be readable."""
+    """Check that every crashed member's disk is readable."""
     for member in world.member_ids:
         if not world.alive(member):
             try:
                 world.disk(member).recovered()
-            except Exception as refused:  # any error means that the member can't come back
+            except Exception as refused:  # any error means that the member can't restart
                 return f"{member_name(member)} can't start from its disk: {refused}"
     return ""
