@@ -47,7 +47,7 @@ MOVED = {
     "bench": "verification.bench",
     "demo": "recipes.demo",
     "commands": "cli.commands",
-    # pages, by their names in the folders of today
+    # modules, by their names within the current packages
     "value": "fast_dataclass",
     "differences": "cli.differences",
     "streams": "cli.streams",

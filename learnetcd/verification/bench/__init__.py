@@ -3,14 +3,14 @@
     learnetcd bench         the core and the simulator: events a second, memory, time travel
     learnetcd bench check   the model checker and the swarm: transitions and events a second
     learnetcd bench class   a lecture: how soon 500 students see a step
-    learnetcd bench http    a real server beside a real etcd: requests a second, watchers, start
-    learnetcd bench stalls  how long one large request blocks a member, and how long etcd
+    learnetcd bench http    a real server and a real etcd: requests a second, watchers, start
+    learnetcd bench stalls  how long one large request blocks a member, compared with etcd
     learnetcd bench site    the web pages: how soon a student sees a cluster, and breaks it
 
-Ratios come first, because they are about the same on every machine. A figure that misses its goal
-says so.
+Ratios are listed first, because they are roughly the same on every machine. Any figure that misses
+its goal is flagged.
 
-Pages, in reading order: `figure`, `core`, `checks`, `load`, `grpc_load`, `servers`, `http`,
+Modules, in reading order: `figure`, `core`, `checks`, `load`, `grpc_load`, `servers`, `http`,
 `watchers`, `proxy`, `lock`, `v3_keys`, `versions`, `failover`, `cluster`, `stalls`, `students`,
 `site`, `benches`.
 """

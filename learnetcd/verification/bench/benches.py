@@ -1,4 +1,4 @@
-"""The benches, by the name on the command line."""
+"""The benchmarks, by command-line name."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def run(args: Namespace) -> int:
         return versions.run(args.against)
     if args.what == "http":
         from learnetcd.verification.bench import (
-            http,  # here, because each bench imports much that the others don't need
+            http,  # imported lazily, since each benchmark has many imports of its own
         )
 
         return http.run(args)
@@ -34,7 +34,7 @@ def run(args: Namespace) -> int:
         from learnetcd.verification.bench import checks
 
         return checks.run(args)
-    if args.what == "class":  # by its name: it is on a higher floor
+    if args.what == "class":  # imported by name, because it is in a higher layer
         measure: int = import_module("learnetcd_lectures.measure").run(args)
         return measure
     from learnetcd.verification.bench import core

@@ -1,16 +1,16 @@
-"""The bench of the checks: how fast the model checker and the swarm are.
+"""Benchmarks for the model checker and the swarm.
 
     States up to depth 9, 3 members                   4,063    1.8 times those up to depth 8
     The search, level by level: transitions a second  4,600    each a fork, a move, a key
     The search, on files: transitions a second        1,500    the same, and bytes are read
     The swarm: events a second                       16,000    every invariant checked after each
 
-A *transition* is the unit of work of a search: fork a world, make one move in it, check the
-invariants, and compute the key of the state, to see if it is new. The number of states does not
-depend on the machine: each level has about twice as many as the one before, so a fast machine gets
-hardly deeper than a slow one.
+A *transition* is a search's unit of work: fork a world, make one move, check the invariants, and
+compute the state's key to see whether it is new. The number of states is machine-independent.
+Because each level has about twice as many as the previous one, a fast machine gets only slightly
+deeper than a slow one.
 
-Times are CPU times of this process, on one core. The commands use two.
+All times are this process's CPU time on one core. The `check` commands use two cores.
 """
 
 from __future__ import annotations
@@ -33,13 +33,13 @@ SECONDS = 5.0
 DEPTH = 60
 
 GOAL = 4_000
-"""Transitions a second, on one core."""
+"""The target number of transitions per second on one core."""
 
 SEEDS = 8
 """How many runs of the swarm are timed."""
 
 LEVELS = 9
-"""The states of three members are counted down to this depth."""
+"""The depth to which the states of a three-member cluster are counted."""
 
 
 def run(args: Namespace) -> int:
@@ -52,7 +52,7 @@ def run(args: Namespace) -> int:
 
 
 def rates(seconds: float = SECONDS) -> Iterator[Figure]:
-    """Transitions a second, for both ways to search; a disk of files is read at each change."""
+    """Transitions per second for both strategies. File-backed disks are reread on every change."""
     starts = start_states(Setup())
     on_files = [start for start in starts if start.setup.disks == FILES]
     in_memory = [start for start in starts if start.setup.disks != FILES]
@@ -76,7 +76,7 @@ def rates(seconds: float = SECONDS) -> Iterator[Figure]:
 
 
 def swarm_rate(seeds: int = SEEDS) -> Figure:
-    """Events a second of random runs, with all invariants checked."""
+    """Events per second in random runs, with all invariants checked."""
     began = time.process_time()
     steps = sum(run_plan(plan_of(seed)).steps for seed in range(1, seeds + 1))
     rate = steps / (time.process_time() - began)
@@ -88,7 +88,7 @@ def swarm_rate(seeds: int = SEEDS) -> Figure:
 
 
 def growth(levels: int = LEVELS) -> Iterator[Figure]:
-    """How many states there are, by depth and by members: the same on every machine."""
+    """Count the states by depth and cluster size. The counts are machine-independent."""
     counts = [states(3, depth) for depth in range(1, levels + 1)]
     yield Figure(
         f"States up to depth {levels}, 3 members",
@@ -107,7 +107,7 @@ def growth(levels: int = LEVELS) -> Iterator[Figure]:
 
 
 def row(counts: list[int]) -> str:
-    """Numbers, one after the other."""
+    """Format a row of numbers."""
     return " ".join(f"{count:,}" for count in counts)
 
 

@@ -1,11 +1,11 @@
-"""The bench of a cluster: three of our members beside three real etcds, in one run.
+"""The cluster benchmark, which compares three learnetcd members with three real etcds.
 
     PUT, 64 connections: acknowledged a second, etcd = 1      0.3 x   ours 900/s, etcd 3,000/s
     From a leader's end to the next write, etcd = 1           1.0 x   ours 1.6 s, etcd 1.6 s
     ...
 
-All six run all the time, with the same settings, on the same disk and cores; while one cluster is
-measured, the other is idle. Clients write to the leader, or to the other two after its end.
+All six processes run throughout, with the same settings, disk and cores. One cluster is idle while
+the other is measured. Clients write to the leader or, after it is killed, to the other two members.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ MOST_FAILOVER = 1.2
 MOST_CATCH_UP_S = 5.0
 MOST_IDLE = 0.05
 BETWEEN_KILLS_S = 1.0
-"""The pause between two kills, in which the cluster gets stable again."""
+"""The pause between kills, which lets the cluster stabilize."""
 
 
 def run(args: Namespace) -> int:
@@ -53,7 +53,7 @@ def run(args: Namespace) -> int:
 
 
 def parts(folder: Path, kills: int) -> Iterator[Part]:
-    """All of them."""
+    """The parts of this benchmark."""
     with running("learnetcd", folder) as ours, running("etcd", folder) as etcd:
         yield "Idle members", partial(idle, ours, etcd)
         yield "Writes", partial(puts, ours, etcd)
@@ -65,7 +65,7 @@ def parts(folder: Path, kills: int) -> Iterator[Part]:
 
 
 class Cluster:
-    """Three members that run, unless they were killed."""
+    """A three-member cluster."""
 
     def __init__(self, name: str, folder: Path, members: Sequence[LocalMember]) -> None:
         """Start them."""
@@ -79,7 +79,7 @@ class Cluster:
         return Server(self.name, int(member.client_url.rpartition(":")[2]), process, 0.0)
 
     def leader(self) -> int:
-        """The place of the member that believes to lead."""
+        """The position of the member that believes it is the leader."""
         give_up = time.monotonic() + TIMEOUT_S
         while time.monotonic() < give_up:
             for place, server in enumerate(self.servers):
@@ -111,7 +111,7 @@ class Cluster:
         return sum(server.cpu_seconds for server in self.servers)
 
     def end(self) -> None:
-        """End all members."""
+        """Stop all members."""
         for place in range(len(self.servers)):
             self.kill(place)
 
@@ -132,7 +132,7 @@ def running(name: str, folder: Path) -> Iterator[Cluster]:
 
 
 def ask(port: int, path: str, method: str = "GET", body: str = "") -> dict[str, Any] | None:
-    """The JSON of an answer; None if there is none."""
+    """Return a response's JSON, or None if there is no response."""
     connection = HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_S)
     headers = {"Content-Type": "application/x-www-form-urlencoded"} if body else {}
     try:
@@ -168,7 +168,7 @@ def idle(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
 
 
 def puts(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
-    """Writes of many clients at a time, in turns."""
+    """Measure concurrent writes, alternating between the clusters."""
     taken: dict[str, list[Rate]] = {ours.name: [], etcd.name: []}
     for _ in range(TURNS):
         for cluster in (ours, etcd):
@@ -194,7 +194,7 @@ def puts(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
 
 
 def rate_of(cluster: Cluster) -> Rate:
-    """One turn, at the leader; with the CPU time of all members for it."""
+    """Measure one round against the leader, including the CPU time of all members."""
     before = cluster.cpu_seconds
     measured = rate(cluster.servers[cluster.leader()], "PUT", TURN_S, CONNECTIONS)
     writes = measured.per_second * TURN_S
@@ -202,7 +202,7 @@ def rate_of(cluster: Cluster) -> Rate:
 
 
 def to_catch_up(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
-    """A member that was away while many writes were made."""
+    """Measure how long a member takes to catch up after missing many writes."""
     seconds = {cluster.name: seconds_to_catch_up(cluster) for cluster in (ours, etcd)}
     mine, theirs = seconds[ours.name], seconds[etcd.name]
     yield Figure(
@@ -214,7 +214,7 @@ def to_catch_up(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
 
 
 def seconds_to_catch_up(cluster: Cluster) -> float:
-    """From the start of its process to the last write in its own store."""
+    """The time from process start until the last write is in the member's own store."""
     leader = cluster.leader()
     away = (leader + 1) % SIZE
     cluster.servers[away].process.send_signal(signal.SIGTERM)
@@ -230,7 +230,7 @@ def seconds_to_catch_up(cluster: Cluster) -> float:
 
 
 def failovers(ours: Cluster, etcd: Cluster, kills: int) -> Iterator[Figure]:
-    """How long a cluster acknowledges no write after its leader is killed, in turns."""
+    """Measure how long each cluster is unavailable for writes after its leader is killed."""
     gaps: dict[str, list[float]] = {ours.name: [], etcd.name: []}
     for number in range(kills):
         for cluster in (ours, etcd):
@@ -246,7 +246,7 @@ def failovers(ours: Cluster, etcd: Cluster, kills: int) -> Iterator[Figure]:
 
 
 def gap(cluster: Cluster, key: str) -> float:
-    """One kill; afterwards the member starts again and catches up."""
+    """Measure one failover, then restart the member and let it catch up."""
     leader = cluster.leader()
     others = [one.port for place, one in enumerate(cluster.servers) if place != leader]
     seconds = Prober(others).gap(lambda: cluster.kill(leader))

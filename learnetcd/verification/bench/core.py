@@ -1,12 +1,13 @@
-"""The bench of the core: what readable code costs, without sockets and disks.
+"""The core benchmark: the cost of readable code, excluding sockets and disks.
 
     An event, in a run ten times as long         1.02 x   50,000 steps against 500,000 ...
     Every invariant and every trace event        2.1 x    ...
     Events a second, nothing watches             61,000   three members, one process ...
 
-Ratios come first: they say the same on every machine. An *event* is one decision of the simulator,
-which is nearly always one input to one member: a message, a timer, a finished sync. Times are CPU
-times of this process, so that other programs hardly matter; of several turns the median counts.
+Ratios are listed first because they are comparable across machines. An *event* is one simulator
+decision, which is almost always a single input to a member: a message, a timer or a completed sync.
+Times are this process's CPU time, so other programs have little effect, and each is the median of
+several rounds.
 """
 
 from __future__ import annotations
@@ -37,13 +38,13 @@ from learnetcd.verification.random_runs.swarm_plans import plan_of
 MEMBERS = (1, 2, 3)
 
 WRITE_EVERY = 40
-"""Steps from one write to the next, in a run that is measured."""
+"""The number of steps between writes in a measured run."""
 
 TURNS = 25
-"""They are many and short, so that the machine is equally fast for all that is compared."""
+"""Many short rounds, so that changes in machine load affect all candidates equally."""
 
 MORE = ("learnetcd_tui.measure",)
-"""Modules that have figures of their own (`figures()`), if they are there."""
+"""Optional modules that contribute their own figures through `figures()`."""
 
 
 def run(args: Namespace) -> int:
@@ -85,7 +86,7 @@ def times(measure: Callable[[], Sequence[tuple[str, float, str, int]]]) -> list[
 
 
 class Busy:
-    """A healthy cluster with a client that writes now and then."""
+    """A healthy cluster with a client that writes periodically."""
 
     def __init__(self, *, judge: Judge | None = None, tracer: Tracer = discard) -> None:
         """Elect S1."""
@@ -93,7 +94,7 @@ class Busy:
         elect(self.world)
 
     def go(self, steps: int) -> float:
-        """Carry out so many steps; gives their CPU seconds."""
+        """Execute this many steps and return the CPU seconds used."""
         world = self.world
         began = time.process_time()
         for _ in range(steps):
@@ -102,7 +103,7 @@ class Busy:
 
 
 def elect(world: World) -> None:
-    """Let S1 lead."""
+    """Make S1 the leader."""
     world.decide(Campaign(1))
     assert schedule.run(world, until=lambda now: schedule.leader(now) == 1), "S1 was not elected"
 
@@ -122,7 +123,7 @@ def next_of(world: World) -> Decision:
 
 
 def rates() -> list[Figure]:
-    """How many events a second, with and without invariants and trace events."""
+    """Events per second, with and without invariants and trace events."""
     steps = 5_000
     kept: list[TraceEvent] = []
 
@@ -168,7 +169,7 @@ def length_of_run() -> list[Figure]:
     early, late = Busy(judge=Judge()), Busy(judge=Judge())
     early.go(short - block * blocks)
     late.go(10 * short - block * blocks)
-    # In turns, so that the machine is equally fast for both.
+    # Alternate, so that changes in machine load affect both equally.
     ratio = median(late.go(block) / early.go(block) for _ in range(blocks))
     entries = late.world.member(1).raft.log.last_index
     how = f"events {short:,} and {10 * short:,}, every invariant; {entries:,} entries in each log"
@@ -205,7 +206,7 @@ def time_travel() -> list[Figure]:
 
 
 def memory() -> list[Figure]:
-    """How much memory an event of the past takes."""
+    """The memory used per recorded event."""
     steps = 20_000
     tracemalloc.start()
     try:
@@ -222,7 +223,7 @@ def memory() -> list[Figure]:
 
 
 def long_timeline(steps: int) -> Timeline:
-    """A run that can be gone back in."""
+    """Build a long run that can be rewound."""
     timeline = Timeline(Setup(members=MEMBERS, profile="etcd-3.3"), Judge())
     timeline.decide(Campaign(1))
     while timeline.length < steps:
@@ -254,10 +255,10 @@ WRITES = 2_000
 
 
 def peer() -> list[Figure]:
-    """Committed writes a second, compared with PySyncObj, another Raft in Python.
+    """Committed writes per second, compared with PySyncObj, another Python Raft library.
 
-    One write at a time measures the protocol, 500 at a time the batching. PySyncObj sends 500
-    writes in one message; our member sends one message for each, which is easier to follow.
+    Single writes measure the protocol, and 500 concurrent writes measure batching. PySyncObj sends
+    all 500 in one message, whereas our member sends one message each, which is easier to follow.
     """
     there = find_spec("pysyncobj") is not None
     if not there:
@@ -299,7 +300,7 @@ def our_writes(at_a_time: int) -> float:
 
 
 def their_writes(at_a_time: int) -> float:
-    """The same with PySyncObj; its members talk over the loopback and keep nothing on disk."""
+    """The same for PySyncObj, whose members use loopback and store nothing on disk."""
     pysyncobj: Any = import_module("pysyncobj")
     counter: Any = import_module("pysyncobj.batteries").ReplCounter
     # A single write is sent at once; 500 go into one message, as its authors recommend.
@@ -337,7 +338,7 @@ def their_writes(at_a_time: int) -> float:
 
 
 def tick_until(members: Sequence[Any], reached: Callable[[], bool]) -> None:
-    """Let the members work until the condition holds, for 30 seconds at most."""
+    """Run the members until the condition holds, for at most 30 seconds."""
     give_up = time.monotonic() + 30
     while not reached():
         assert time.monotonic() < give_up, "PySyncObj has made no progress for 30 seconds"

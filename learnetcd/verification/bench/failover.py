@@ -1,12 +1,12 @@
-"""Failover: how long a cluster acknowledges no write when its leader is killed.
+"""Failover: how long a cluster is unavailable for writes after its leader is killed.
 
     writes      ok ok ok ok  .  .  .  .  .  .  .  .  .  ok ok
     leader              killed
                       |<---------------------------->|
 
-The prober sends a new write every few milliseconds, each on a connection of its own, to the members
-that stay alive, and does not wait for the answers. So a hanging request hides nothing, and the gap
-is exact to one such pause, for our members and for real etcds alike.
+Every few milliseconds, the prober sends a write on a new connection to the surviving members,
+without waiting for earlier responses. A hung request therefore can't hide the recovery, and the gap
+is accurate to one probe interval, for both learnetcd and etcd.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ GOOD = b"HTTP/1.1 2"
 
 
 class Prober:
-    """Writes to some members, all the time."""
+    """Continuously sends writes to a set of members."""
 
     def __init__(self, ports: Sequence[int]) -> None:
-        """Begin without writes."""
+        """Prepare the prober without sending anything."""
         self._ports = cycle(ports)
         self._selector = selectors.DefaultSelector()
         self._sent_at: dict[socket.socket, float] = {}

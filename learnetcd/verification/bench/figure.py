@@ -1,7 +1,7 @@
-"""A figure: one line of the table of a bench, and its goal if it missed it.
+"""Figures: the rows of a benchmark's table, each flagged if it misses its goal.
 
-A bench takes minutes, so a part of it that fails takes no other figures with it: the table has
-those that were measured, and the failures stand below.
+Because a benchmark takes minutes, a failure in one part does not discard the other results. The
+table shows whatever was measured, followed by the failures.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ class Figure:
 
 
 Part: TypeAlias = tuple[str, Callable[[], Figure | Iterable[Figure]]]
-"""A part of a bench: its name, and what measures it."""
+"""One part of a benchmark: its name and the function that measures it."""
 
 
 def measure(parts: Iterable[Part]) -> int:
@@ -39,7 +39,7 @@ def measure(parts: Iterable[Part]) -> int:
             with noted(failed, name):
                 found = part()
                 for figure in (found,) if isinstance(found, Figure) else found:
-                    figures.append(figure)  # those before a failure stay
+                    figures.append(figure)  # keep the figures from before a failure
     print_table(figures)
     for sentence in failed:
         print(f"FAILED: {sentence}")
@@ -48,7 +48,7 @@ def measure(parts: Iterable[Part]) -> int:
 
 @contextmanager
 def noted(failed: list[str], name: str) -> Iterator[None]:
-    """Note a failure in place of raising it."""
+    """Record a failure instead of raising it."""
     try:
         yield
     except Exception as error:  # whatever it was, the other figures are worth printing
@@ -56,7 +56,7 @@ def noted(failed: list[str], name: str) -> Iterator[None]:
 
 
 def some(count: int, seconds: float) -> int:
-    """The count of answers; a `UserError` for zero, because then the machine is too busy."""
+    """Return a response count. Zero raises `UserError`, since the machine is too busy."""
     if count:
         return count
     raise UserError(
@@ -82,6 +82,6 @@ def line(figure: Figure) -> str:
 
 
 def missed(value: float, goal: float, words: str, at_least: bool = True) -> str:
-    """The goal in words, if the value is on its wrong side."""
+    """Describe the goal if the value misses it."""
     reached = value >= goal if at_least else value <= goal
     return "" if reached else words

@@ -1,12 +1,13 @@
-"""The load generator for gRPC: a small HTTP/2 client, as fast as one process can be.
+"""The gRPC load generator: a minimal HTTP/2 client, optimized for a single process.
 
     python -m learnetcd.verification.bench.grpc_load ask PORT Put|Range KEY SECONDS CONNECTIONS
     python -m learnetcd.verification.bench.grpc_load watch PORT KEY WATCHERS
 
-Each connection has one request at a time. The client writes the frames by itself, with the same
-bytes for each request but for the number of the call, and reads only the heads of frames.
+Each connection has one request in flight at a time. The client builds frames directly, reusing the
+same bytes for each request except for the stream ID, and parses only frame headers.
 
-It prints the same lines as `load`. Each watcher is a call of its own; a hundred share a connection.
+Its output is the same as that of `load`. Each watcher is a separate call, with a hundred per
+connection.
 
 Source: RFC 9113, section 4.1 (frames); gRPC over HTTP2.
 """
@@ -34,7 +35,7 @@ CALLS: dict[str, Callable[[bytes], Message]] = {
     "Watch/Watch": lambda key: WatchRequest(WatchCreateRequest(key)),
 }
 ON_A_CONNECTION = 100
-"""So many watchers."""
+"""The number of watchers per connection."""
 
 DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
 END_STREAM = ACK = 1
@@ -42,7 +43,7 @@ END_HEADERS = 4
 INITIAL_WINDOW_SIZE = 4
 GREETING = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 WINDOW = pack(">I", (1 << 31) - 1 - 65_535)
-"""The server may send so much more in all: enough for any turn."""
+"""The flow control window increment, which is large enough for any round."""
 
 
 def frame(kind: int, flags: int, stream: int, content: bytes = b"") -> bytes:
@@ -54,7 +55,7 @@ class Client:
     """One connection."""
 
     def __init__(self, port: int, method: str, key: str, request: Message | None = None) -> None:
-        """Connect, and prepare the bytes of the calls: `request`, or the usual one for the key."""
+        """Connect and encode the call, using `request` or the default request for the key."""
         self.socket: socket.socket = connect(port)
         settings = frame(SETTINGS, 0, 0, pack(">H", INITIAL_WINDOW_SIZE) + WINDOW)
         self.socket.sendall(GREETING + settings + frame(WINDOW_UPDATE, 0, 0, WINDOW))
@@ -74,7 +75,7 @@ class Client:
         assert list(self.frames()), "the server greets, too"
 
     def call(self, *, ends: bool = True) -> None:
-        """Begin the next call; `ends`: it has one request."""
+        """Start the next call. `ends` means that it consists of a single request."""
         self._stream += 2
         head = self._encoder.encode(self._names)
         self.socket.sendall(
@@ -83,7 +84,7 @@ class Client:
         )
 
     def frames(self) -> Iterator[tuple[int, int]]:
-        """Read what has come: the kind and the flags of each frame."""
+        """Read the available frames, and return the type and flags of each."""
         data = self.socket.recv(1 << 18)
         assert data, "the server has closed the connection"
         data, at = self._unread + data, 0
@@ -101,7 +102,7 @@ class Client:
 
 
 def ask(port: int, method: str, key: str, seconds: float, connections: int) -> None:
-    """Send the next request on a connection as soon as the last one is answered."""
+    """On each connection, send the next request as soon as the last one completes."""
     selector = selectors.DefaultSelector()
     clients = [Client(port, f"KV/{method}", key) for _ in range(connections)]
     print("connected", flush=True)
@@ -122,7 +123,7 @@ def ask(port: int, method: str, key: str, seconds: float, connections: int) -> N
 
 
 def watch(port: int, key: str, watchers: int) -> None:
-    """Watch one key by many calls, and count the events after a change."""
+    """Open many watches on one key, and count the events after a change."""
     each = min(watchers, ON_A_CONNECTION)
     clients = [Client(port, "Watch/Watch", key) for _ in range(watchers // each)]
     for client in clients:
@@ -135,7 +136,7 @@ def watch(port: int, key: str, watchers: int) -> None:
 
 
 def heard(clients: list[Client], each: int) -> int:
-    """Wait until each client has got so many messages."""
+    """Wait until each client has received this many messages."""
     messages = 0
     for client in clients:
         mine = 0

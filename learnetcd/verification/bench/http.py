@@ -1,11 +1,11 @@
-"""The bench of a server: ours and the real etcd in one run, with the same client.
+"""The server benchmark, which compares learnetcd and etcd using the same client.
 
     GET: answers a second, etcd = 1             0.4 x   ours 14,000/s, etcd 34,000/s
     PUT, synced: answers a second, etcd = 1     0.4 x   ...
 
-The client sends requests to the two in turns, a second each, so that a busy moment of the machine
-hits both; the median of all turns counts. The CPU time for one answer is printed beside the rate:
-it says more when the core is the limit.
+The client alternates between the two servers in short rounds, so that changes in machine load
+affect both, and reports the median. CPU time per response is printed next to the rate, because it
+is more informative when the server is CPU-bound.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ from learnetcd.verification.bench.watchers import watchers, write
 CONNECTIONS = 32
 TURNS = 17
 TURN_S = 0.4
-"""The turns are many and short, so that the machine is equally fast for both servers."""
+"""Many short rounds, so that changes in machine load affect both servers equally."""
 TLS_TURNS = 11
 TLS_TURN_S = 0.6
 ENTRIES = 100_000
@@ -65,7 +65,7 @@ def run(args: Namespace) -> int:
 
 
 def refuse_unless_comparable(what: str) -> None:
-    """Refuse without /proc, and without the real etcd."""
+    """Fail unless /proc and a real etcd are available."""
     refuse_unless_linux(what)
     if not etcd_is_here():
         raise UserError(
@@ -75,7 +75,7 @@ def refuse_unless_comparable(what: str) -> None:
 
 
 def parts(folder: Path, writes: int, v3_keys: int) -> Iterator[Part]:
-    """All of them."""
+    """The parts of this benchmark."""
     with running("learnetcd", folder / "ours") as ours, running("etcd", folder / "theirs") as etcd:
         yield "Start", partial(to_start, ours, etcd)
         yield "Reads and writes", partial(rates, ours, etcd)
@@ -91,7 +91,7 @@ def parts(folder: Path, writes: int, v3_keys: int) -> Iterator[Part]:
 
 
 def to_start(ours: Server, etcd: Server) -> Figure:
-    """How long it takes from nothing to the first answer."""
+    """The time from launch to the first response."""
     seconds = ours.seconds_to_answer
     return Figure(
         "From the start of a new member to its first answer",
@@ -106,7 +106,7 @@ def to_start(ours: Server, etcd: Server) -> Figure:
 
 
 def rates(ours: Server, etcd: Server) -> Iterator[Figure]:
-    """Reads and synced writes, in turns."""
+    """Measure reads and synced writes, alternating between the servers."""
     taken: dict[tuple[str, str], list[Rate]] = {}
     for _ in range(TURNS):
         for method in ("PUT", "GET", "Put", "Range"):  # a read needs something to read
@@ -144,7 +144,7 @@ def rates(ours: Server, etcd: Server) -> Iterator[Figure]:
 
 
 def cost_of_tls(folder: Path) -> Figure:
-    """The slowdown of reads by TLS, compared with etcd's."""
+    """How much TLS slows down reads, compared with etcd."""
     name = "TLS: what it costs of the rate of GETs, etcd = 1"
     pki = folder / "pki"
     try:
@@ -177,11 +177,11 @@ class Costs:
 
     rate: float
     computing: float
-    """The CPU time for an answer with TLS, divided by that without."""
+    """The CPU time per response with TLS, divided by the time without."""
 
 
 def costs(server: Server) -> Costs:
-    """Measure a server by plain HTTP, and then by TLS."""
+    """Measure a server over plain HTTP, and then over TLS."""
     plain = rate(server, "GET", TLS_TURN_S, CONNECTIONS)
     secured = rate(server, "GET", TLS_TURN_S, CONNECTIONS, tls=True)
     return Costs(plain.per_second / secured.per_second, secured.cpu_us / plain.cpu_us)
@@ -191,7 +191,7 @@ def costs(server: Server) -> Costs:
 
 
 def to_read_a_log(folder: Path) -> Figure:
-    """How long a start takes with a log of many writes and no snapshot."""
+    """The startup time with a long WAL and no snapshot."""
     data = folder / "long"
     write_a_log(data)
     with running("learnetcd", data) as ours:
@@ -205,7 +205,7 @@ def to_read_a_log(folder: Path) -> Figure:
 
 
 def write_a_log(data: Path) -> None:
-    """Write the log of a member that has served so many writes."""
+    """Write the log of a member that has served this many writes."""
     member = ClusterMember(identity.member_id(["http://bench"], ""), "default", ("http://bench",))
     begun = bootstrap.first_stored([member])
     storage = create(RealFiles(), str(data), Metadata(member.id, identity.cluster_id([member.id])))
@@ -222,7 +222,7 @@ def write_a_log(data: Path) -> None:
 
 
 def put(index: int) -> KeyRequest:
-    """One of the writes: a thousand keys, again and again."""
+    """One write in a sequence that cycles through a thousand keys."""
     return KeyRequest(Method.PUT, f"/k{index % 1000}", "x" * 64)
 
 

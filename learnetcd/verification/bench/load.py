@@ -1,15 +1,15 @@
-"""The load generator: a small HTTP client in a process of its own, as fast as one process can be.
+"""The load generator: a minimal HTTP client that runs in its own process.
 
     python -m learnetcd.verification.bench.load ask PORT METHOD PATH SECONDS CONNECTIONS [CA-FILE]
     python -m learnetcd.verification.bench.load watch PORT PATH WATCHERS
 
-The bench measures the server, so the client does little: it has plain sockets with one request each
-at a time, and reads only the status and the length of an answer. It sends the same bytes to our
-server and to the real etcd. With a CA file it uses TLS.
+To measure the server rather than itself, the client does as little as possible. It uses raw sockets
+with one request in flight on each, and parses only the status and length of each response. It sends
+the same bytes to learnetcd and etcd, over TLS if given a CA file.
 
-`ask` prints a line when all sockets are connected, and one of JSON at the end. `watch` prints a
-line when all watchers wait. After a line on its standard input it waits for their events, and
-prints how many watchers got one.
+`ask` prints a line once all sockets are connected, and a line of JSON at the end. `watch` prints a
+line once all watchers are waiting. After reading a line from standard input, it waits for their
+events and prints how many watchers received one.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ TIMEOUT_S = 60
 
 
 def request(method: str, path: str) -> bytes:
-    """The same bytes each time."""
+    """Encode the request that is sent repeatedly."""
     lines = [f"{method} {path} HTTP/1.1", "Host: 127.0.0.1", "Accept-Encoding: identity"]
     body = b""
     if method == "PUT":
@@ -36,14 +36,14 @@ def request(method: str, path: str) -> bytes:
 
 
 def connect(port: int, tls: ssl.SSLContext | None = None) -> socket.socket:
-    """One more connection."""
+    """Open a connection."""
     connected = socket.create_connection(("127.0.0.1", port), timeout=TIMEOUT_S)
     connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     return tls.wrap_socket(connected, server_hostname="127.0.0.1") if tls else connected
 
 
 def read_answer(connected: socket.socket) -> None:
-    """Read one answer to its end; it must be a success."""
+    """Read a complete response, which must be successful."""
     data = connected.recv(1 << 16)
     while (end := data.find(b"\r\n\r\n")) < 0:
         data += more(connected)
@@ -55,7 +55,7 @@ def read_answer(connected: socket.socket) -> None:
 
 
 def more(connected: socket.socket) -> bytes:
-    """Read more of an answer; the end of the connection is an error."""
+    """Read more of a response. A closed connection is an error."""
     data = connected.recv(1 << 16)
     assert data, "the server has closed the connection"
     return data
@@ -64,7 +64,7 @@ def more(connected: socket.socket) -> bytes:
 def ask(
     port: int, method: str, path: str, seconds: float, connections: int, authority: str = ""
 ) -> None:
-    """Send the next request on a connection as soon as the last one is answered."""
+    """On each connection, send the next request as soon as the last one completes."""
     tls = ssl.create_default_context(cafile=authority) if authority else None
     question = request(method, path)
     selector = selectors.DefaultSelector()

@@ -1,10 +1,11 @@
-"""The bench of a recipe: how fast a lock goes from hand to hand while ten clients want it.
+"""The lock benchmark: how fast a lock changes hands among ten competing clients.
 
     A lock that ten clients want: hand-overs a second, etcd = 1     0.5 x   ours 61/s, etcd 120/s
 
-Each client takes the lock, releases it at once, and wants it again. A hand-over is one deletion,
-nine events for the waiting clients, ten attempts to create the key, and nine refusals. So this
-bench measures watches and writes at the same time, with the same recipe at both servers.
+Each client acquires the lock, releases it immediately and tries again. A handover involves one
+deletion, nine events for the waiting clients, ten attempts to create the key and nine rejections.
+The benchmark therefore exercises both watches and writes, using the same recipe against both
+servers.
 """
 
 from __future__ import annotations
@@ -25,11 +26,11 @@ CLIENTS = 10
 TURNS = 3
 TURN_S = 2.0
 TTL_S = 30
-"""Longer than a turn, so that no client loses the lock."""
+"""Longer than a round, so that no client loses the lock."""
 
 
 def lock(ours: Server, etcd: Server) -> Figure:
-    """Hand-overs a second, in turns."""
+    """Measure handovers per second, alternating between the servers."""
     found = [
         tuple(
             trio.run(partial(hand_overs, url_of(server.port))) / TURN_S for server in (ours, etcd)
@@ -46,9 +47,9 @@ def lock(ours: Server, etcd: Server) -> Figure:
 
 
 async def hand_overs(url: str) -> int:
-    """Count how often the lock was taken within a turn.
+    """Count how often the lock is acquired in one round.
 
-    Each turn has a lock of its own, because a client that is stopped may leave its lock taken.
+    Each round uses a new lock, because a stopped client may leave the old one held.
     """
     taken, name = 0, secrets.token_hex(4)
 

@@ -1,15 +1,15 @@
-"""The bench of the proxy: how much of a member's rate is left through a proxy.
+"""The proxy benchmark: the fraction of a member's throughput that remains through a proxy.
 
     core 1              core 0
-    client -----------> member            so many answers a second
-    client -> proxy --> member            0.6 of them
+    client -----------> member            baseline throughput
+    client -> proxy --> member            0.6 of the baseline
 
-A proxy runs on the machine of its clients; so here it shares their core, and the member keeps its
-own. The proxy reads and writes each request and each answer once more, and in Python that takes
-about as long as the member's own work for a read. So the CPU time of a passage is printed, too: it
-is the same wherever the proxy runs.
+A proxy normally runs on the same machine as its clients, so here it shares their core while the
+member has its own. The proxy reads and writes every request and response one more time, which in
+Python takes about as long as the member needs to serve a read. The CPU time per forwarded request
+is also printed, since it does not depend on where the proxy runs.
 
-Our proxy runs before our member, and etcd's before a real etcd.
+Our proxy runs in front of our member, and etcd's proxy in front of a real etcd.
 """
 
 from __future__ import annotations
@@ -35,13 +35,13 @@ class Passed:
 
     of_rate: float
     computing_us: float
-    """The proxy's CPU time for a passage ..."""
+    """The proxy's CPU time per forwarded request ..."""
     of_direct: float
-    """... and the same divided by the member's CPU time for a direct answer."""
+    """... and the same divided by the member's CPU time for a direct response."""
 
 
 def proxy(ours: Server, etcd: Server, folder: Path) -> Figure:
-    """Reads and synced writes, directly and through a proxy, in turns."""
+    """Measure reads and synced writes, alternately direct and through a proxy."""
     with (
         proxy_before(ours, folder / "our-proxy") as our_proxy,
         proxy_before(etcd, folder / "its-proxy") as its_proxy,
@@ -81,7 +81,7 @@ def passed(direct: Rate, through: Rate) -> Passed:
 
 
 def middle(found: list[Passed]) -> Passed:
-    """The median of all turns."""
+    """The median of all rounds."""
     return Passed(
         median(one.of_rate for one in found),
         median(one.computing_us for one in found),

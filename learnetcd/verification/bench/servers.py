@@ -1,8 +1,8 @@
-"""Servers to be measured: ours and the real etcd, each as a process of its own.
+"""The servers under measurement: learnetcd and etcd, each in its own process.
 
-Both get the same settings and a fresh directory on the same disk. On Linux, each server runs on one
-core, the same for both, and the client on another: Python can use only one core, etcd would use
-all, and neither may take time from the client.
+Both use the same settings and a new directory on the same disk. On Linux, both servers are pinned
+to the same core and the client to another. Python can use only one core while etcd would use them
+all, and neither should take CPU time from the client.
 """
 
 from __future__ import annotations
@@ -38,9 +38,9 @@ class Server:
     port: int
     process: subprocess.Popen[bytes]
     seconds_to_answer: float
-    """From the start of the process to its first answer."""
+    """The time from process start to the first response."""
     computed_first: float = 0.0
-    """... and the CPU time of that."""
+    """The CPU time used during that period."""
     peer_port: int = 0
     """Its port for other members, if it has one."""
     tls_port: int = 0
@@ -63,7 +63,7 @@ class Server:
 
 
 def refuse_unless_linux(what: str) -> None:
-    """Refuse a bench of servers where their memory and CPU time can't be read."""
+    """Fail on systems where a server's memory and CPU time can't be read."""
     if not sys.platform.startswith("linux"):
         raise UserError(f"`learnetcd bench {what}` reads /proc, which only Linux has.")
 
@@ -79,8 +79,8 @@ def running(
 ) -> Iterator[Server]:
     """Run `learnetcd` or `etcd` on a data directory, until the block ends.
 
-    `pki` is a folder with certificates; then it has a port for TLS, too.
-    `source` is a checkout of learnetcd; then its plain source runs.
+    `pki` is a folder with certificates; if given, the server also listens on a TLS port.
+    `source` is a checkout of learnetcd; if given, its uncompiled source is run.
     """
     port, peer_port, tls_port = free_ports(3)
     url, peer_url = (url_of(one) for one in (port, peer_port))
@@ -106,7 +106,7 @@ def running(
 
 @contextmanager
 def proxy_before(member: Server, data: Path) -> Iterator[Server]:
-    """Run the proxy of the same program before a member, on the client's core."""
+    """Run the same program's proxy in front of a member, on the client's core."""
     (port,) = free_ports(1)
     words = [
         *PROGRAMS[member.name],
@@ -123,7 +123,7 @@ def proxy_before(member: Server, data: Path) -> Iterator[Server]:
 def until_not_needed(
     name: str, port: int, words: Sequence[str], data: Path, core: int, source: Path | None = None
 ) -> Iterator[Server]:
-    """Run a server; it has answered once when this begins."""
+    """Run a server, entering the block once it has responded."""
     began = time.perf_counter()
     process = started(words, data.with_name(f"{data.name}.txt"), source)
     keep_to_core(process.pid, core)
@@ -140,7 +140,7 @@ def until_not_needed(
 def started(
     words: Sequence[str], journal: Path, source: Path | None = None
 ) -> subprocess.Popen[bytes]:
-    """Start a server, with a file for its journal."""
+    """Start a server, sending its log to a file."""
     variables = environment() | ({compiled.SWITCH: "0"} if source else {})
     with journal.open("ab") as output:
         # `python -m` looks into the current folder first.
@@ -148,13 +148,13 @@ def started(
 
 
 def keep_to_core(pid: int, core: int) -> None:
-    """Let a process run on one core only, if the system can do that."""
+    """Pin a process to one core, if the system supports it."""
     if hasattr(os, "sched_setaffinity") and len(cores := sorted(os.sched_getaffinity(0))) > 1:
         os.sched_setaffinity(pid, {cores[core]})
 
 
 def wait_for_answer(process: subprocess.Popen[bytes], port: int) -> None:
-    """Ask until there is an answer."""
+    """Poll until the server responds."""
     give_up = time.monotonic() + TIMEOUT_S
     while True:
         assert process.poll() is None, "the server has ended by itself"
@@ -178,11 +178,11 @@ def client(*words: str, program: str = "load") -> subprocess.Popen[bytes]:
 
 @dataclass(frozen=True, slots=True)
 class Rate:
-    """How fast a server answered."""
+    """A server's measured throughput."""
 
     per_second: float
     cpu_us: float
-    """Microseconds of CPU time for each answer."""
+    """Microseconds of CPU time per response."""
 
 
 def rate(

@@ -1,13 +1,12 @@
-"""The bench of the web pages: how soon a student sees a cluster there, and breaks it.
+"""The website benchmark: how soon a student can see a cluster and interact with it.
 
     learnetcd bench site --site etcd-course       the folder that `learnetcd site` made
 
-Chromium opens the page of a scene, from a server on this machine's loopback. First a recorded run
-is shown; when Python has started in the page, the cluster answers all keys. At the second visit the
-browser has the files already.
+Chromium loads a scene's page from a loopback server. The page shows a recorded run first, and
+becomes interactive once Python has started. On the second visit, the files are already cached.
 
-Left out: the network between a school's server and a student. It has to carry the requests that
-each line counts.
+Left out: the network between a school's server and the student, which must carry the requests that
+each row counts.
 """
 
 from __future__ import annotations
@@ -33,13 +32,13 @@ if TYPE_CHECKING:
 
 SCENE = "scenes/first-leader.html"
 ALIVE = "details.alive"
-"""A cluster that Python answers."""
+"""Selects a cluster that is live, backed by Python."""
 TIMEOUT_S = 300
 MOST_SECONDS_TO_SEE = 2
 MOST_SECONDS_TO_RUN = 15
 MOST_MB = 60
 ASKS_NOBODY = ("--disable-quic", "--disable-background-networking", "--disable-component-update")
-"""Flags of a Chromium that asks only the server of the pages."""
+"""Chromium flags that stop it from contacting anything but the site's server."""
 
 
 def run(args: Namespace) -> int:
@@ -56,9 +55,9 @@ def run(args: Namespace) -> int:
 
 @contextmanager
 def chromium() -> Iterator[Browser]:
-    """The browser of this machine, without a window."""
+    """Launch the local browser in headless mode."""
     try:
-        from playwright.sync_api import sync_playwright  # of the extra `dev`
+        from playwright.sync_api import sync_playwright  # needs the `dev` extra
     except ImportError:
         raise UserError(
             f"This needs playwright, which drives a browser. Type: {how_to_add('dev')}"
@@ -88,7 +87,7 @@ def size(site: Path) -> Figure:
 
 
 def page(browser: Browser, site: Path, path: str = SCENE, visits: int = 2) -> Iterator[Figure]:
-    """Visit a page with a cluster, with a browser that has never been there."""
+    """Visit a page that has a cluster, starting with an empty browser cache."""
     student = browser.new_context()
     student.set_default_timeout(1000 * TIMEOUT_S)
     with served(site) as (address, sent):
@@ -118,7 +117,7 @@ def figure(name: str, began: float, sent: list[int], most: float) -> Figure:
 
 @contextmanager
 def served(site: Path) -> Iterator[tuple[str, list[int]]]:
-    """Serve a folder on the loopback; the address, and the sizes of the files that were sent."""
+    """Serve a folder on loopback. Yield its address and the sizes of the files sent."""
     sent: list[int] = []
 
     class Files(SimpleHTTPRequestHandler):

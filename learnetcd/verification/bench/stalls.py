@@ -1,9 +1,9 @@
-"""The bench of stalls: how long one large request keeps a member from responding to anything else.
+"""The stall benchmark: how long one large request blocks a member from serving others.
 
     Range of all keys, gRPC        0.03 s    etcd 0.01 s
 
 The member has 100,000 keys of 1 KB. While it handles the request, a second client asks for
-`/version` again and again. The stall is the most CPU time that the server used during one of these
+`/version` repeatedly. The stall is the most CPU time that the server used during one of these
 probes. A leader that stalls for an election timeout loses its leadership.
 """
 
@@ -106,7 +106,7 @@ def longest_stall(server: Server, job: Callable[[], object]) -> float:
 
 
 class Load:
-    """A client of the JSON gateway that hardly looks at its responses."""
+    """A JSON gateway client that barely parses its responses."""
 
     def __init__(self, port: int) -> None:
         """Send to the server at this port."""

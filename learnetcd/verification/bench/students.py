@@ -1,9 +1,9 @@
-"""The students: many browsers that follow the news of a class, in a process of their own.
+"""Simulated students: many browsers that follow a lecture, run in a separate process.
 
     python -m learnetcd.verification.bench.students STUDENTS
 
-It takes one order a line, and answers with the time at which the last student was done, by the
-clock that all processes of a machine share:
+The process reads one command per line, and replies with the time at which the last student
+finished, measured on a clock that all processes share:
 
     come 8000      all browsers open the page at this port
     news 12        all of them have twelve pieces of news
@@ -43,7 +43,7 @@ class Page:
 
 
 def wait_for_news(pages: list[Page], number: int) -> None:
-    """Read until all pages have so many pieces of news."""
+    """Read until every page has received this many updates."""
     with selectors.DefaultSelector() as selector:
         for page in pages:
             if page.news < number:
@@ -58,7 +58,7 @@ def wait_for_news(pages: list[Page], number: int) -> None:
 
 
 def vote(port: int, question: int, students: int) -> None:
-    """Let each student vote, all at once: option A, but every tenth takes B."""
+    """Have all students vote at once: every tenth for option B, and the rest for A."""
     voting = [connect(port) for _ in range(students)]
     for number, connected in enumerate(voting):
         lines = [f"PUT /votes/{question} HTTP/1.1", "Host: 127.0.0.1", "Content-Length: 1"]
@@ -71,7 +71,7 @@ def vote(port: int, question: int, students: int) -> None:
 
 
 def main(students: int) -> None:
-    """Carry out the orders."""
+    """Execute the commands."""
     port, pages = 0, list[Page]()
     for order in sys.stdin:
         what, number = order.split()[0], int(order.split()[1])

@@ -1,7 +1,7 @@
-"""Many v3 keys: how much memory they take, and how long a member needs to read them at its start.
+"""The memory use and startup time of a member with many v3 keys.
 
-Each key is at its first version, has 22 bytes, and a value of 100. A data directory with them is
-written by the storage itself, as a member does it: in commits of some thousand keys.
+Each key is 22 bytes long, has a 100-byte value and is at its first version. The storage layer
+writes the data directory just as a member would, in commits of a few thousand keys.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def many_v3_keys(folder: Path, count: int) -> Iterator[Figure]:
 
 
 def write_keys(data: Path, count: int) -> None:
-    """Write the data directory of a member that has so many keys."""
+    """Write the data directory of a member that has this many keys."""
     member = ClusterMember(identity.member_id(["http://bench"], ""), "default", ("http://bench",))
     begun = bootstrap.first_stored([member])
     metadata = Metadata(member.id, identity.cluster_id([member.id]))

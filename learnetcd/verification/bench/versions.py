@@ -1,11 +1,11 @@
-"""The bench of two versions: what this one costs a program that uses only the v2 API.
+"""Compare two versions of learnetcd for a program that uses only the v2 API.
 
     GET: CPU time for an answer, the other version = 1      1.00 x   ours 31 us, the other 31 us
     Start: CPU time, the other version = 1                  0.98 x   ...
 
-The other version is a second checkout, run by the same Python. If it is the last one without the v3
-API, the figures say what v3 costs those who never use it. Both run their plain source, and take
-turns, so that a busy moment of the machine hits both.
+The other version is a second checkout, run by the same Python. If it is the last version without
+the v3 API, the figures show what v3 costs programs that never use it. Both run uncompiled, in
+alternating rounds, so that changes in machine load affect both.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ TURNS, TURN_S = 25, 0.4
 CONNECTIONS = 32
 
 MOST = 1.05
-"""On a shared machine, the times of a version that is compared with itself differ by so much."""
+"""The noise level: how much a version differs from itself on a shared machine."""
 
 
 def run(other: Path) -> int:
@@ -45,14 +45,14 @@ def run(other: Path) -> int:
 
 
 def parts(folder: Path, sources: tuple[Path, Path]) -> Iterator[Part]:
-    """All of them; `sources` are the folders of this version and of the other."""
+    """The parts of this benchmark. `sources` holds the folders of the two versions."""
     yield "Start", partial(starts, folder, sources)
     yield "Memory", partial(memory_in_use, folder, sources)
     yield "Reads and writes", partial(answers, folder, sources)
 
 
 def starts(folder: Path, sources: tuple[Path, Path]) -> Iterator[Figure]:
-    """The CPU time and the memory of a new member, up to its first answer."""
+    """The CPU time and the memory of a new member, up to its first response."""
     times: list[float] = []
     sizes: list[float] = []
     for number, source in enumerate(sources * STARTS):

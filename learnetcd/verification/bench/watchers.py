@@ -1,9 +1,9 @@
-"""The bench of watchers: ten thousand of them wait for one key, and the key is written.
+"""The watcher benchmark: ten thousand watchers wait on one key, which is then written.
 
     An idle watcher by HTTP: learnetcd          2.5 KiB      a connection for each
     An idle watcher by gRPC: learnetcd          ...          a hundred share a connection
 
-A watcher of the v2 API gets one event, and its connection ends. One of the v3 API goes on.
+A v2 watcher receives one event and then its connection closes, whereas a v3 watcher stays open.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ class Way:
 
 
 def write(port: int) -> None:
-    """Write the key once, by HTTP."""
+    """Write the key once over HTTP."""
     with connect(port) as connected:
         connected.send(request("PUT", "/v2/keys/bench"))
         read_answer(connected)
@@ -48,14 +48,14 @@ WAYS = (
 
 
 def watchers(ours: Server, etcd: Server) -> Iterator[Figure]:
-    """Let them wait at each server, by each API."""
+    """Measure the watchers on each server, through each API."""
     for way in WAYS:
         for server, is_ours in ((ours, True), (etcd, False)):
             yield from told(way, server, is_ours)
 
 
 def told(way: Way, server: Server, is_ours: bool) -> Iterator[Figure]:
-    """Let them wait, and write the key."""
+    """Start the watchers, then write the key."""
     before = server.memory_kib
     waiting = client("watch", str(server.port), way.key, str(WATCHERS), program=way.program)
     assert waiting.stdout is not None

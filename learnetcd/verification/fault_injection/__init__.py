@@ -1,14 +1,14 @@
 """Fault injection: tests on a cluster of real processes, with real sockets, files and clocks.
 
-    clients      write, read, compare, queue, refresh, watch ... and write down all answers
-    faults       SIGKILL, SIGSTOP, cut networks, full disks ... one after the other
+    clients      write, read, compare, queue, refresh, watch ... and record all responses
+    faults       SIGKILL, SIGSTOP, network partitions, full disks ... one at a time
     checks       no acknowledged write is lost, every history is linearizable, no watcher misses an
                  event or gets one twice, and all stores are equal at the end
 
-The simulator tries more runs, and can say why something went wrong. But its sockets, files and
-clocks are models, and a model may be wrong.
+The simulator can try more runs and explain why something went wrong, but its sockets, files and
+clocks are only models, which may themselves be wrong.
 
-Pages, in reading order: `faulty_files`, `launcher`, `network`, `members`, `placed`,
+Modules, in reading order: `faulty_files`, `launcher`, `network`, `members`, `placed`,
 `client_history`, `clients`, `ttl_clients`, `queue_clients`, `watchers`, `faults`, `index_order`,
 `deadlines`; the package `v3`; `final_checks`, `fault_test`.
 """

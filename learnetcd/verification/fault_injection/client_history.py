@@ -1,13 +1,13 @@
-"""The client history: all requests with their answers, and all events of watchers, with times.
+"""The client history: a timestamped record of all requests, responses and watch events.
 
-A request without an answer, or with an unclear one (5xx), stays open: it may have been done, or be
-done later. Only a refused connection proves that no member got the request.
+A request that gets no response, or an ambiguous one (5xx), remains open: it may have taken effect,
+or may do so later. Only a refused connection proves that no member received it.
 
-Each value is written by one request only. So a value that is read says which request was done; and
-if a value is set twice, a request was done twice.
+Every request writes a unique value. A value that is read therefore identifies the request that
+wrote it, and a value that is set twice reveals a request that was applied twice.
 
-Each answer also has the etcd index at which the request was done. That is its place among all
-requests of the cluster, for any key.
+Each response also includes the etcd index at which the request was applied, which gives its
+position in the cluster's total order across all keys.
 """
 
 from __future__ import annotations
@@ -29,17 +29,17 @@ from learnetcd.simulator.histories.history import SOME_VALUE, Operation, Reply
 from learnetcd.verification.fault_injection.placed import Placed
 from learnetcd.verification.fault_injection.v3.history import V3History
 
-Json = dict[str, Any]  # the JSON of an answer
+Json = dict[str, Any]  # the JSON of a response
 WRITES = (Method.PUT, Method.POST, Method.DELETE)
 MOST_AHEAD = CAPACITY // 4
-"""Clients may be so many events ahead of the watchers. A chain gets one event in each round trip,
-so on a busy machine it is slower than twelve clients."""
+"""How many events clients may get ahead of the watchers. A watch chain receives one event per round
+trip, so on a busy machine it can't keep up with twelve clients."""
 REMOVALS = {"delete", "expire", "compareAndDelete"}
 
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """One event, from the answer to the writer or from a watch."""
+    """An event, taken from the response to a write or from a watch."""
 
     index: int
     """The etcd index at which it happened."""
@@ -50,7 +50,7 @@ class Seen:
 
 
 def seen_of(event: Json) -> Seen:
-    """Read an event from the JSON of an answer."""
+    """Read an event from the JSON of a response."""
     node, action = event["node"], event["action"]
     value = None if action in REMOVALS else node.get("value", "")
     return Seen(node["modifiedIndex"], action, node["key"], value)
@@ -58,20 +58,20 @@ def seen_of(event: Json) -> Seen:
 
 @dataclass(frozen=True, slots=True)
 class Heard(Placed):
-    """An answer of the v2 API."""
+    """A v2 API response."""
 
     asked: KeyRequest
     done: Seen | None
     """The event of a successful write."""
     held: frozenset[tuple[str, str]] | None
-    """Of a read: the key and all keys below it, with their values."""
+    """For a read: the key and all of its descendants, with their values."""
     deadline: float | None = None
     """The time at which the key expires, on the same clock as `called`."""
 
 
 @dataclass(frozen=True, slots=True)
 class Expired:
-    """The expiry of a key, from the event of a watcher."""
+    """The expiration of a key, as observed by a watcher."""
 
     key: str
     index: int
@@ -79,23 +79,23 @@ class Expired:
     """The index at which the key got its last deadline."""
     deadline: float
     seen: float
-    """The time of the first event about it."""
+    """The time at which a watcher first saw the expiration."""
 
 
 @dataclass(slots=True)
 class ClientHistory:
-    """All that clients and watchers saw in a run."""
+    """Everything that clients and watchers observed during a run."""
 
     operations: dict[str, list[Operation]] = field(default_factory=dict)
-    """The operations on each key that can be judged alone."""
+    """The operations on each key that can be checked independently."""
     acknowledged: list[Seen] = field(default_factory=list)
     """The events of all acknowledged writes."""
     heard: list[Heard] = field(default_factory=list)
-    """All answers."""
+    """All responses."""
     expired: dict[int, Expired] = field(default_factory=dict)
     """The expired keys, by the index of the event."""
     watched: dict[str, list[Seen]] = field(default_factory=dict)
-    """The events of each chain of watches, in its order."""
+    """The events of each watch chain, in the order received."""
     streams: list[list[Seen]] = field(default_factory=list)
     """The events of each stream, until its connection ended."""
     is_closed: bool = False
@@ -107,22 +107,22 @@ class ClientHistory:
 
     @property
     def is_far_ahead(self) -> bool:
-        """Whether clients must wait: members keep only the last events for slow watchers."""
+        """Whether clients must wait, because members retain only recent events for watchers."""
         reached = min((seen[-1].index if seen else 0 for seen in self.watched.values()), default=0)
         return bool(self.acknowledged) and self.acknowledged[-1].index > reached + MOST_AHEAD
 
     def answered(self, heard: Heard) -> None:
-        """Note an answer."""
+        """Record a response."""
         self.heard.append(heard)
         if heard.done is not None and not heard.asked.refresh:
             self.acknowledged.append(heard.done)
 
     def enter(self, operation: Operation) -> None:
-        """Note an operation on a key that can be judged alone."""
+        """Record an operation on a key that can be checked independently."""
         self.operations.setdefault(operation.asked.key, []).append(operation)
 
     def saw(self, event: Json) -> Seen:
-        """Note an event of a watcher."""
+        """Record a watch event."""
         seen = seen_of(event)
         if seen.action == "expire" and seen.index not in self.expired:
             before = event["prevNode"]
@@ -137,7 +137,7 @@ class ClientHistory:
 def heard_in(
     client: str, server: str, asked: KeyRequest, called: float, answer: HttpResponse, said: Json
 ) -> Heard:
-    """Read an answer at the time at which it came."""
+    """Parse a response at the moment it arrives."""
     headers = dict(answer.headers)
     term = int(headers.get("x-raft-term", 0))
     now = trio.current_time()
@@ -156,8 +156,8 @@ def heard_in(
 def deadline_of(node: Json) -> float | None:
     """The time at which a key expires, on the clock of this program.
 
-    Members use the time of day. This function converts it, with both clocks of the machine read at
-    the same moment. So the time of day must not be changed during a run.
+    Members use wall-clock time. This function converts it by reading both of the machine's clocks
+    at the same moment, so the system time must not change during a run.
     """
     if "expiration" not in node:
         return None
@@ -166,7 +166,7 @@ def deadline_of(node: Json) -> float | None:
 
 
 def leaves(node: Json) -> Iterator[Json]:
-    """All keys with a value, of a tree in an answer."""
+    """All keys that have a value in a response's node tree."""
     if node.get("dir"):
         for inner in node.get("nodes", ()):
             yield from leaves(inner)
@@ -175,7 +175,7 @@ def leaves(node: Json) -> Iterator[Json]:
 
 
 def told_by(body: Json) -> Reply:
-    """What an answer says about the key."""
+    """What a response reveals about the key."""
     if "errorCode" in body:
         return Reply(False, None if body["errorCode"] == KEY_NOT_FOUND else SOME_VALUE)
     node = body.get("node") if body["action"] == "get" else body.get("prevNode")

@@ -1,11 +1,11 @@
-"""The clients: they write, read, compare and delete, one request at a time each.
+"""Clients that write, read, compare and delete, each with one request in flight at a time.
 
     c1   put /trial/7/b=c1-318     get /trial/7/a (quorum)     put ... if it holds c2-57     ...
 
-Each sends every request to a random member. All use the same few keys, so that they conflict; after
-a while they go on to new keys, so that no key's history becomes too long to be checked.
+Each request goes to a random member. All clients share a few keys, so that they conflict, and
+periodically move to new keys so that no history becomes too long to check.
 
-A client sends no request twice. If it does not know whether a write was done, the history says so.
+Clients never retry. If the outcome of a write is unknown, the history records that.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 
 @dataclass(slots=True)
 class TestClient:
-    """A client that sends one request after the other, and notes all of them in the history."""
+    """A client that sends requests sequentially and records them in the history."""
 
     name: str
     urls: Sequence[str]
@@ -57,7 +57,7 @@ class TestClient:
         return f"{self.name}-{self.written}"
 
     async def ask(self, client: HttpClient, request: KeyRequest) -> Json | None:
-        """Send a request once, to any member, and note the answer; None if there was none."""
+        """Send a request once to a random member. Record and return the response, if any."""
         while self.history.is_far_ahead:  # noqa: ASYNC110  # there is no event to wait for
             await trio.sleep(PAUSE_S)
         called = trio.current_time()
@@ -79,12 +79,12 @@ class TestClient:
         return said
 
     def unanswered(self, request: KeyRequest, called: float) -> None:
-        """Note a request without an answer."""
+        """Record a request that got no response."""
         if request.method in WRITES:
             self.history.open_ends += 1
 
     def record_answer(self, request: KeyRequest, called: float, said: Json) -> None:
-        """Note an answer."""
+        """Record a response."""
 
 
 @dataclass(slots=True)
@@ -95,7 +95,7 @@ class KeyClient(TestClient):
     """The last known values of the keys, for the next comparison."""
 
     async def run(self, began: float) -> None:
-        """Send one request after the other, until the history is closed."""
+        """Send requests until the history is closed."""
         async with HttpClient(ANSWER_S) as client:
             while not self.history.is_closed:
                 request = self.request(f"{ROOT}/{epoch(began)}/{self.chance.choice(KEYS)}")
@@ -103,7 +103,7 @@ class KeyClient(TestClient):
                 await trio.sleep(self.chance.uniform(0.5, 1.5) * PAUSE_S)
 
     def request(self, path: str) -> KeyRequest:
-        """A random request about a key."""
+        """Generate a random request for a key."""
         known = (self.last_seen or {}).get(path, "")
         what = self.chance.random()
         if what < 0.25:
@@ -118,13 +118,13 @@ class KeyClient(TestClient):
         return KeyRequest(Method.PUT, path, value)
 
     def unanswered(self, request: KeyRequest, called: float) -> None:
-        """Note that the request may still be done at any time."""
+        """Record that the request may still take effect at any time."""
         TestClient.unanswered(self, request, called)
         if request.method in WRITES:
             self.history.enter(Operation(self.name, called, None, request, None))
 
     def record_answer(self, request: KeyRequest, called: float, said: Json) -> None:
-        """Note the answer, and the value of the key."""
+        """Record the response and the key's value."""
         now = trio.current_time()
         self.history.enter(Operation(self.name, called, now, request, told_by(said)))
         if "action" in said:

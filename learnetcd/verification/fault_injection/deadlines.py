@@ -4,21 +4,21 @@
     refresh for 2 s    called 11.2   answered 11.3: until 13.25
     expire             at index 71, event at a watcher at 13.6
 
-The deadline in an answer must be the time to live after some moment between call and answer. When
-any client sees index 71, or a later one, the deadline must be over; and it must be the one of the
-last refresh.
+The deadline in a response must equal the TTL plus some moment between the call and the response. By
+the time any client sees index 71 or later, the deadline must have passed, and it must be the
+deadline from the most recent refresh.
 
-Only a leader can expire a key, and a new leader needs a while. So a late expiry counts as a fault
-only if one leader did other writes in each of the `ALLOWANCE_S` seconds after the deadline, and
-then one more.
+Only a leader can expire a key, and electing one takes time. A late expiration therefore counts as a
+failure only if a single leader committed other writes in each of the `ALLOWANCE_S` seconds after
+the deadline, and then one more.
 
-The terms in the answers show that it was the same leader. A member in term 7 takes entries only
-from the leader of term 7, and there is only one:
+The terms in the responses prove that it was the same leader. A member in term 7 accepts entries
+only from the leader of term 7, and there is only one:
 
     member 2    |-- put: term 7 --|          |-- put: term 7 --|
-                it is in term 7              so the leader of term 7 has done this
+                it is in term 7              so the leader of term 7 committed this
 
-A refresh without an answer counts neither way: it may have been done or not.
+A refresh that got no response is inconclusive, since it may or may not have been applied.
 """
 
 from __future__ import annotations
@@ -37,9 +37,9 @@ from learnetcd.verification.fault_injection.client_history import (
 from learnetcd.verification.fault_injection.placed import Placed
 
 ALLOWANCE_S = 3
-"""A leader expires keys twice a second; the rest is for its start, and for a busy machine."""
+"""A leader expires keys twice per second. The remainder allows for startup and a busy machine."""
 CLOCK_S = 0.05
-"""The difference between the time of day on two clocks of one machine."""
+"""The tolerance when comparing two readings of the same machine's wall clock."""
 
 
 def broken_deadlines(history: ClientHistory, stores: dict[str, Json]) -> Iterator[str]:
@@ -53,7 +53,7 @@ def broken_deadlines(history: ClientHistory, stores: dict[str, Json]) -> Iterato
 
 
 def miscounted(heard: Sequence[Heard]) -> Iterator[str]:
-    """Each deadline must be the requested time after a moment between call and answer."""
+    """Each deadline must be one TTL after some moment between call and response."""
     for one in heard:
         if one.deadline is not None and one.asked.ttl is not None:
             begin = one.deadline - one.asked.ttl
@@ -98,7 +98,7 @@ def early(heard: Sequence[Placed], expired: Sequence[Expired]) -> Iterator[str]:
 def late(
     heard: Sequence[Placed], expired: Sequence[Expired], allowance_s: int = ALLOWANCE_S
 ) -> Iterator[str]:
-    """A living leader must expire keys in time."""
+    """A running leader must expire keys on time."""
     led = done_by_leaders(heard)
     calls = [one.called for one in led]
     for end in expired:
@@ -120,7 +120,7 @@ def late(
 
 
 def done_by_leaders(heard: Sequence[Placed]) -> list[Placed]:
-    """The writes that the leader of their term has surely committed, by the time of the call."""
+    """The writes known to be committed by the leader of their term, ordered by call time."""
     first: dict[tuple[str, int], float] = {}
     for one in heard:
         place = (one.server, one.term)

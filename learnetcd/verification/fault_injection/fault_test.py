@@ -5,8 +5,8 @@
     all faults repaired, a last write, and every watcher has its event
     are all stores equal? -> final checks
 
-The seed determines the faults and their order, but not their exact times, which depend on the
-machine. So another run with the same seed is similar, not the same.
+The seed determines the faults and their order, but their exact timing depends on the machine. Two
+runs with the same seed are therefore similar, but not identical.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ CLIENTS = 12
 TTL_CLIENTS = QUEUE_CLIENTS = 3
 CHAINS = 2
 MOST_TIMES = 3
-"""A run on a busy machine may take so many times as long, until it has `Enough`."""
+"""The factor by which a run may be extended on a busy machine, in order to reach `Enough`."""
 SETTLE_S = 0.5
 END = f"{ROOT}/end"
 """The key that is written last."""
@@ -61,11 +61,11 @@ END = f"{ROOT}/end"
 
 @dataclass(frozen=True, slots=True)
 class Enough:
-    """The least numbers of kills and writes for a meaningful run."""
+    """The minimum numbers of kills and writes for a meaningful run."""
 
     leader_kills: int
     writes: int
-    """Of the v2 API; fewer clients use the v3 API, so a tenth of it is enough there."""
+    """The number of v2 writes. Fewer clients use v3, so it needs only a tenth as many."""
 
     def had(self, leader_kills: int, writes: int, v3_writes: int) -> bool:
         """Whether these numbers are enough."""
@@ -90,7 +90,7 @@ class FaultTestResult:
     expired: int = 0
     """Keys that expired."""
     v3_acknowledged: int = 0
-    """The number of acknowledged writes of the v3 API, transactions among them."""
+    """The number of acknowledged v3 writes, including transactions."""
     v3_open_ends: int = 0
     v3_watched: int = 0
     leases: int = 0
@@ -108,7 +108,7 @@ class FaultTestResult:
     """How often a client held the lock."""
 
     def count(self, trial: Trial, history: ClientHistory) -> None:
-        """Copy the numbers of the history."""
+        """Copy the counts from the history."""
         self.faults = dict(trial.counts)
         self.leader_kills = trial.leader_kills
         self.etcd_leader_kills = trial.etcd_leader_kills
@@ -133,7 +133,7 @@ class FaultTest:
     def __init__(
         self, folder: Path, seed: int, client: HttpClient, show: Show, etcds: int = 0
     ) -> None:
-        """Begin without processes. `etcds` of the three members are real ones."""
+        """Prepare a run in which `etcds` of the three members are real etcd servers."""
         ports = free_ports(3 * SIZE)
         threes = zip(*[iter(ports)] * 3, strict=True)
         addresses = [Address(url_of(one), url_of(two), url_of(three)) for one, two, three in threes]
@@ -149,7 +149,7 @@ class FaultTest:
         self.trial = Trial(self._members, network, chance, lambda: len(self.history.acknowledged))
 
     async def run(self, seconds: float, enough: Enough) -> FaultTestResult:
-        """Run until the time is over and there were enough kills; three times as long at most."""
+        """Run for the given time, extended up to threefold if there were too few kills."""
         began = trio.current_time()
         outcome = FaultTestResult()
         try:
@@ -174,7 +174,7 @@ class FaultTest:
         return outcome
 
     def _begin(self, nursery: trio.Nursery) -> None:
-        """Let relays and watchers begin."""
+        """Start the relays and watchers."""
         for one, where in zip(self._members.all, self._addresses, strict=True):
             port, target = (port_of(url) for url in (where.told_url, where.peer_url))
             nursery.start_soon(self.trial.network.relay, one.name, port, target)
@@ -195,7 +195,7 @@ class FaultTest:
     # -- clients and faults -----------------------------------------------------------------------
 
     async def _ask_and_break(self, seconds: float, enough: Enough) -> None:
-        """Inject faults while clients work; then let each client wait for its last answer."""
+        """Inject faults under load, then wait for each client's last response."""
         began = trio.current_time()
         async with trio.open_nursery() as nursery:
             for number in range(1, CLIENTS + 1):
@@ -235,10 +235,10 @@ class FaultTest:
     # -- rest -------------------------------------------------------------------------------------
 
     async def _come_to_rest(self) -> dict[str, Json]:
-        """Wait until nothing changes any more and all watchers have all events; read all stores.
+        """Wait until the cluster is idle and all watchers have caught up, then read all stores.
 
-        A write without an answer may still be under way, and a key may still have time to live. So
-        the test writes one key again and again, until that write is the last event.
+        An unacknowledged write may still be in flight, and a key may have yet to expire. The test
+        therefore writes one key repeatedly until that write is the last event.
         """
         stores: dict[str, Json] = {}
         last = TestClient(*self._who("end"))
@@ -263,14 +263,14 @@ class FaultTest:
             await last.ask(self._client, KeyRequest(Method.PUT, END, last.new_value()))
 
     async def _store_of(self, one: MemberProcess) -> Json:
-        """All keys with all indexes, from a member that has caught up."""
+        """Read all keys and their indexes from a member that has caught up."""
         await self._read(one, f"{END}?quorum=true")
         answer = await self._read(one, f"{ROOT}?recursive=true&sorted=true")
         index = int(dict(answer.headers)["x-etcd-index"])
         return {"etcd_index": index, "tree": json.loads(answer.body)["node"]}
 
     async def _read(self, one: MemberProcess, path: str) -> HttpResponse:
-        """Read a store, with retries: on a busy machine an answer may come too late."""
+        """Read a store, retrying because responses can time out on a busy machine."""
         url = one.member.client_url
         while True:
             with suppress(NoAnswer):
@@ -295,7 +295,7 @@ def port_of(url: str) -> int:
 
 
 def sentences(found: BaseExceptionGroup[PromiseBroken]) -> Iterator[str]:
-    """The sentences of all errors, one by one."""
+    """Flatten an exception group into its error messages."""
     for one in found.exceptions:
         if isinstance(one, BaseExceptionGroup):
             yield from sentences(one)
@@ -306,7 +306,7 @@ def sentences(found: BaseExceptionGroup[PromiseBroken]) -> Iterator[str]:
 def run_fault_test(
     folder: Path, seed: int, seconds: float, enough: Enough, show: Show, etcds: int = 0
 ) -> FaultTestResult:
-    """One run, with data and journals in `folder`; `etcds` of the members are real ones."""
+    """Run once, with data and logs in `folder`. `etcds` members are real etcd servers."""
 
     async def run() -> FaultTestResult:
         async with HttpClient(ANSWER_S) as client:

@@ -1,11 +1,12 @@
-"""The faults: each breaks something in the cluster, and repairs it.
+"""The faults that the test injects into a cluster.
 
-Each fault is a function that breaks something, waits, and repairs it. Then all members must answer
-again before the next fault. Every second one kills the leader by SIGKILL, because surviving that is
-the purpose of a cluster.
+Each fault is a function that breaks something, waits, and repairs it. All members must respond
+again before the next fault begins. Every other fault kills the leader with SIGKILL, since surviving
+that is the main purpose of a cluster.
 
-SIGKILL is no power cut: a killed process loses nothing that it has written, synced or not. So one
-fault appends a torn record to a log by hand. `learnetcd check crashes` simulates power cuts.
+SIGKILL is not a power failure: a killed process loses nothing it has written, synced or not. One
+fault therefore appends a torn record to the WAL directly. To simulate power failures, use
+`learnetcd check crashes`.
 """
 
 from __future__ import annotations
@@ -56,7 +57,7 @@ class Trial:
     _waiting: list[Fault] = field(default_factory=list)
 
     def next_fault(self) -> Fault:
-        """The next fault that is no leader kill: all of them come once before one comes again."""
+        """Pick a fault other than a leader kill. All are used once before any is repeated."""
         if not self._waiting:
             self._waiting = [*OTHERS]
             self.chance.shuffle(self._waiting)
@@ -67,7 +68,7 @@ class Trial:
         return self.chance.choice(self.members.all)
 
     def one_of_ours(self) -> MemberProcess:
-        """A random member of learnetcd: only its disk can have faults."""
+        """Pick a learnetcd member. Disk faults can't be injected into a real etcd."""
         return self.chance.choice([one for one in self.members.all if not one.is_etcd])
 
     async def until_somebody_writes(self) -> None:
@@ -83,7 +84,7 @@ Fault = Callable[[Trial], Awaitable[None]]
 
 
 async def break_and_mend(trial: Trial, fault: Fault) -> None:
-    """Carry out one fault, and wait until all members answer again."""
+    """Inject one fault, and wait until all members respond again."""
     name = fault.__name__.replace("_", " ")
     trial.counts[name] = trial.counts.get(name, 0) + 1
     await fault(trial)
@@ -99,7 +100,7 @@ async def break_and_mend(trial: Trial, fault: Fault) -> None:
 
 
 async def kill_the_leader(trial: Trial) -> None:
-    """SIGKILL, and the others must go on without it."""
+    """SIGKILL the leader. The others must continue without it."""
     leader = await trial.members.leader()
     await leader.end()
     trial.leader_kills += 1
@@ -108,12 +109,12 @@ async def kill_the_leader(trial: Trial) -> None:
 
 
 async def kill_anybody(trial: Trial) -> None:
-    """SIGKILL, and back at once."""
+    """SIGKILL a random member and restart it immediately."""
     await trial.anybody().end()
 
 
 async def kill_all(trial: Trial) -> None:
-    """SIGKILL to all members: only the disks remain."""
+    """SIGKILL all members, so that only their disks remain."""
     for one in trial.members.all:
         one.send(signal.SIGKILL)
     for one in trial.members.all:
@@ -121,17 +122,17 @@ async def kill_all(trial: Trial) -> None:
 
 
 async def restart_gently(trial: Trial) -> None:
-    """SIGTERM: a leader hands over first."""
+    """Restart a member with SIGTERM, which makes a leader transfer leadership first."""
     await trial.anybody().end(signal.SIGTERM)
 
 
 async def freeze_the_leader(trial: Trial) -> None:
-    """SIGSTOP: when the leader goes on, it still believes to lead."""
+    """SIGSTOP the leader. When it resumes, it still believes that it is the leader."""
     await freeze(trial, await trial.members.leader())
 
 
 async def freeze_anybody(trial: Trial) -> None:
-    """SIGSTOP: the member reads nothing from its connections; that must not block the others."""
+    """SIGSTOP a member. Its unread connections must not block the others."""
     await freeze(trial, trial.anybody())
 
 
@@ -146,7 +147,7 @@ async def freeze(trial: Trial, one: MemberProcess) -> None:
 
 
 async def cut_off_the_leader(trial: Trial) -> None:
-    """The leader is alone; the other two are a majority."""
+    """Isolate the leader. The other two members still form a majority."""
     leader = await trial.members.leader()
     for one in trial.members.all:
         if one is not leader:
@@ -156,7 +157,7 @@ async def cut_off_the_leader(trial: Trial) -> None:
 
 
 async def cut_one_way(trial: Trial) -> None:
-    """One direction is cut: from the leader, to the leader, or between two members."""
+    """Create an asymmetric partition: from the leader, to it, or between two members."""
     leader = await trial.members.leader()
     others = [one for one in trial.members.all if one is not leader]
     for other in others if trial.chance.random() < 0.7 else others[:1]:
@@ -167,14 +168,14 @@ async def cut_one_way(trial: Trial) -> None:
 
 
 async def slow_network(trial: Trial) -> None:
-    """Heartbeats come late, some of them too late."""
+    """Delay heartbeats, some of them past the election timeout."""
     for way in trial.network.ways.values():
         way.delay_s = trial.chance.uniform(0.0, 0.15)
     await trio.sleep(LASTING_S)
 
 
 async def lossy_network(trial: Trial) -> None:
-    """Connections break, and lose the data on them."""
+    """Break connections, losing their in-flight data."""
     for way in trial.network.ways.values():
         way.loss = 0.05
     await trio.sleep(LASTING_S)
@@ -194,7 +195,7 @@ async def failing_sync(trial: Trial) -> None:
 
 
 async def a_disk_that_fails(trial: Trial, fault: DiskFault) -> None:
-    """The member ends with an error message, and starts again when the disk works."""
+    """The member must exit with an error, and restart once the disk works again."""
     one = trial.one_of_ours()
     one.give(fault)
     await one.ended_by_its_disk()
@@ -207,7 +208,7 @@ async def slow_disk(trial: Trial) -> None:
 
 
 async def torn_end(trial: Trial) -> None:
-    """The log ends with a part of a record, as after a power cut; it was never acknowledged."""
+    """Leave a partial, unacknowledged record at the end of the WAL, as a power failure can."""
     one = trial.one_of_ours()
     await one.end()
     tear(one)

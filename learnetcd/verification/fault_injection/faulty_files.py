@@ -5,8 +5,9 @@
     touch faults/slow           a sync takes a third of a second
     rm faults/...               the disk works again
 
-The server has no switch for faults: the `launcher` gives it these files in place of the real ones.
-A test can switch a fault while the server runs, because each call looks for the marker file.
+The server itself has no fault injection options. Instead, the `launcher` substitutes these file
+objects for the real ones. Every call checks for the marker file, so a test can toggle a fault while
+the server is running.
 """
 
 from __future__ import annotations
@@ -32,10 +33,10 @@ class DiskFault(Enum):
 
 
 class Disk:
-    """The present faults of a disk."""
+    """A disk's active faults."""
 
     def __init__(self, faults: Path) -> None:
-        """The marker files are in this folder."""
+        """Look for marker files in this folder."""
         self._paths = {fault: str(faults / fault.value) for fault in DiskFault}
 
     def has(self, fault: DiskFault) -> bool:
@@ -52,7 +53,7 @@ class FaultyFile:
     """An open file on such a disk."""
 
     def __init__(self, file: File, disk: Disk) -> None:
-        """Without a fault, `file` does the work."""
+        """Wrap `file`, delegating to it unless a fault is active."""
         self._file = file
         self._disk = disk
         self.path = file.path
@@ -86,7 +87,7 @@ class FaultyFiles(RealFiles):
     """The file system on such a disk."""
 
     def __init__(self, faults: Path) -> None:
-        """The marker files are in this folder."""
+        """Look for marker files in this folder."""
         self._disk = Disk(faults)
 
     def open(self, path: str, *, create: bool = False, mode: int = 0o600) -> File:

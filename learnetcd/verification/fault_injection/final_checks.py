@@ -4,12 +4,12 @@
     watched        ... 55, 57 set /trial/3/a=c1-9, 58 ...       it is there, once, and nothing else
     stores         m1 = m2 = m3                                 and the end of what was watched
 
-The events of a chain of watches are the whole history of the cluster, in its order. Every
-acknowledged write must be among them just as it was acknowledged, and every value at most once. All
-chains must have the same events, and the stores at the end must match them. The answers to clients
-must pass `index_order` and `deadlines`, and must be linearizable, key by key.
+A watch chain's events form the cluster's complete history, in order. Every acknowledged write must
+appear in it exactly as acknowledged, and every value at most once. All chains must see the same
+events, and the final stores must match them. The responses to clients must pass `index_order` and
+`deadlines`, and each key's history must be linearizable.
 
-A search that gives up counts as unknown, and the result says so: it is no success.
+If a linearizability search gives up, the result is reported as unknown rather than as a success.
 """
 
 from __future__ import annotations
@@ -33,15 +33,15 @@ class Judgement(NamedTuple):
     """The result of all checks."""
 
     findings: tuple[str, ...]
-    """The errors, a sentence each."""
+    """The error messages."""
     wrong: tuple[Judged, ...]
-    """The histories that are not linearizable, for the pictures."""
+    """The histories that are not linearizable, for drawing diagrams."""
     unknown: int
     """How many histories have no verdict."""
 
 
 def judge(history: ClientHistory, stores: dict[str, Json]) -> Judgement:
-    """Carry out all checks."""
+    """Run all checks."""
     histories = list(judged(dict(sorted(history.operations.items())), STEPS_A_KEY))
     wrong = tuple(one for one in histories if one.verdict.stuck is not None)
     sentences = (
@@ -71,7 +71,7 @@ def findings(history: ClientHistory, stores: dict[str, Json]) -> Iterator[str]:
 
 
 def wrong_order(name: str, seen: Sequence[Seen]) -> Iterator[str]:
-    """The events of a chain must have growing indexes."""
+    """The events of a chain must have increasing indexes."""
     for one, following in pairwise(seen):
         if following.index <= one.index:
             yield f"{name} saw {following} after {one}"
@@ -87,7 +87,7 @@ def differences(name: str, seen: Sequence[Seen], other: str, others: Sequence[Se
 
 
 def gaps(name: str, seen: Sequence[Seen], events: Sequence[Seen]) -> Iterator[str]:
-    """A stream must be a part of the history, without gaps."""
+    """A stream must be a contiguous part of the history."""
     if seen:
         piece = [one for one in events if seen[0].index <= one.index <= seen[-1].index]
         if piece != list(seen):
@@ -106,7 +106,7 @@ def lost(acknowledged: Sequence[Seen], events: Sequence[Seen]) -> Iterator[str]:
 
 
 def doubled(events: Sequence[Seen]) -> Iterator[str]:
-    """Each value belongs to one request, which must be done at most once."""
+    """Each value belongs to one request, which must be applied at most once."""
     counts = Counter(one.value for one in events if one.value is not None)
     for value, count in counts.items():
         if count > 1:

@@ -1,13 +1,13 @@
-"""Index order: the etcd index is the place of each request among all others.
+"""Index order: the etcd index gives each request's position in a total order.
 
     c1   |-- put /a=1: 57 --|
     q2                         |-- post: /queue/...58 --|
     c3                                                     |-- list /queue at 58: ...58 --|
 
-Every write adds one to the index, and every answer has the index of its time. So these checks need
-no search, unlike linearizability: a request that begins after another one's answer must get an
-index that is not lower; and a read must return the result of all events up to its index. This holds
-for all keys together, and so for directories, too.
+Every write increments the index, and every response includes the current index. Unlike a general
+linearizability check, these checks therefore need no search. A request that starts after another
+has completed must not get a lower index, and a read must reflect all events up to its index. This
+holds across all keys, and therefore for directories too.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ NAME_DIGITS = 20
 
 
 class Contents:
-    """The keys after the events so far. All keys are in directories of the first level."""
+    """The keys that result from the events so far. All are in top-level directories."""
 
     def __init__(self) -> None:
-        """Begin without keys."""
+        """Start with no keys."""
         self.directories: dict[str, dict[str, Seen]] = {}
 
     def follow(self, seen: Seen) -> bool:
@@ -71,7 +71,7 @@ def shared(heard: Sequence[Placed]) -> Iterator[str]:
 
 
 def backwards(heard: Sequence[Placed]) -> Iterator[str]:
-    """A request after another one's answer must not get a lower index."""
+    """A request that starts after another has completed must not get a lower index."""
     returned = sorted(heard, key=attrgetter("returned"))
     latest, count = None, 0
     for one in sorted(heard, key=attrgetter("called")):
@@ -87,7 +87,7 @@ def backwards(heard: Sequence[Placed]) -> Iterator[str]:
 
 
 def misnamed(history: Sequence[Seen]) -> Iterator[str]:
-    """A key that the store names must be named by the index of its event."""
+    """An in-order key must be named after the index of its event."""
     for one in history:
         name = one.key.rpartition("/")[2]
         if len(name) == NAME_DIGITS and one.value is not None and int(name) != one.index:
@@ -118,5 +118,5 @@ def misread(heard: Sequence[Heard], history: Sequence[Seen]) -> Iterator[str]:
 
 
 def said(held: frozenset[tuple[str, str]] | frozenset[tuple[str, str | None]] | None) -> str:
-    """Keys and their values, in words."""
+    """Format keys and their values for an error message."""
     return ", ".join(f"{key}={value}" for key, value in sorted(held or ())) or "nothing"

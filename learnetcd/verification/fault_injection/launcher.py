@@ -1,8 +1,8 @@
-"""The launcher: it runs `learnetcd serve` on files that may have faults.
+"""The launcher, which runs `learnetcd serve` on a file system with injectable faults.
 
     python -m learnetcd.verification.fault_injection.launcher FAULTS --name=m1 --data-dir=...
 
-The server is the released one; only its files are replaced.
+This runs the unmodified server, and replaces only its file system.
 """
 
 from __future__ import annotations

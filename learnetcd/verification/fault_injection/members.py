@@ -1,7 +1,7 @@
-"""The members of a fault test: processes that are killed, stopped and started again.
+"""The members of a fault test: processes that are killed, paused and restarted.
 
-A member may end by itself only because its disk failed. Any other end, and any traceback in its
-journal, is a finding like a lost write.
+A member may exit on its own only because its disk failed. Any other exit, or any traceback in its
+server log, fails the test just as a lost write does.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ async def until(condition: Callable[[], bool]) -> bool:
 
 
 class PromiseBroken(Exception):
-    """The cluster has a fault of its own; the text says which."""
+    """The cluster violated a guarantee, which the message describes."""
 
 
 @dataclass(slots=True)
@@ -77,11 +77,11 @@ class MemberProcess:
 
     @property
     def runs(self) -> bool:
-        """Whether there is a process."""
+        """Whether the process is running."""
         return self.process is not None and self.process.poll() is None
 
     async def start(self) -> None:
-        """Start it, for the first time or again; unless it runs."""
+        """Start or restart the process, unless it is already running."""
         if self.runs:
             return
         with self.journal.open("ab") as journal:
@@ -94,12 +94,12 @@ class MemberProcess:
             )
 
     def send(self, number: signal.Signals) -> None:
-        """Send a signal, if it runs."""
+        """Send a signal to the process, if it is running."""
         if self.process is not None and self.runs:
             self.process.send_signal(number)
 
     async def end(self, number: signal.Signals = signal.SIGKILL) -> None:
-        """End it, and wait for that."""
+        """Stop the process and wait for it to exit."""
         if self.process is not None:
             self.send(number)
             with trio.move_on_after(TIMEOUT_S):
@@ -108,7 +108,7 @@ class MemberProcess:
             raise PromiseBroken(f"{self.name} did not end by {number.name} within {TIMEOUT_S} s")
 
     async def ended_by_its_disk(self) -> None:
-        """Wait for a member to end by itself, with an error message about its disk."""
+        """Wait for the member to exit with a disk error."""
         assert self.process is not None, "it was started"
         with trio.move_on_after(TIMEOUT_S):
             if await self.process.wait() == 1:
@@ -119,12 +119,12 @@ class MemberProcess:
         raise PromiseBroken(f"{self.name} goes on with a failing disk")
 
     def give(self, fault: DiskFault) -> None:
-        """Give its disk a fault."""
+        """Inject a disk fault."""
         assert self.faults is not None, "the disk of a real etcd is the real one"
         (self.faults / fault.value).touch()
 
     def cure(self) -> None:
-        """End all faults of its disk."""
+        """Clear all disk faults."""
         if self.faults is not None:
             for fault in DiskFault:
                 (self.faults / fault.value).unlink(missing_ok=True)
@@ -136,7 +136,7 @@ class Members:
     def __init__(
         self, folder: Path, addresses: Sequence[Address], client: HttpClient, etcds: int = 0
     ) -> None:
-        """Begin without processes. The first `etcds` members are real ones."""
+        """Prepare the members without starting them. The first `etcds` are real etcds."""
         self._client = client
         real = local_members(folder, addresses, ETCD, OPTIONS)[:etcds]
         ours = local_members(folder, addresses, ("serve",), OPTIONS)[etcds:]
@@ -148,7 +148,7 @@ class Members:
         return next(one for one in self.all if one.name == name)
 
     async def start(self) -> None:
-        """Start all stopped members, and wait until all of them answer clients."""
+        """Start all stopped members, and wait until all of them serve clients."""
         for one in self.all:
             await one.start()
         for one in self.all:
@@ -167,7 +167,7 @@ class Members:
         raise PromiseBroken(f"{one.name} does not answer within {TIMEOUT_S} s, without any fault")
 
     async def leader(self) -> MemberProcess:
-        """Wait until a member believes to lead, and give it."""
+        """Wait until a member believes that it is the leader, and return it."""
         with trio.move_on_after(TIMEOUT_S):
             while True:
                 for one in self.all:
@@ -184,13 +184,13 @@ class Members:
         return said.status == 200 and json.loads(said.body)["state"] == LEADS
 
     async def end(self) -> None:
-        """End all members, also while the test is cancelled."""
+        """Stop all members, even if the test is being cancelled."""
         with trio.CancelScope(shield=True):
             for one in self.all:
                 await one.end()
 
     def refuse_mistakes(self) -> None:
-        """No journal may have a traceback, nor a panic of a real etcd."""
+        """Fail if any server log contains a Python traceback or an etcd panic."""
         for one in self.all:
             said = one.journal.read_text("utf-8", errors="replace")
             if "Traceback" in said or "panic" in said:
@@ -217,5 +217,5 @@ def etcd_process(folder: Path, member: LocalMember) -> MemberProcess:
 
 
 def last_words(journal: Path) -> str:
-    """The last lines of a journal."""
+    """The last lines of a server log."""
     return " / ".join(journal.read_text("utf-8", errors="replace").splitlines()[-3:])

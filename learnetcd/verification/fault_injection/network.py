@@ -1,15 +1,16 @@
-"""The network of a fault test: a relay in front of each member, which can cut, delay or break.
+"""The fault test's network: a relay in front of each member blocks, delays or drops traffic.
 
-    m1 --------->  relay of m2  --------->  m2          way m1 -> m2
-       <---------               <---------              way m2 -> m1
+    m1 --------->  relay of m2  --------->  m2          link m1 -> m2
+       <---------               <---------              link m2 -> m1
 
-A member advertises the address of its relay, so all messages to it pass there. The relay knows the
-sender from a header of the requests (a real etcd leaves it out when it probes or asks for
-versions). Each pair has two ways, and each of them can be cut, slow or lossy without the other.
+Each member advertises its relay's address, so all messages to it pass through the relay. The relay
+identifies the sender from a request header, which a real etcd omits from probes and version
+requests. Each pair of members has a link in each direction, and each link can be cut, slow or lossy
+independently.
 
-**Cut**: nothing passes until the way is open again; then all data passes, also old data. TCP does
-the same when a cable is pulled and put back. **Loss**: the connection breaks, and loses the data
-under way. TCP never loses data in the middle of a connection.
+**Cut**: nothing passes until the link is restored, and then all data is delivered, however old. TCP
+behaves the same way when a cable is unplugged and reconnected. **Loss**: the connection breaks, and
+its in-flight data is lost. TCP never loses data in the middle of a connection.
 """
 
 from __future__ import annotations
@@ -30,29 +31,29 @@ TOKEN = "etcd-cluster"
 
 
 class Way:
-    """From one member to another."""
+    """A one-way link between two members."""
 
     def __init__(self, chance: Random) -> None:
-        """Begin without faults."""
+        """Start with no faults."""
         self.delay_s = 0.0
         self.loss = 0.0
-        """The probability that a piece of data breaks its connection."""
+        """The probability that a chunk of data breaks its connection."""
         self._chance = chance
         self._is_open = trio.Event()
         self._is_open.set()
 
     def cut(self) -> None:
-        """Let nothing pass."""
+        """Block all traffic."""
         if self._is_open.is_set():
             self._is_open = trio.Event()
 
     def heal(self) -> None:
-        """Let everything pass, at once."""
+        """Remove all faults from the link."""
         self.delay_s = self.loss = 0.0
         self._is_open.set()
 
     async def passed(self) -> bool:
-        """Wait until a piece may pass; False if it breaks its connection."""
+        """Wait until a chunk may pass. Return False if it should break the connection."""
         if self.delay_s:
             await trio.sleep(self._chance.uniform(0.5, 1.5) * self.delay_s)
         await self._is_open.wait()
@@ -60,7 +61,7 @@ class Way:
 
 
 class Network:
-    """All ways between members, and the relays."""
+    """All links between members, and the relays."""
 
     def __init__(self, advertised: dict[str, str], chance: Random) -> None:
         """`advertised`: the peer URL of each member, by its name."""
@@ -71,12 +72,12 @@ class Network:
         self.ways = {(one, other): Way(chance) for one in names for other in names if one != other}
 
     def cut_between(self, one: str, other: str) -> None:
-        """Both ways."""
+        """Cut the links in both directions."""
         self.ways[one, other].cut()
         self.ways[other, one].cut()
 
     def heal(self) -> None:
-        """End all faults."""
+        """Clear all faults."""
         for way in self.ways.values():
             way.heal()
 
@@ -140,7 +141,7 @@ async def pass_on(
     way_of: Callable[[bytes], Way],
     connection: trio.CancelScope,
 ) -> None:
-    """Pass on these pieces and all later ones, until the connection ends or breaks."""
+    """Forward these chunks and all later ones, until the connection closes or breaks."""
     for piece in pieces:
         if not await way_of(piece).passed():
             break

@@ -1,7 +1,6 @@
-"""An answer and its place among all others, whichever API the client used.
+"""A response and its position in the cluster's total order, for either API.
 
-Each answer says where its request stands in the order of the cluster: the v2 API by the etcd index,
-the v3 API by the revision.
+In the v2 API, the position is the etcd index. In the v3 API, it is the revision.
 """
 
 from __future__ import annotations
@@ -11,19 +10,19 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Placed:
-    """An answer, with what it says about the whole cluster."""
+    """A response, and what it reveals about the cluster."""
 
     client: str
     """The name of the client."""
     server: str
-    """The URL of the member that answered."""
+    """The URL of the member that responded."""
     called: float
     returned: float
     asked: object
     """The request."""
     index: int
-    """The etcd index or the revision, when the request was done or refused."""
+    """The etcd index or revision at which the request was applied or rejected."""
     term: int
-    """The Raft term of the member when it answered; 0 if the answer has none."""
+    """The member's Raft term when it responded, or 0 if the response has none."""
     done: object | None
     """What the request changed; None if it changed nothing."""

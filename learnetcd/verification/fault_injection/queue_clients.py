@@ -1,12 +1,12 @@
-"""The queuers: clients who leave something in a directory, in order, and take it out again.
+"""Queue clients, which append entries to a directory and remove them in order.
 
     post q1-5  ->  /trial/queues/3/00000000000000000417
     list       ->  ...0417=q1-5, ...0423=q2-9
     take       ->  delete ...0417 if it holds q1-5
-    clear      ->  delete /trial/queues/3 and all that is in it
+    clear      ->  delete /trial/queues/3 and its contents
 
-The store names the entries by their etcd index, so that the names are in order. If two clients take
-the same entry, one of them gets a refusal.
+The store names each entry after its etcd index, so the names sort in order. If two clients take the
+same entry, one of them is rejected.
 """
 
 from __future__ import annotations

@@ -1,13 +1,13 @@
-"""The holders: clients whose keys live only as long as they say so, again and again.
+"""TTL clients, whose keys exist only as long as they keep refreshing them.
 
     set h1-7 for 2 s      refresh      refresh           (nothing more: it is gone after 2 s)
     |-----------2 s-----------|
                           |-----------2 s-----------|
                                        |-----------2 s-----------|  expire
 
-Services register themselves in this way (the article's third chapter). The key of a service that
-stops refreshing expires; a living service must never lose its key, under any leader. So these
-clients refresh in time or stop on purpose, and then read their key.
+This is how services register themselves. A service that stops refreshing must lose its key, and one
+that keeps refreshing must never lose it, even across leader changes. These clients either refresh
+on time or deliberately stop, and then read their key.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ class TtlClient(TestClient):
     """A client that keeps a key alive."""
 
     async def run(self) -> None:
-        """Keep one key after the other alive, until the history is closed."""
+        """Keep a series of keys alive, until the history is closed."""
         async with HttpClient(ANSWER_S) as client:
             while not self.history.is_closed:
                 value = self.new_value()
                 await self.hold(client, f"{HOLDS}/{value}", value)
 
     async def hold(self, client: HttpClient, path: str, value: str) -> None:
-        """Set a key, refresh it some times, and read it until it must be gone."""
+        """Set a key, refresh it a few times, and read it until it should have expired."""
         await self.ask(client, KeyRequest(Method.PUT, path, value, ttl=TTL_S))
         for _ in range(self.chance.randint(0, MOST_REFRESHES)):
             await trio.sleep(self.chance.uniform(0.2, 0.8) * TTL_S)

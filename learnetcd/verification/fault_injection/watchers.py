@@ -1,11 +1,11 @@
-"""The watchers: they follow the events of all keys, even when their member dies.
+"""Watchers that follow the events of all keys, even when their member dies.
 
-    chain    wait from 7 on: event 7.   wait from 8 on: event 11.   wait from 12 on: ...
-    stream   wait from now on: event 11, event 12, event 13 ... until the connection ends
+    chain    watch from 7: event 7.   watch from 8: event 11.   watch from 12: ...
+    stream   watch from now: event 11, event 12, event 13 ... until the connection ends
 
-A chain can't miss an event: each watch begins at the index after the last event. It may go on at
-another member, which must have kept the same events. A stream is a part of the same sequence: no
-event may be missing between its first and its last one.
+A chain can't miss an event, because each watch starts at the index after the last event. It may
+continue on another member, which must have retained the same events. A stream is a contiguous part
+of the same sequence, with no gaps between its first and last events.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ from learnetcd.verification.fault_injection.clients import ROOT
 from learnetcd.verification.fault_injection.members import PromiseBroken
 
 WAIT_S = 3.0
-"""After this time without an event, a chain goes on at another member."""
+"""How long a chain waits for an event before switching to another member."""
 PAUSE_S = 0.1
 
 
 async def watch_in_a_chain(
     name: str, urls: Sequence[str], since: int, history: ClientHistory, chance: Random
 ) -> None:
-    """Get every event from the index `since` on, until cancelled."""
+    """Collect every event starting at the index `since`, until cancelled."""
     seen = history.watched.setdefault(name, [])
     async with HttpClient(WAIT_S) as client:
         while True:
@@ -53,7 +53,7 @@ async def watch_in_a_chain(
 
 
 async def watch_a_stream(urls: Sequence[str], history: ClientHistory, chance: Random) -> None:
-    """Get the events of one stream after the other, until cancelled."""
+    """Collect events from a series of streams, until cancelled."""
     path = f"/v2/keys{ROOT}?wait=true&recursive=true&stream=true"
     async with HttpClient(WAIT_S) as client:
         while True:

@@ -1,4 +1,4 @@
-"""The child: a process that puts a mutant into its own code, runs checks, and reports the result.
+"""The child process, which loads a mutant, runs checks and reports the results.
 
     python -m learnetcd.verification.jobs.child B03 swarm 1 100 1 5.0
     {"seed": 1, "steps": 5177, "entries": 190}                                one line for each seed
@@ -11,9 +11,9 @@
     python -m learnetcd.verification.jobs.child sound search random_walk own-term 3 60 60.0 1
     python -m learnetcd.verification.jobs.child --own mine.py sound swarm 1 100 1 5.0
 
-A mutant needs a process that has imported nothing of the core yet (`patching`), so this page
-imports the core inside its functions. Only this process ever loads a mutant: no command and no
-environment variable can break a member that serves clients.
+A mutant must be loaded before any of the core is imported (`patching`), so this module imports the
+core inside its functions. No other process ever loads a mutant, so no command or environment
+variable can break a member that serves clients.
 """
 
 from __future__ import annotations
@@ -55,12 +55,12 @@ def main(words: Sequence[str]) -> int:
     except KeyboardInterrupt:
         return 130
     except BrokenPipeError:
-        os._exit(141)  # the parent is gone; no traceback about that
+        os._exit(141)  # the parent has exited, so leave without a traceback
     return 0
 
 
 def kept_from_prints() -> TextIO:
-    """The pipe to the parent, for reports alone: prints of a learner's file go elsewhere."""
+    """Reserve the pipe to the parent for reports, redirecting anything student code prints."""
     kept = os.fdopen(os.dup(1), "w", encoding="utf-8")
     nowhere = os.open(os.devnull, os.O_WRONLY)
     os.dup2(nowhere, 1)
@@ -69,7 +69,7 @@ def kept_from_prints() -> TextIO:
 
 
 def read_yours(file: str) -> StudentCode:
-    """Load a learner's own code, in a process with a limit on its memory."""
+    """Load student code, with a limit on the process's memory."""
     from learnetcd.session.student_code.file import load
     from learnetcd.session.student_code.subprocess_run import limit
     from learnetcd.session.student_code.trial import BYTES
@@ -79,7 +79,7 @@ def read_yours(file: str) -> StudentCode:
 
 
 def leave_at_once() -> None:
-    """End, even if a thread of a learner's file still runs."""
+    """Exit even if student code has left a thread running."""
     from learnetcd.session.student_code.subprocess_run import leave
 
     leave()
@@ -107,7 +107,7 @@ def search(words: Sequence[str], own: StudentCode | None = None) -> Iterator[Rep
 
 
 def scenes(names: Sequence[str]) -> Iterator[Report]:
-    """Play scenes; one with a wrong expected line has found something."""
+    """Run scenes. A mismatch with an expected line counts as a finding."""
     from learnetcd.simulator.language.library import load_scene
     from learnetcd.simulator.language.scene_runner import play
 
@@ -115,7 +115,7 @@ def scenes(names: Sequence[str]) -> Iterator[Report]:
         try:
             result = play(load_scene(name))
             sentence = "\n".join(str(mismatch) for mismatch in result.mismatches)
-        except Exception as error:  # an assertion of a broken member, most of all
+        except Exception as error:  # usually a failed assertion in a broken member
             sentence = f"{type(error).__name__}: {error}"
         report: Report = {"scene": name, "cpu": cpu_seconds()}
         if sentence:
@@ -132,19 +132,19 @@ def tests(words: Sequence[str]) -> Iterator[Report]:
         return
 
     class Listener:
-        """Notes how each test ends."""
+        """Records the outcome of each test."""
 
         failed = ""
         passed = 0
 
         def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-            """Note the first that fails."""
+            """Record the first failure."""
             self.passed += report.when == "call" and report.passed
             if report.failed and not self.failed:
                 self.failed = report.nodeid
 
         def pytest_collectreport(self, report: pytest.CollectReport) -> None:
-            """A mutant may be so broken that tests can't even be read."""
+            """Record collection errors, since a mutant may prevent tests from even loading."""
             if report.failed and not self.failed:
                 self.failed = report.nodeid
 
@@ -166,7 +166,7 @@ CHECKS: dict[str, Callable[..., Iterator[Report]]] = {
     "scenes": scenes,
     "tests": tests,
 }
-"""All checks of a child."""
+"""The checks that a child can run."""
 
 
 if __name__ == "__main__":

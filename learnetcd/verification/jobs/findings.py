@@ -11,10 +11,11 @@
       learnetcd tui --recording search-own-term.recording --step 15
       learnetcd replay LE1-eNpV...
 
-A finding is shrunk, told in sentences, written to a recording, and given a share code. A control
-run follows: the same decisions with the rule switched on must break nothing.
+Each finding is shrunk, described step by step, saved as a recording and given a share code. A
+control run then verifies that the same decisions violate nothing when the rule is enabled.
 
-Exit code 1 if nothing is found for a broken rule, or if something is found while all rules are on.
+The exit code is 1 if a broken rule goes undetected, or if a violation is found with all rules
+enabled.
 """
 
 from __future__ import annotations
@@ -43,15 +44,15 @@ from learnetcd.verification.jobs.progress_line import ProgressLine
 from learnetcd.verification.shrinking import Broken, breaks, shrink, wishes_of
 
 LONGEST = 240
-"""A sentence with more characters loses its middle."""
+"""Sentences longer than this are shortened in the middle."""
 
 ALL = "all"
-"""Stands for every broken rule, one after the other."""
+"""Selects every broken rule in turn."""
 
 
 @dataclass(frozen=True, slots=True)
 class Shrunk:
-    """A finding, as short as it gets."""
+    """A finding after shrinking."""
 
     setup: Setup
     broken: Broken
@@ -65,7 +66,7 @@ class Shrunk:
 
 
 def run_search(args: Namespace) -> int:
-    """`learnetcd check model`: does any order of events break an invariant?"""
+    """`learnetcd check model`: does any order of events violate an invariant?"""
     if args.broken not in (None, ALL, *BROKEN_RULES):
         raise unknown_name("rule", args.broken, [ALL, *BROKEN_RULES])
     if args.broken and args.own:
@@ -94,7 +95,7 @@ def run_search(args: Namespace) -> int:
 
 
 def search_for_all(args: Namespace) -> int:
-    """Every broken rule, one line for each."""
+    """Search for each broken rule, printing one line per rule."""
     missing = []
     for rule in BROKEN_RULES.values():
         explored = explore(args, rule.name)
@@ -134,7 +135,7 @@ def explore(args: Namespace, rule: str) -> runner.Explored:
 
 
 def seen_line(explored: runner.Explored) -> str:
-    """The numbers so far."""
+    """Format the statistics so far."""
     spread, random_walk = explored.spread, explored.random_walk
     rate = explored.transitions / explored.elapsed if explored.elapsed else 0.0
     depth, steps = spread.get("complete", 0), f"{explored.transitions:,} steps, {rate:,.0f} steps/s"
@@ -177,7 +178,7 @@ def print_finding(shrunk: Shrunk, rule: BrokenRule | None, own: StudentCode | No
 
 
 def shortened(sentence: str) -> str:
-    """A long sentence without its middle."""
+    """Shorten a long sentence by omitting its middle."""
     return sentence if len(sentence) < LONGEST else f"{sentence[:60]} ... {sentence[-30:]}"
 
 
@@ -202,7 +203,7 @@ def control(setup: Setup, decisions: Sequence[Decision]) -> str:
 
 
 def ways_to_see(shrunk: Shrunk, rule: BrokenRule | None, own: StudentCode | None = None) -> str:
-    """Write the recording, and give the commands that open it."""
+    """Write the recording, and return the commands that open it."""
     path = Path(f"search-{rule.name if rule else 'own' if own else 'finding'}.recording")
     decisions = shrunk.broken.decisions
     timeline = Timeline(shrunk.setup)

@@ -1,13 +1,13 @@
-"""The pool: it does the runs of a check, several at a time, and passes on what they report.
+"""The pool, which executes a check's runs in parallel and forwards their reports.
 
     tried("swarm", range(1, 100))                       in two processes of this machine
     tried("swarm", range(1, 100), on="tcp://...")       on the workers of a scheduler (`workers`)
 
     {"seed": 2, ...}  {}  {"seed": 1, ...}  {"seed": 4, "found": "G1 election safety", ...}  ...
 
-An empty report comes a few times a second, so that the caller can look at the clock. The processes
-of this machine are children, which end with their check (`child`). A web page can't start any: the
-same runs take turns there, in the one process that it has.
+An empty report is yielded a few times per second, so that the caller can check its time limit.
+Local runs use child processes, which exit when the check ends (`child`). A browser can't start
+processes, so there the runs take turns in a single process.
 """
 
 from __future__ import annotations
@@ -28,26 +28,26 @@ from typing import Any
 from learnetcd import compiled
 
 SOUND = "sound"
-"""Stands for no mutant."""
+"""Selects the unmodified code instead of a mutant."""
 
 PROCESSES = 2
 
 ROOT = Path(__file__).parents[3]
-"""The folder that holds `learnetcd`; in a checkout, also the tests."""
+"""The directory that contains `learnetcd` and, in a checkout, the tests."""
 
 Report = dict[str, Any]
-"""JSON: it may come from another process. That of a finding has the field `found`."""
+"""A JSON report, possibly from another process. Findings have a `found` field."""
 
 
 def cpu_seconds() -> float:
-    """The CPU time of this process: other programs on the machine don't count."""
+    """This process's CPU time, which excludes other programs on the machine."""
     return time.process_time()
 
 
 def tried(check: str, seeds: range, *, own: str = "", on: str = "") -> Iterator[Report]:
-    """Try these seeds, here or on the workers of a scheduler: a report for each of them."""
+    """Run these seeds locally or on a scheduler's workers, yielding a report for each."""
     if on:
-        from learnetcd.verification.jobs import workers  # of the extra `dask`
+        from learnetcd.verification.jobs import workers  # needs the `dask` extra
 
         return workers.tried(on, check, seeds)
     # Not `len(seeds)`: where integers have 32 bits, it can't count an endless range.
@@ -58,7 +58,7 @@ def tried(check: str, seeds: range, *, own: str = "", on: str = "") -> Iterator[
 
 
 def heard(check: str, words: Sequence[Sequence[str]], own: str = "") -> Iterator[Report]:
-    """The reports of several runs as they come, and a few times a second an empty report."""
+    """Yield reports as they arrive, plus an empty report a few times per second."""
     if has_processes():
         return heard_from_children(check, words, own)
     return taking_turns(check, words, own)
@@ -68,12 +68,12 @@ def heard(check: str, words: Sequence[Sequence[str]], own: str = "") -> Iterator
 
 
 def has_processes() -> bool:
-    """Whether this machine can start them: a web page can't."""
+    """Whether processes can be started, which is not the case in a browser."""
     return sys.platform != "emscripten"
 
 
 def taking_turns(check: str, words: Sequence[Sequence[str]], own: str) -> Iterator[Report]:
-    """Do the runs here: each goes on up to its next report."""
+    """Interleave the runs in this process, switching after each report."""
     from learnetcd.session.student_code.file import load
     from learnetcd.verification.jobs.child import CHECKS
 
@@ -85,14 +85,14 @@ def taking_turns(check: str, words: Sequence[Sequence[str]], own: str) -> Iterat
 # -- in children ---------------------------------------------------------------------------------
 
 RUNNING: set[subprocess.Popen[str]] = set()
-"""All children of this process: they end with it."""
+"""All running child processes, which are stopped when this process exits."""
 
 
 @contextmanager
 def child(
     mutant: str, check: str, words: Sequence[str], own: str = ""
 ) -> Iterator[subprocess.Popen[str]]:
-    """A child at work; it ends with the block, done or not."""
+    """Run a child for the duration of the block, then stop it even if it is unfinished."""
     # -P: don't import a folder of that name from the working directory.
     yours = ["--own", os.path.abspath(own)] if own else []
     what = [*yours, mutant, check, *words]
@@ -135,7 +135,7 @@ def lines_of(process: subprocess.Popen[str]) -> Iterator[Report]:
 
 
 def heard_from_children(check: str, words: Sequence[Sequence[str]], own: str) -> Iterator[Report]:
-    """Do each run in a child of its own."""
+    """Execute each run in its own child process."""
     inbox: Queue[Report | BaseException | None] = Queue()
 
     def listen(process: subprocess.Popen[str]) -> None:
@@ -146,7 +146,7 @@ def heard_from_children(check: str, words: Sequence[Sequence[str]], own: str) ->
             inbox.put(error)
         inbox.put(None)
 
-    # The children end first, at once, and with them the threads that listen.
+    # Stop the children first, which also ends the threads that read from them.
     with ThreadPoolExecutor(len(words)) as threads, ExitStack() as children:
         for one in words:
             threads.submit(listen, children.enter_context(child(SOUND, check, one, own)))

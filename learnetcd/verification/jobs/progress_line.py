@@ -1,6 +1,6 @@
-"""The progress line: it shows how far a long check is, on a terminal only.
+"""A progress line for long checks, shown only on a terminal.
 
-Output to a file or a pipe has no such line.
+It is omitted when output goes to a file or a pipe.
 """
 
 from __future__ import annotations
@@ -9,14 +9,14 @@ import sys
 
 
 class ProgressLine:
-    """A line on a terminal, written anew twice a second."""
+    """A terminal line that is redrawn twice per second."""
 
     def __init__(self) -> None:
-        """Begin without a line."""
+        """Start with nothing displayed."""
         self._shown = 0.0
 
     def show(self, elapsed: float, line: str) -> None:
-        """Replace the line, unless the last one is younger than half a second."""
+        """Redraw the line, at most once every half second."""
         if sys.stderr.isatty() and elapsed - self._shown > 0.5:
             self._shown = elapsed
             print(f"\r{line} ", end="", file=sys.stderr, flush=True)

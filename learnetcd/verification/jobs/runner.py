@@ -1,4 +1,4 @@
-"""The runner: it starts checks, adds up what they report, and ends them when time is up.
+"""The runner, which starts checks, aggregates their reports and enforces time limits.
 
     catch(mutant)     one child after the other, until one of them finds something:
                           random runs   ->   scenes that name the mutant   ->   unit tests
@@ -6,7 +6,7 @@
     crash(...)        the same with workloads of a disk, until enough crashes were tried
     explore(...)      the model checker, in two ways: one level by level, one at random
 
-The runs are done by a `pool`. They are deterministic, so a seed repeats each finding.
+A `pool` executes the runs. They are deterministic, so each finding can be reproduced from its seed.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ ENDLESS = 10**18
 
 
 def refuse_own_code_elsewhere(own: str | None, on: str) -> None:
-    """The workers of a scheduler don't have a learner's file."""
+    """Reject student code on remote workers, which don't have the file."""
     if own and on:
         raise UserError("--own and --on don't go together: your code runs on this machine only.")
 
@@ -48,19 +48,19 @@ def refuse_own_code_elsewhere(own: str | None, on: str) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Catch:
-    """The check that noticed a mutant, and its time."""
+    """The check that detected a mutant, and how long it took."""
 
     mutant: str
-    """Its id; `SOUND` for the code as it is."""
+    """The mutant's ID, or `SOUND` for the unmodified code."""
     by: str
-    """The invariant, scene or test; empty if none did."""
+    """The invariant, scene or test that detected it, or empty if none did."""
     sentence: str
     where: str
     """Where it was noticed: "seed 3, 812 steps"."""
     seconds: float
     """CPU time, including the checks that did not notice it."""
     again: tuple[str, ...] = ()
-    """What a child is told to repeat only the check that noticed it: ("scenes", "cut-leader")."""
+    """The child's arguments for repeating only the detecting check: ("scenes", "cut-leader")."""
 
 
 def scenes_for(mutant: Mutant) -> list[str]:
@@ -71,7 +71,7 @@ def scenes_for(mutant: Mutant) -> list[str]:
 
 
 def catch(mutant: Mutant, seconds: float) -> Catch:
-    """Run one check after the other until one notices the mutant."""
+    """Run checks in turn until one detects the mutant."""
     spent = steps = 0.0
     seeds = 0
     run = ("1", str(ENDLESS), "1", str(seconds), mutant.hint)
@@ -98,17 +98,17 @@ def catch(mutant: Mutant, seconds: float) -> Catch:
 
 
 def aimed_tests(paths: Iterable[str]) -> list[str]:
-    """The unit tests of a mutant; an installed package has none, only a checkout."""
+    """A mutant's unit tests, which are available only in a checkout."""
     return [path for path in paths if (ROOT / path).exists()]
 
 
 def all_aimed_tests() -> list[str]:
-    """All unit tests of single rules; tests of whole clusters add nothing to random runs."""
+    """The unit tests for individual rules. Cluster tests would add nothing to random runs."""
     return aimed_tests(sorted({path for mutant in MUTANTS for path in mutant.tests}))
 
 
 def try_sound_code(seconds: float) -> Catch:
-    """All checks on the correct code: none may find anything."""
+    """Run all checks on the unmodified code, where none may fail."""
     from learnetcd.simulator.language.library import scene_names
 
     plans = [
@@ -120,13 +120,13 @@ def try_sound_code(seconds: float) -> Catch:
 
 
 def repeat_on_sound_code(catches: Sequence[Future[Catch]]) -> Catch:
-    """Wait for all mutants; then run what noticed them on the correct code, each check once."""
+    """Wait for all mutants, then run each detecting check once on the unmodified code."""
     noticed = (future.result().again for future in catches)
     return pass_sound_code(dict.fromkeys(filter(None, noticed)))
 
 
 def pass_sound_code(plans: Iterable[tuple[str, ...]]) -> Catch:
-    """Run checks on the correct code, up to the first that finds something."""
+    """Run checks on the unmodified code, stopping at the first failure."""
     spent, tried = 0.0, Counter[str]()
     for check, *words in plans:
         last: Report = {}
@@ -140,13 +140,14 @@ def pass_sound_code(plans: Iterable[tuple[str, ...]]) -> Catch:
 
 
 TRIED = {"swarm": "seed", "scenes": "scene", "tests": "test"}
-"""What a report of each check is about."""
+"""The unit of work that each check reports on."""
 
 
 def catch_all(mutants: Sequence[Mutant], seconds: float) -> Iterator[Catch]:
-    """All mutants in their order, two at a time; the correct code comes last.
+    """Check the mutants in order, two at a time, and report on the unmodified code last.
 
-    Beside all mutants it has to pass all checks; beside some, only those that noticed them.
+    If all mutants are selected, the unmodified code must pass every check. Otherwise, it must pass
+    only the checks that detected the selected mutants.
     """
     if not has_processes():
         raise UserError("A mutant needs a process of its own, which no web page can start.")
@@ -174,26 +175,26 @@ def catch_all(mutants: Sequence[Mutant], seconds: float) -> Iterator[Catch]:
 
 @dataclass(slots=True)
 class Tally:
-    """The numbers of a swarm so far."""
+    """A swarm's statistics so far."""
 
     seeds: int = 0
     steps: int = 0
     entries: int = 0
     on_files: int = 0
-    """How many of the seeds kept bytes in files, not values."""
+    """The number of seeds that used file-backed disks."""
     elapsed: float = 0.0
     found: Report | None = None
 
     @property
     def rate(self) -> float:
-        """Steps a second, of all processes together."""
+        """Steps per second, across all processes."""
         return self.steps / self.elapsed if self.elapsed else 0.0
 
 
 def search(
     first: int, seconds: float, *, count: int = ENDLESS, own: str = "", on: str = ""
 ) -> Iterator[Tally]:
-    """Try seeds from `first` on; yields the tally a few times a second."""
+    """Try seeds starting at `first`, yielding the tally a few times per second."""
     began = time.monotonic()
     tally = Tally()
     for report in tried("swarm", range(first, first + count), own=own, on=on):
@@ -223,7 +224,7 @@ class CrashTally:
 
 
 def crash(first: int, points: int, *, workloads: int = -1, on: str = "") -> Iterator[CrashTally]:
-    """Try workloads from the seed `first` on; yields the tally a few times a second."""
+    """Try workloads starting at seed `first`, yielding the tally a few times per second."""
     began = time.monotonic()
     tally = CrashTally()
     count = ENDLESS if workloads < 0 else workloads
@@ -241,20 +242,20 @@ def crash(first: int, points: int, *, workloads: int = -1, on: str = "") -> Iter
 # -- the search ----------------------------------------------------------------------------------
 
 SPREAD, RANDOM_WALK = "spread", "random_walk"
-"""The two ways to search, each in a child of its own."""
+"""The two search strategies, each of which runs in its own child."""
 
 SHORT_S = 10.0
-"""The time of one search on a worker of a scheduler: no more is lost when the worker dies."""
+"""The duration of a search on a remote worker, which limits the work lost if the worker dies."""
 
 
 @dataclass(slots=True)
 class Explored:
-    """The numbers of a search so far."""
+    """A search's statistics so far."""
 
     spread: Report = field(default_factory=dict)
-    """The last report of the child that goes level by level."""
+    """The latest report from the breadth-first search."""
     random_walk: Report = field(default_factory=dict)
-    """The same of the child with random walks."""
+    """The latest report from the random walks."""
     elapsed: float = 0.0
     found: Report | None = None
     searches: int = 0
@@ -262,7 +263,7 @@ class Explored:
 
     @property
     def transitions(self) -> int:
-        """Moves that were made, by both."""
+        """The total number of moves made by both searches."""
         made: int = self.spread.get("transitions", 0) + self.random_walk.get("transitions", 0)
         return made
 
@@ -278,7 +279,7 @@ def explore(
     own: str = "",
     on: str = "",
 ) -> Iterator[Explored]:
-    """Run the model checker; yields its numbers a few times a second."""
+    """Run the model checker, yielding its statistics a few times per second."""
     began = time.monotonic()
     explored = Explored()
     limits = [rule, str(members), str(depth), str(min(seconds, SHORT_S) if on else seconds)]
@@ -299,14 +300,15 @@ def explore(
             setattr(explored, report["how"], report)
             explored.found = report if "found" in report else None
         yield explored
-        # Children end by themselves; workers go on until time is up, and both ways were tried.
+        # Children exit on their own. Workers continue until time is up and both strategies have
+        # run.
         is_over = on and explored.spread and explored.random_walk and explored.elapsed > seconds
         if explored.found is not None or is_over:
             break
 
 
 def added(report: Report, earlier: Report) -> Report:
-    """The report of a search, with the work of earlier ones."""
+    """Add the totals from earlier searches to a report."""
     return report | {
         "transitions": report["transitions"] + earlier.get("transitions", 0),
         "complete": max(report["complete"], earlier.get("complete", 0)),

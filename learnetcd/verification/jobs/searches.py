@@ -1,10 +1,10 @@
-"""Searches: what one run of the model checker reports while it goes on.
+"""Searches: a single run of the model checker, and its progress reports.
 
     search(["spread", "own-term", "3", "60", "10.0", "1"])
     {"how": "spread", "states": 912, "transitions": 2040, "complete": 3, ...}
 
-The words are those of a command line, because the run is in another process: the way to search, the
-broken rule, members, depth, seconds, seed, and perhaps a scene.
+The arguments are command-line strings, because the search runs in another process: the strategy,
+broken rule, number of members, depth, seconds, seed and an optional scene.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from learnetcd.verification.model.start_states import of_scene, start_states
 
 
 def search(words: Sequence[str], own: StudentCode | None = None) -> Iterator[Report]:
-    """Search until an invariant breaks, no state is left, or time is up."""
+    """Search until an invariant is violated, no state is left, or time is up."""
     let_garbage_wait()
     how, rule, members, depth, seconds, seed, *scene = words
     broken = () if rule == SOUND else (rule,)
@@ -53,6 +53,6 @@ def search(words: Sequence[str], own: StudentCode | None = None) -> Iterator[Rep
 
 
 def search_report(one: Search, how: str) -> Report:
-    """How far a search is."""
+    """Report a search's progress."""
     report: Report = {"how": how, "states": len(one.keys), "transitions": one.transitions}
     return report | {"complete": one.complete_to, "cpu": cpu_seconds()}

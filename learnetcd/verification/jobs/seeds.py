@@ -1,11 +1,11 @@
-"""Seeds: what a check reports of one seed.
+"""Seeds: running a check for a single seed and reporting the result.
 
     swarm(41)      {"seed": 41, "steps": 5231, "entries": 190, "on_files": False}
     swarm(42)      {"seed": 42, "steps": 817, ..., "found": "G1 election safety", "recording": ...}
     crashes(41)    {"seed": 41, "points": 1020}
 
-Everything follows from the seed, and no seed needs another one. So a check is many independent
-runs, and any process on any machine can do the next one.
+The seed determines everything, and seeds are independent of each other. A check therefore consists
+of many independent runs, which any process on any machine can execute.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def swarm(seed: int, own: StudentCode | None = None, hint: str = "any") -> Repor
 
 
 def crashes(seed: int, own: StudentCode | None = None) -> Report:
-    """One workload of a disk, with all its crashes; a learner's parts have no disk."""
+    """One disk workload, with all of its crash points. Student code does not use a disk."""
     one = Crashes(seed)
     one.try_all()
     report: Report = {"seed": seed, "points": one.points}
@@ -55,10 +55,10 @@ def crashes(seed: int, own: StudentCode | None = None) -> Report:
 
 
 def model(seed: int, limits: Sequence[str], scene: Sequence[str]) -> Report:
-    """One short search of the model checker: level by level for odd seeds, else at random."""
+    """One short model checker search: breadth first for odd seeds, and random otherwise."""
     *_, last = search([SPREAD if seed % 2 else RANDOM_WALK, *limits, str(seed), *scene])
     return last
 
 
 CHECKS: dict[str, Callable[..., Report]] = {"swarm": swarm, "crashes": crashes, "model": model}
-"""The checks that try one seed after the other."""
+"""The checks that are driven by a series of seeds."""

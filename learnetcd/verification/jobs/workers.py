@@ -1,11 +1,12 @@
-"""The workers of a scheduler: they do the runs of a check, on as many machines as there are.
+"""Distributing a check's runs across the workers of a Dask scheduler.
 
     dask scheduler                               on one machine
     dask worker ... tcp://scheduler:8786         on each, for each core
     tried("tcp://scheduler:8786", "swarm", range(1, 100))
 
-dask.distributed brings each seed to a worker, and the report home. When a worker dies, another one
-does its seeds. Every process needs this version of learnetcd, or a seed would be another run there.
+dask.distributed sends each seed to a worker and returns the report. If a worker dies, its seeds are
+reassigned. Every process must have the same version of learnetcd, or a seed could produce a
+different run.
 """
 
 from __future__ import annotations
@@ -26,17 +27,17 @@ if TYPE_CHECKING:
     from distributed import Client, Future
 
 ANSWER_S = 10
-"""The time in which a scheduler must answer, and have a first worker."""
+"""How long to wait for the scheduler to respond and have at least one worker."""
 
 REPLACE_S = 60
-"""The time in which there must be a worker again, after all of them died."""
+"""How long to wait for a new worker after all of them have died."""
 
 AHEAD = 2
-"""The seeds under way for each thread of a worker: it need not wait for the next one."""
+"""The number of seeds in flight per worker thread, so that it never waits for the next one."""
 
 
 def tried(address: str, check: str, seeds: range, *arguments: object) -> Iterator[Report]:
-    """Try these seeds there: a report for each, and a few times a second an empty one."""
+    """Run seeds remotely, yielding their reports and a few empty ones per second."""
     with connected(address) as client:
         left = iter(seeds)
         running: dict[Future, int] = {}
@@ -53,7 +54,7 @@ def tried(address: str, check: str, seeds: range, *arguments: object) -> Iterato
 
 
 def threads_of(client: Client, address: str, checked: set[str]) -> int:
-    """How many threads the workers have; new workers must have our version."""
+    """Count the workers' threads, and check the version of any new workers."""
     while not (threads := client.nthreads()):
         wait_for_worker(client, address, REPLACE_S)
     if not threads.keys() <= checked:
@@ -63,7 +64,7 @@ def threads_of(client: Client, address: str, checked: set[str]) -> int:
 
 
 def finished(running: Iterable[Future]) -> Iterable[Future]:
-    """Wait a moment for the next ones that are done."""
+    """Wait briefly for more seeds to finish."""
     from distributed import wait
 
     done: Iterable[Future] = ()
@@ -95,10 +96,10 @@ def connected(address: str) -> Iterator[Client]:
         raise UserError(
             f"--on needs a package that is not installed. Type: {how_to_add('dask')}"
         ) from None
-    # What goes wrong is told in a sentence, not in the library's log.
+    # We report failures with our own message instead of the library's log.
     logging.getLogger("distributed.client").setLevel(logging.CRITICAL + 1)
-    # A client that could not connect is closed when it is collected. If that happens while the
-    # next one starts, both want the same lock of the library, and wait for ever.
+    # A client that failed to connect is closed when it is garbage collected. If that happens while
+    # the next one is starting, they deadlock on one of the library's locks.
     gc.collect()
     try:
         client = Client(address, timeout=ANSWER_S)
@@ -116,7 +117,7 @@ def connected(address: str) -> Iterator[Client]:
 
 
 def wait_for_worker(client: Client, address: str, seconds: int) -> None:
-    """Wait until the scheduler has one; there may be none yet, or none after a failure."""
+    """Wait until the scheduler has a worker, at startup or after a failure."""
     try:
         client.wait_for_workers(1, timeout=seconds)
     except TimeoutError:
@@ -127,7 +128,7 @@ def wait_for_worker(client: Client, address: str, seconds: int) -> None:
 
 
 def refuse_other_versions(versions: dict[str, Any]) -> None:
-    """Refuse a scheduler or a worker without learnetcd, or with another version of it."""
+    """Reject a scheduler or worker that lacks this version of learnetcd."""
     places = {"The scheduler": versions["scheduler"]}
     places |= {f"The worker {name}": found for name, found in versions["workers"].items()}
     ours = versions["client"]["packages"]["learnetcd"]

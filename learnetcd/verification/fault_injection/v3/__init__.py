@@ -1,13 +1,13 @@
-"""The v3 part of the fault test: clients, leases and watchers of the v3 API, and their judge.
+"""The v3 part of the fault test: clients, leases, watchers and their checks.
 
-    clients    put, transaction, read, delete     each answer has a revision: its place
+    clients    put, transaction, read, delete     each response has a revision
     watchers   all events, revision by revision   so the whole history is known
-    judge      one machine that does the same requests in that order must give the same answers
+    judge      a single machine executing the requests in that order must respond identically
 
-The revisions give one order for all keys. So this judge needs no search, unlike that of the v2
-keys: if the answers fit this order, and the order fits the times of the requests, then the history
-is linearizable, with all its transactions.
+Revisions define a total order across all keys, so unlike the v2 checker, this one needs no search.
+If the responses are consistent with that order, and the order is consistent with the timing of the
+requests, then the history is linearizable, transactions included.
 
-Pages, in reading order: `one_machine`, `history`, `clients`, `lease_clients`, `lock_holders`,
+Modules, in reading order: `one_machine`, `history`, `clients`, `lease_clients`, `lock_holders`,
 `watchers`, `lease_times`, `checks`, `work`.
 """

@@ -1,11 +1,12 @@
-"""The v3 checks: would one machine, one request after the other, have answered like this?
+"""The v3 checks: would a single machine executing requests serially respond the same way?
 
     watched     revision 41: a=c1-7        42: a and b=c1-8         43: a deleted
     answered    put a=c1-7: 41             read all at 42: a=c1-8, b=c1-8
 
-The watcher of all keys gives the whole history: no revision may be missing. So it is known what the
-keys were at each revision, and each answer must be right there. A lost write is one whose revision
-shows something else. And no request may get a revision from before it was asked.
+The watcher of all keys provides the complete history, in which no revision may be missing. That
+determines the state at each revision, and every response must match the state at its revision. A
+write was lost if its revision shows something else. Finally, no request may get a revision that was
+already out of date when it was sent.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ def findings(history: V3History) -> Iterator[str]:
 
 
 def replay(changes: Sequence[Change], past: list[Keys]) -> Iterator[str]:
-    """Add what the keys were at each revision; all errors in the order of the events."""
+    """Compute the state at each revision, and report any errors in the order of events."""
     for change in changes:
         pair, key = change.pair, in_bytes(change.pair.key)
         if not len(past) - 1 <= pair.mod_revision <= len(past):
@@ -60,7 +61,7 @@ def replay(changes: Sequence[Change], past: list[Keys]) -> Iterator[str]:
 
 
 def missed(prefix: str, seen: Sequence[Change], changes: Sequence[Change]) -> Iterator[str]:
-    """A watcher must see all events of its keys, once and in their order."""
+    """A watcher must see all events of its keys, once and in order."""
     expected = [one for one in changes if one.pair.key.startswith(prefix)]
     if list(seen) != expected:
         pairs = zip([*seen, None], [*expected, None], strict=False)
@@ -69,7 +70,7 @@ def missed(prefix: str, seen: Sequence[Change], changes: Sequence[Change]) -> It
 
 
 def doubled(changes: Sequence[Change]) -> Iterator[str]:
-    """Each value belongs to one request, which must be done at most once."""
+    """Each value belongs to one request, which must be applied at most once."""
     done: dict[str, int] = {}
     for change in changes:
         revision = change.pair.mod_revision
@@ -78,7 +79,7 @@ def doubled(changes: Sequence[Change]) -> Iterator[str]:
 
 
 def vanished(history: V3History, changes: Sequence[Change], past: Sequence[Keys]) -> Iterator[str]:
-    """A key goes only because a client deletes it, or with the lease of its last put."""
+    """A key may disappear only through a delete, or with the lease from its last put."""
     deletes = (one for one in history.heard if isinstance(one.asked, DeleteRangeRequest))
     asked_for = {one.index for one in deletes if one.done}
     open_deletes = history.open_deletes.copy()
@@ -92,7 +93,7 @@ def vanished(history: V3History, changes: Sequence[Change], past: Sequence[Keys]
 
 
 def misanswered(one: V3Answer, past: Sequence[Keys]) -> Iterator[str]:
-    """An answer must be right at its revision, and its changes must be there."""
+    """A response must match the state at its revision, and its changes must be present."""
     if one.index >= len(past):
         yield f"acknowledged, and lost: {one}"
         return

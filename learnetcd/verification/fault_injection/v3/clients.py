@@ -1,9 +1,9 @@
-"""The v3 clients: they put, compare, read and delete, alone and in transactions.
+"""Clients that put, compare, read and delete v3 keys, individually and in transactions.
 
     c1   put a=c1-7: 41     if a is as of 41, put a=c1-8 and b=c1-8, else read a     read all at 38
 
-A client sends no request twice, and no two requests write the same value. It talks to the JSON
-gateway of a random member.
+Clients never retry, and no two requests write the same value. Each request goes to a random
+member's JSON gateway.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ from learnetcd.verification.fault_injection.v3.one_machine import (
 
 KEYS = "abcd"
 PAUSE_S = 0.2
-"""These clients send fewer requests than those of the v2 API: each waits for the same disks."""
+"""These clients send fewer requests than the v2 clients, since all of them share the same disks."""
 CALLS: dict[type[Request], tuple[str, type[Response]]] = {
     RangeRequest: ("kv/range", RangeResponse),
     PutRequest: ("kv/put", PutResponse),
@@ -62,7 +62,7 @@ class V3Client(TestClient):
     """The last known revision of each key, for the next comparison."""
 
     async def run(self) -> None:
-        """Send one request after the other, until the history is closed."""
+        """Send requests until the history is closed."""
         async with HttpClient(ANSWER_S) as client:
             while not self.history.is_closed:
                 key = self.chance.choice(KEYS)
@@ -91,7 +91,7 @@ class V3Client(TestClient):
         )
 
     def learn(self, key: str, answer: V3Answer) -> None:
-        """Remember when the key was changed last: now, or as a refused transaction has read."""
+        """Remember a key's latest revision, from this write or from a failed transaction's read."""
         match answer.told:
             case TxnResponse(succeeded=False) as refused:
                 (read,) = answers_in(refused)
@@ -103,7 +103,7 @@ class V3Client(TestClient):
                 self.last_changed[key] = answer.index
 
     async def do(self, client: HttpClient, request: Request, server: str = "") -> V3Answer | None:
-        """Send a request about keys to any member, and note the answer; None if there was none."""
+        """Send a key-value request to a random member. Record and return any response."""
         path, kind = CALLS[type(request)]
         server, called = server or self.chance.choice(self.urls), trio.current_time()
         told = await self.call(client, server, path, request, kind)
@@ -128,7 +128,7 @@ class V3Client(TestClient):
     async def call(
         self, client: HttpClient, server: str, path: str, request: Message, response: type[Some]
     ) -> Some | None:
-        """Send a request once; None if it is unknown whether it was done, or its lease is gone."""
+        """Send a request once. Return None if its outcome is unknown or its lease is gone."""
         try:
             answer = await client.request(
                 server, "POST", f"/v3/{path}", JSON, to_json(request).encode()

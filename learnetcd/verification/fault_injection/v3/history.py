@@ -14,7 +14,7 @@ from learnetcd.verification.fault_injection.v3.one_machine import Request, Respo
 
 @dataclass(frozen=True, slots=True)
 class V3Answer(Placed):
-    """The answer to one request about keys."""
+    """The response to a key-value request."""
 
     asked: Request
     told: Response
@@ -22,29 +22,29 @@ class V3Answer(Placed):
 
 @dataclass(frozen=True, slots=True)
 class Renewal:
-    """A lease got its whole time again, at some moment between call and answer."""
+    """A reset of a lease's TTL, at some moment between call and response."""
 
     called: float
     returned: float
     term: int
-    """The Raft term of the member that answered."""
+    """The Raft term of the member that responded."""
 
 
 @dataclass(slots=True)
 class LeaseLife:
-    """What a client knows of one lease with one key."""
+    """What a client knows about a lease and its single key."""
 
     ttl_s: int
     renewals: list[Renewal]
     """The first one is the grant."""
     is_uncertain: bool = False
-    """Whether a request for more time got no answer: it may still be done."""
+    """Whether a renewal got no response, and so may still take effect."""
     denied: list[float] = field(default_factory=list)
-    """When the client was told that the lease has ended."""
+    """The times at which the client learned that the lease was gone."""
     was_to_end: bool = False
-    """Whether the client asked for its end."""
+    """Whether the client tried to revoke the lease."""
     ended_at: int | None = None
-    """The revision at which the lease had ended, as the answer to that says."""
+    """The revision in the response to that revocation."""
 
 
 @dataclass(slots=True)
@@ -58,32 +58,32 @@ class Hold:
 
 @dataclass(slots=True)
 class V3History:
-    """All that clients and watchers saw."""
+    """Everything that clients and watchers observed."""
 
     has_etcds: bool = False
-    """Whether some members are real etcds, which have a known fault (`lease_times`)."""
+    """Whether some members are real etcds, which have a known bug (`lease_times`)."""
     heard: list[V3Answer] = field(default_factory=list)
-    """All answers about keys."""
+    """All key-value responses."""
     writes: int = 0
     """The number of acknowledged writes."""
     open_ends: int = 0
     """The number of writes with an unknown result."""
     open_deletes: Counter[bytes] = field(default_factory=Counter)
-    """By key: how many of them were to delete it."""
+    """The number of those writes that were deletes, by key."""
     leases: dict[str, LeaseLife] = field(default_factory=dict)
-    """By key."""
+    """The leases, by key."""
     watched: dict[str, list[Change]] = field(default_factory=dict)
-    """The events of each watcher, in its order, by the prefix that it watches."""
+    """Each watcher's events in the order received, by watched prefix."""
     first_seen: dict[int, float] = field(default_factory=dict)
     """By revision: when the first watcher saw it."""
     holds: list[Hold] = field(default_factory=list)
     """Who held the lock, and when."""
 
     def answered(self, answer: V3Answer) -> None:
-        """Note an answer."""
+        """Record a response."""
         self.heard.append(answer)
         self.writes += answer.done is not None
 
     def saw(self, change: Change) -> None:
-        """Note the time of an event."""
+        """Record the time of an event."""
         self.first_seen.setdefault(change.pair.mod_revision, trio.current_time())

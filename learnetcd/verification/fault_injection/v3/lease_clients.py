@@ -1,12 +1,12 @@
-"""The lease clients: they keep a lease with a key alive for a while, and then let it end.
+"""Lease clients, which keep a lease and its key alive for a while and then let it end.
 
     grant 2 s, put l1-7     keep alive     keep alive           (nothing more: gone after 2 s)
     |-----------2 s-----------|
                           |-----------2 s-----------|
                                        |-----------2 s-----------|  the key is deleted
 
-A service holds its address in this way, and a lock its owner. So no key may go while its client
-keeps the lease alive, under any leader.
+This is how a service registers its address, and how a lock records its owner. A key must therefore
+never disappear while its lease is being kept alive, even across leader changes.
 """
 
 from __future__ import annotations
@@ -38,13 +38,13 @@ class LeaseClient(V3Client):
     """A client that keeps a lease alive."""
 
     async def run(self) -> None:
-        """Hold one lease after the other, until the history is closed."""
+        """Hold a series of leases, until the history is closed."""
         async with HttpClient(ANSWER_S) as client:
             while not self.history.is_closed:
                 await self.hold(client, self.new_value())
 
     async def hold(self, client: HttpClient, key: str) -> None:
-        """Put a key with a lease, keep it alive some times, and read it until it must be gone."""
+        """Put a key with a lease, renew it a few times, and read it until it should be gone."""
         server, called = self.chance.choice(self.urls), trio.current_time()
         request = LeaseGrantRequest(TTL_S)
         granted = await self.call(client, server, "lease/grant", request, LeaseGrantResponse)
@@ -53,7 +53,7 @@ class LeaseClient(V3Client):
         life = LeaseLife(granted.TTL, [Renewal(called, trio.current_time(), 0)])
         self.history.v3.leases[key] = life
         await self.do(client, put(key, key, lease=granted.ID))
-        # Another client may put this one again: then the lease must leave it alone.
+        # Another client may overwrite this key, in which case the lease must not delete it.
         await self.do(client, put(self.chance.choice(KEYS), self.new_value(), lease=granted.ID))
         for _ in range(self.chance.randint(0, MOST_RENEWALS)):
             await trio.sleep(self.chance.uniform(0.2, 0.8) * TTL_S)
@@ -65,7 +65,7 @@ class LeaseClient(V3Client):
             await self.do(client, get(key))
 
     async def renew(self, client: HttpClient, lease: int, life: LeaseLife) -> None:
-        """Ask for the whole time again."""
+        """Reset the lease to its full TTL."""
         server, called = self.chance.choice(self.urls), trio.current_time()
         request = LeaseKeepAliveRequest(lease)
         kept = await self.call(client, server, "lease/keepalive", request, LeaseKeepAliveResponse)
@@ -77,7 +77,7 @@ class LeaseClient(V3Client):
             life.renewals.append(Renewal(called, trio.current_time(), kept.header.raft_term))
 
     async def end(self, client: HttpClient, lease: int, life: LeaseLife) -> None:
-        """End the lease, and its key with it."""
+        """Revoke the lease, which deletes its key."""
         life.was_to_end = True
         server, request = self.chance.choice(self.urls), LeaseRevokeRequest(lease)
         ended = await self.call(client, server, "lease/revoke", request, LeaseRevokeResponse)

@@ -1,11 +1,11 @@
-"""One machine: how a v3 store answers that does one request after the other.
+"""A reference model of a v3 store that executes requests one at a time.
 
     {a=1}    txn: if a was last changed at 7, put a=2 and b=2     ->  succeeded    {a=2, b=2}
 
-This is what a cluster must look like from outside. It is a second form of `learnetcd.core.mvcc`,
-as short as possible, so a mistake there can't hide itself.
+A cluster must be indistinguishable from this model. It is an independent, minimal reimplementation
+of `learnetcd.core.mvcc`, so a bug there can't mask itself.
 
-Left out: what the clients of the fault test do not ask, such as limits and sorted answers.
+Left out: features that the fault test's clients don't use, such as limits and sorting.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ Keys: TypeAlias = dict[bytes, KeyValue]
 
 
 def carry_out(keys: Keys, request: Request, revision: int) -> Response:
-    """Do a request, which gets this revision if it changes anything; the answer has no header."""
+    """Execute a request, using this revision for any changes. The response has no header."""
     match request:
         case RangeRequest():
             found = inside(keys, request)
@@ -60,7 +60,7 @@ def carry_out(keys: Keys, request: Request, revision: int) -> Response:
 
 
 def inside(keys: Keys, request: RangeRequest | DeleteRangeRequest) -> tuple[KeyValue, ...]:
-    """The keys that a request is about, in order."""
+    """The keys in a request's range, in order."""
     span = key_range(request.key, request.range_end)
     return tuple(keys[key] for key in sorted(keys) if key in span)
 
@@ -83,14 +83,14 @@ def holds(keys: Keys, one: Compare) -> bool:
 
 
 def asked_in(operation: RequestOp) -> Request:
-    """Take a request out of a transaction."""
+    """Unwrap a transaction operation."""
     request = operation.request_range or operation.request_put or operation.request_delete_range
     assert request is not None, "the clients nest no transactions"
     return request
 
 
 def operated(response: Response) -> ResponseOp:
-    """Put an answer into that of a transaction."""
+    """Wrap a response for inclusion in a transaction response."""
     match response:
         case RangeResponse():
             return ResponseOp(response_range=response)
@@ -102,7 +102,7 @@ def operated(response: Response) -> ResponseOp:
 
 
 def answers_in(response: TxnResponse) -> list[Response]:
-    """Take the answers out of that of a transaction."""
+    """Extract the individual responses from a transaction response."""
     found = (
         one.response_range or one.response_put or one.response_delete_range
         for one in response.responses
@@ -111,7 +111,7 @@ def answers_in(response: TxnResponse) -> list[Response]:
 
 
 def without_headers(response: Response) -> Response:
-    """The answer alone."""
+    """Return the response without its headers."""
     if isinstance(response, TxnResponse):
         inner = (operated(without_headers(one)) for one in answers_in(response))
         response = replace(response, responses=tuple(inner))
@@ -119,7 +119,7 @@ def without_headers(response: Response) -> Response:
 
 
 def changed_something(response: Response) -> bool:
-    """Whether an answer says that its request has changed a key."""
+    """Whether a response shows that its request changed a key."""
     match response:
         case TxnResponse():
             return any(map(changed_something, answers_in(response)))

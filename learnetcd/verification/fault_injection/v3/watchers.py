@@ -1,10 +1,10 @@
-"""The v3 watchers: they follow the events of all keys, or of one, even when their member dies.
+"""Watchers that follow all v3 keys or a single one, even when their member dies.
 
     all     a put at 41, b put at 41, l1-7 deleted at 42 ...
     a       a put at 41, a deleted at 45 ...                     a part of the same history
 
-They use learnetcd's own client, which goes on at another member after a failure. Now and then they
-end their watch, and begin a new one where the old one was.
+They use learnetcd's own client, which fails over to another member. Occasionally they close their
+watch and start a new one from where it left off.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from learnetcd.verification.fault_injection.v3.history import V3History
 
 EVERYTHING = ""
 LONGEST_S = 20.0
-"""How long a watch lasts at most."""
+"""The maximum duration of a watch."""
 
 
 async def follow(prefix: str, urls: Sequence[str], history: V3History, chance: Random) -> None:
-    """Get every event of the keys that begin so, until cancelled."""
+    """Collect every event for the keys with this prefix, until cancelled."""
     seen = history.watched.setdefault(prefix, [])
     after = 1  # the revision of an empty store
     while True:

@@ -1,4 +1,4 @@
-"""The v3 work of a run: its clients and watchers, and its end, when nothing changes any more."""
+"""A run's v3 workload: its clients and watchers, and the final wait for quiescence."""
 
 from __future__ import annotations
 
@@ -18,15 +18,16 @@ CLIENTS = 3
 LEASE_CLIENTS = 2
 LOCK_HOLDERS = (LockHolder, ServiceLockHolder, ServiceLockHolder)
 WATCHED = (EVERYTHING, *KEYS)
-"""Each watcher follows the keys that begin so."""
+"""The key prefixes to watch, one per watcher."""
 SETTLE_S = 0.5
 
 
 async def come_to_rest(last: V3Client, client: HttpClient) -> None:
-    """Wait until nothing changes any more, and all watchers have all events.
+    """Wait until the cluster is idle and all watchers have caught up.
 
-    As long as a write is under way or a lease lives, the last write does not stay the last one. The
-    last reads, one at each member, are judged like all others: so no store differs.
+    While a write is in flight or a lease is alive, more changes may follow the test's final write.
+    The final reads, one from each member, are checked like any others, which proves that the stores
+    agree.
     """
     with trio.move_on_after(TIMEOUT_S):
         end = await put_all(last, client)
@@ -40,7 +41,7 @@ async def come_to_rest(last: V3Client, client: HttpClient) -> None:
 
 
 async def put_all(last: V3Client, client: HttpClient) -> int:
-    """Write all keys once more, so that each watcher has a last event; its revision."""
+    """Write all keys again to give each watcher a final event, and return the revision."""
     while True:
         value = last.new_value()
         puts = tuple(operation(put(key, value)) for key in KEYS)
