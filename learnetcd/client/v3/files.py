@@ -109,7 +109,7 @@ class Files:
         previous: str | None = None,
         ttl_s: int | None = None,
     ) -> Change:
-        """Compare-and-swap: write a file only if it has the given revision or value."""
+        """Compare-and-swap: write a file only if it matches `index` and `previous`, if given."""
         lease = await self._lease(ttl_s)
         request = put(clean(key), value, lease=lease, previous=True)
         done = await self._do(key, request, conditions(key, index, previous))

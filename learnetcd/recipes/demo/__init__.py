@@ -1,4 +1,4 @@
-"""`learnetcd demo`: the recipes and their naive forms under faults, on a cluster of real processes.
+"""`learnetcd demo`: run the recipes and their naive versions on a real cluster, with faults.
 
     learnetcd demo lock --naive --fault paused
 
@@ -11,13 +11,13 @@
     BROKEN: each program has its turn, and no program writes after a later holder.
     b (fence 15), then a (fence 12).
 
-A demo runs a few programs, each with a connection of its own to the cluster. Three of the faults
-hit a program; the fourth kills the cluster's leader.
+A demo runs several programs, each with its own connection to the cluster. Three of the faults
+affect a program, and the fourth kills the cluster's leader.
 
 The tests and the lessons run the same demos on a simulated cluster, in simulated time.
 
-Pages, in reading order: `access` (the API that the programs use), `demo_runner` (programs and
-faults), `plays` (the seven demos and their verdicts), `command` (the command), `guest` (a demo
-at a cluster that is not ours), `rehearsal` (a demo on a simulated cluster), `simulated_cluster`,
+Modules, in reading order: `access` (the API that the programs use), `demo_runner` (programs and
+faults), `plays` (the seven demos and their verdicts), `command` (the command), `guest` (a demo on
+the user's own cluster), `rehearsal` (a demo on a simulated cluster), `simulated_cluster`,
 `simulated_gateway`.
 """

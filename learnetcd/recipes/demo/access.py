@@ -1,4 +1,4 @@
-"""Access: by which API the programs of a demo use the cluster, and as which user.
+"""Access: which API a demo's programs use, and which user they authenticate as.
 
 learnetcd demo lock              keys with a time to live, compare-and-swap
 learnetcd demo lock --v3         leases and transactions
@@ -25,8 +25,8 @@ class Access:
     by_v3: bool = False
 
     def transport(self, answer_s: float = ANSWER_S) -> HttpTransport:
-        """Make connections for one client."""
-        # A user of the v3 API gets a token, which its client sends.
+        """Create a transport for one client."""
+        # In the v3 API, the client obtains a token and sends that instead.
         return HttpTransport(answer_s, shown=self.shown.certificates if self.by_v3 else self.shown)
 
     def client(

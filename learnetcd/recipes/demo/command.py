@@ -1,18 +1,18 @@
-"""`learnetcd demo NAME`: run a recipe or its naive form on a cluster, with a fault of your choice.
+"""`learnetcd demo NAME`: run a recipe or its naive version, with a fault of your choice.
 
     learnetcd demo queue --naive --fault killed
     learnetcd demo queue --fault killed
     learnetcd demo lock --fault paused --against http://127.0.0.1:2379     any etcd
-    learnetcd demo lock --v3                                               by the v3 API
+    learnetcd demo lock --v3                                               use the v3 API
     learnetcd demo lock --against https://10.0.0.1:2379 --ca-file ca.pem --username alice
 
-Without `--against` the command starts three members for the demo and ends them afterwards. With it,
-the demo uses keys below `/services`, `/topics`, `/config`, `/locks`, `/queues` and `/elections` of
-your cluster, and removes them at the end; it does not begin if there are such keys already.
+By default, the command starts three members and stops them afterward. With `--against`, the demo
+uses keys under `/services`, `/topics`, `/config`, `/locks`, `/queues` and `/elections` in your
+cluster, and deletes them at the end. It won't start if any such keys already exist.
 
-The exit code is 0 if the guarantee was kept and 1 if not. It is 2 if the cluster fails during the
-demo, because then there is no verdict. Ctrl+C or a closed terminal also ends the members and
-removes the keys.
+The exit code is 0 if the guarantee held, 1 if it was violated, and 2 if the cluster failed during
+the demo and there is no verdict. Pressing Ctrl+C or closing the terminal also stops the members and
+deletes the keys.
 """
 
 from __future__ import annotations
@@ -81,7 +81,7 @@ def run(args: Namespace) -> int:
 
 
 def what_breaks_it(play: Play, fault: str | None) -> str:
-    """Name a fault that breaks the naive form, after a run in which it worked."""
+    """After a naive run succeeds, suggest a fault that would break it."""
     other = next(other for other in play.breaks_naive if other)
     reason = "This fault does not break" if fault else "Without a fault nothing breaks"
     return f"{reason} the naive form; try --fault {other}."
@@ -155,14 +155,14 @@ async def play_at(
 
 
 async def no_leader_to_kill() -> None:
-    """Do nothing: `run` has refused `--fault leader` with `--against`."""
+    """Do nothing: `run` rejects `--fault leader` with `--against`."""
 
 
 @asynccontextmanager
 async def own_cluster(
     size: int = SIZE,
 ) -> AsyncIterator[tuple[list[str], Callable[[], Awaitable[None]]]]:
-    """Run a cluster of so many members; give their URLs and a function that kills the leader."""
+    """Run a cluster of this size. Yield its URLs and a function that kills the leader."""
     with tempfile.TemporaryDirectory(prefix="learnetcd-demo-") as folder:
         members = local_members(Path(folder), free_addresses(size))
         processes: dict[str, trio.Process] = {}
@@ -182,7 +182,7 @@ async def own_cluster(
                 process.kill()
             with trio.CancelScope(shield=True):
                 for process in processes.values():
-                    await process.wait()  # else it could write into the removed folder
+                    await process.wait()  # or it could write into the removed folder
 
 
 async def started(member: LocalMember) -> trio.Process:
@@ -198,7 +198,7 @@ async def started(member: LocalMember) -> trio.Process:
 
 
 async def leader_of(client: HttpClient, urls: Sequence[str]) -> str:
-    """Ask the members until one of them says that it leads."""
+    """Poll the members until one reports that it is the leader."""
     while True:
         for url in urls:
             with suppress(NoAnswer):

@@ -1,15 +1,15 @@
-"""The demo runner: programs that use one cluster, and the faults that hit them.
+"""The demo runner: programs that share a cluster, and the faults that affect them.
 
-    killed   the program ends in the middle of its work, and removes nothing
-    paused   it stands still for a while without knowing it; it sends and receives nothing
-    cut      it runs on, but reaches no member of the cluster for a while
-    leader   the cluster's leader is killed; the program itself has no fault
+    killed   the program exits in the middle of its work, without cleaning up
+    paused   it is suspended for a while without knowing it, and sends and receives nothing
+    cut      it keeps running, but is partitioned from the cluster for a while
+    leader   the cluster's leader is killed; the program itself is unaffected
 
-The code of a demo decides when the fault comes, and which program it hits (`inject_fault`). The
-user decides which fault it is, if any. So each demo must work with each fault.
+A demo's code decides when the fault occurs and which program it affects (`inject_fault`), while the
+user chooses the kind of fault, if any. Every demo must therefore work with every fault.
 
-A program that gives up because the cluster does not answer is started again, as any service is. A
-request that the demo itself depends on is repeated until there is an answer (`retry`).
+A program that gives up because the cluster is not responding is restarted, like any service.
+Requests that the demo itself depends on are retried until they get a response (`retry`).
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ Answer = TypeVar("Answer")
 Connect: TypeAlias = Callable[[Sequence[str], Transport], AnyClient]
 FAULTS = ("killed", "paused", "cut", "leader")
 MOMENT_S = 0.1
-"""The pause before a program that gave up is started again."""
+"""The delay before restarting a program that gave up."""
 
 
 class Link:
-    """The connection of one program to the cluster, which a fault can stop or cut."""
+    """A program's connection to the cluster, which a fault can pause or cut."""
 
     def __init__(self, transport: Transport) -> None:
-        """Begin with a connection that works."""
+        """Start with a working connection."""
         self.moves = trio.Event()
         """Set while the program is not paused."""
         self.moves.set()
@@ -62,7 +62,7 @@ class Link:
     async def opened(
         self, url: str, path: str, headers: Mapping[str, str]
     ) -> AsyncIterator[tuple[HttpResponse, Body]]:
-        """Send a request whose answer may take long, unless the connection is cut."""
+        """Send a long-running request, unless the connection is cut."""
         await self._leave(url)
         async with self._transport.opened(url, path, headers) as (head, body):
             yield head, DelayedBody(body, self._arrive)
@@ -70,7 +70,7 @@ class Link:
     async def begin(
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
     ) -> tuple[HttpResponse, Body]:
-        """Do the same with any method, and let the caller close the body."""
+        """Like `opened`, but for any HTTP method. The caller must close the body."""
         await self._leave(url)
         head, rest = await self._transport.begin(url, method, path, headers, body)
         return head, DelayedBody(rest, self._arrive)
@@ -92,19 +92,19 @@ class Link:
 
 @dataclass(frozen=True, slots=True)
 class DelayedBody:
-    """The body of an answer; its pieces wait while the program is paused."""
+    """A response body that is held back while the program is paused."""
 
     body: Body
     arrive: Callable[[], Awaitable[None]]
 
     async def piece(self) -> bytes:
-        """Return the next piece, as soon as the program runs."""
+        """Return the next chunk, once the program is running."""
         piece = await self.body.piece()
         await self.arrive()
         return piece
 
     def close(self) -> None:
-        """Pass it on."""
+        """Close the underlying body."""
         self.body.close()
 
 
@@ -135,7 +135,7 @@ class Program:
                     await trio.sleep(MOMENT_S)
 
     async def works(self, seconds: float) -> None:
-        """Work for so many seconds; longer if the program is paused."""
+        """Simulate this many seconds of work, which takes longer if the program is paused."""
         await trio.sleep(seconds)
         await self.link.moves.wait()
 
@@ -144,16 +144,16 @@ class Program:
         self._runner.say(self.name, words)
 
     def kill(self) -> None:
-        """End the program at once; its last requests do not reach the cluster."""
+        """Kill the program immediately. Its last requests never reach the cluster."""
         self.link.is_cut = True
         self._scope.cancel()
 
     def pause(self) -> None:
-        """Stop the program where it is."""
+        """Pause the program."""
         self.link.moves = trio.Event()
 
     def go_on(self) -> None:
-        """Let the program go on where it stopped."""
+        """Resume the program."""
         self.link.moves.set()
 
 
@@ -165,7 +165,7 @@ def first_of(failures: BaseException) -> BaseException:
 
 
 async def retry(ask: Callable[[], Awaitable[Answer]]) -> Answer:
-    """Repeat a request until there is an answer; it must be safe to do twice."""
+    """Retry a request until it gets a response. The request must be idempotent."""
     answers: list[Answer] = []
     while not answers:
         try:
@@ -176,7 +176,7 @@ async def retry(ask: Callable[[], Awaitable[Answer]]) -> Answer:
 
 
 async def is_calm() -> None:
-    """Return at once: this cluster has no faults except that of the demo."""
+    """Return immediately, because the demo's fault is the only one in this cluster."""
 
 
 class DemoRunner:
@@ -194,10 +194,10 @@ class DemoRunner:
         calm: Callable[[], Awaitable[None]] = is_calm,
         connect: Connect = Client,
     ) -> None:
-        """Prepare a demo at a cluster, with this fault or with none.
+        """Prepare a demo on a cluster, with an optional fault.
 
-        `connect`: makes the clients of the programs, for the API that they use.
-        `calm`: for clusters with faults of their own; it returns after a while without any.
+        `connect` creates the programs' clients for the selected API. `calm` is for clusters that
+        have their own faults, and returns once none has occurred for a while.
         """
         self.urls = tuple(urls)
         self.transport = transport
@@ -226,12 +226,12 @@ class DemoRunner:
         await trio.sleep(seconds)
 
     async def settle(self, seconds: float) -> None:
-        """Wait for some time, and until the cluster has no faults: then comes the verdict."""
+        """Before the verdict, wait for some time and until the cluster is free of faults."""
         await self.let_pass(seconds)
         await self._calm()
 
     async def inject_fault(self, victim: Program) -> None:
-        """Begin the fault that the user has chosen."""
+        """Inject the fault that the user selected."""
         match self.fault:
             case "killed":
                 victim.says("is killed")
@@ -247,7 +247,7 @@ class DemoRunner:
                 await self._kill_leader()
 
     def clear_fault(self, victim: Program) -> None:
-        """End the fault, if it is one that ends."""
+        """Clear the fault, if it is temporary."""
         match self.fault:
             case "paused":
                 victim.says("goes on")

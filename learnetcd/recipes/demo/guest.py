@@ -1,13 +1,13 @@
-"""Demos at a cluster of the user (`--against`): they leave no keys there, and survive its failure.
+"""Running a demo on the user's cluster (`--against`): cleaning up, and handling outages.
 
     there are keys below /locks already      the demo does not begin
-    the cluster has not answered for 5 s     the demo stops without a verdict
-    it was away for 2 s, and is back         KEPT is reported; BROKEN is not, because the outage may
+    the cluster has not responded for 5 s    the demo stops without a verdict
+    it was down for 2 s, and is back         KEPT is reported; BROKEN is not, because the outage may
                                              be the reason
     the demo is over                         its keys are removed
 
-A recipe works only while the cluster does. A verdict about a cluster that was away would blame the
-recipe for it.
+A recipe can only work while the cluster does, so a verdict after an outage could blame the recipe
+unfairly.
 """
 
 from __future__ import annotations
@@ -25,19 +25,19 @@ from learnetcd.recipes.demo.plays import PlayResult
 
 PLACES = ("/services", "/topics", "/config", "/locks", "/queues", "/elections")
 SWEEP_S = 5
-"""The limit for removing the keys of a demo."""
+"""The timeout for deleting a demo's keys."""
 FOUND_S = 3
-"""A running member answers in this time, also without a leader."""
+"""A running member responds within this time, even without a leader."""
 GONE_S = 5
-"""A cluster that has not answered for this long counts as gone: an election takes a second or
-two."""
+"""A cluster that does not respond for this long is considered down. An election takes only a second
+or two."""
 LOOK_S = 0.5
 
 
 async def as_guest(
     url: str, access: Access, play: Callable[[], Awaitable[PlayResult]]
 ) -> PlayResult:
-    """Run a demo at this cluster and remove its keys; `UserError` if there can be no verdict."""
+    """Run a demo, then delete its keys. Raise `UserError` if no verdict is possible."""
     monitor = Monitor(url, access)
     with closing(access.transport(FOUND_S)) as transport:
         await refuse_to_mix(access.client([url], transport, FOUND_S))
@@ -69,14 +69,14 @@ async def as_guest(
 
 
 class Monitor:
-    """Checks all the time whether the cluster answers."""
+    """Continuously checks that the cluster is responding."""
 
     def __init__(self, url: str, access: Access) -> None:
-        """Begin with a cluster that has just answered."""
+        """Start monitoring a cluster that has just responded."""
         self.missed = ""
-        """Why the cluster did not answer, if it ever failed to."""
+        """Why the cluster failed to respond, if it ever did."""
         self.is_gone = False
-        """Whether it was away for so long that the demo was stopped."""
+        """Whether the cluster was down long enough to stop the demo."""
         self._url = url
         self._access = access
 
@@ -90,7 +90,7 @@ class Monitor:
                     await etcd.get("/")
                     answered_at = trio.current_time()
                 except Refused:
-                    answered_at = trio.current_time()  # a refusal is an answer
+                    answered_at = trio.current_time()  # an error is still a response
                 except ClientError as trouble:
                     self.missed = str(trouble)
                 self.is_gone = trio.current_time() > answered_at + GONE_S
@@ -99,7 +99,7 @@ class Monitor:
 
 
 async def refuse_to_mix(etcd: AnyClient) -> None:
-    """Refuse a cluster that has keys where the demo writes and later removes its own."""
+    """Fail if the cluster already has keys where the demo would write and later delete."""
     try:
         found = [place for place in PLACES if await exists(etcd, place)]
     except Refused as refusal:

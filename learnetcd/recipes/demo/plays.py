@@ -1,4 +1,4 @@
-"""The seven demos: each runs a recipe or its naive form under a fault, and judges the result.
+"""The seven demos: each runs a recipe or its naive version under a fault, and checks the result.
 
     discovery    a and b serve; the fault hits a. Which of them is listed afterwards?
     pubsub       ten messages; the fault hits the subscriber. Does it get all ten, in order?
@@ -8,10 +8,10 @@
     queue        two workers, four jobs; the fault hits one worker during a job
     election     three candidates; the fault hits the leader
 
-Each demo ends with a verdict: the guarantee, and whether it was kept. The tests check both claims:
-the recipe keeps it under every fault, and the naive form breaks it under the faults in the table
-below. While the cluster has no leader, no key expires and no job can be marked as done; so the
-verdict waits until the cluster has worked for a while (`DemoRunner.settle`).
+Each demo ends with a verdict that states the guarantee and whether it held. The tests verify that
+the recipe upholds it under every fault, and that the naive version violates it under the faults in
+the table below. Without a leader, keys can't expire and jobs can't be completed, so the verdict
+waits until the cluster has been healthy for a while (`DemoRunner.settle`).
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ from learnetcd.recipes import balance, coordinate, discovery, election, lock, pu
 from learnetcd.recipes.demo.demo_runner import FAULTS, DemoRunner, Program, retry
 
 TTL_S = 4
-"""A short time to live, so that a demo does not take long."""
+"""A short TTL, to keep the demos quick."""
 AFTER_S = TTL_S + 1.5
-"""After this time a key without a refresh is gone: the leader expires keys every half second."""
+"""The time by which an unrefreshed key is gone. The leader expires keys every half second."""
 LONG_S = 2 * TTL_S
-"""How long a fault lasts: longer than any key lives."""
+"""How long a fault lasts, which is longer than any key's TTL."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +46,7 @@ class PlayResult:
     """What happened, as a sentence without its full stop."""
 
     def __str__(self) -> str:
-        """Say it in two sentences."""
+        """Format the verdict as two sentences."""
         return f"{'KEPT' if self.kept else 'BROKEN'}: {self.promise}. {self.seen}."
 
 
@@ -55,9 +55,10 @@ class Play:
     """One demo."""
 
     perform: Callable[[DemoRunner, bool], Awaitable[PlayResult]]
-    """Runs the demo; the second argument chooses the naive form."""
+    """Runs the demo. The second argument selects the naive version."""
     breaks_naive: tuple[str | None, ...]
-    """The faults under which the naive form fails; None: also without a fault."""
+    """The faults under which the naive version fails. None means that it fails without any
+    fault."""
     faults: tuple[str, ...] = FAULTS
     """The faults that this demo can run with."""
 
@@ -85,7 +86,7 @@ async def play_discovery(runner: DemoRunner, naive: bool) -> PlayResult:
     caller.says(f"finds {', '.join(seen.values())}")
     await runner.inject_fault(serving["a"])
     await runner.settle(AFTER_S)
-    # Through the log: a member that has just come back would send an old list.
+    # Use a linearizable read, since a member that just rejoined could return a stale list.
     found, _ = await retry(partial(caller.client.files, service, quorum=True))
     listed = {file.name for file in found}
     caller.says(f"finds {', '.join(file.value or '' for file in found)}")
@@ -113,7 +114,7 @@ async def play_pubsub(runner: DemoRunner, naive: bool) -> PlayResult:
 
     async def hear(program: Program, words: str | None) -> None:
         if words in heard:
-            return  # the publisher got no answer and had to send it twice
+            return  # the publisher got no response and retried
         heard.append(words or "")
         program.says(f"hears {words}")
         await program.works(0.5)
@@ -299,7 +300,7 @@ async def play_queue(runner: DemoRunner, naive: bool) -> PlayResult:
 
 
 def verdict_of_queue(jobs: list[Node], done: list[str], kept: list[Node]) -> PlayResult:
-    """Judge jobs by their keys: a job that is neither done nor in the queue is lost."""
+    """Check jobs by their keys. A job that is neither done nor in the queue was lost."""
     noted = {job.key for job in kept if queue.is_done(job)}
     waiting = {job.key for job in kept} - noted - set(done)
     fates = {
@@ -320,7 +321,7 @@ def verdict_of_queue(jobs: list[Node], done: list[str], kept: list[Node]) -> Pla
 
 
 async def play_election(runner: DemoRunner, naive: bool) -> PlayResult:
-    """Does an old leader act after a later one has acted?"""
+    """Does a former leader issue a command after its successor has?"""
     acts: list[tuple[int, str]] = []
     leaders: list[Program] = []
     is_led = trio.Event()

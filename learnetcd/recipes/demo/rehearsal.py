@@ -8,8 +8,8 @@
      ...
     BROKEN: each program has its turn, and no program writes after a later holder. ...
 
-The cluster has one member, and never fails: all faults hit the programs. Only for the fault
-`leader` it has three.
+The cluster normally has a single member that never fails, since the faults affect the programs. For
+the `leader` fault, it has three.
 """
 
 from __future__ import annotations
@@ -26,8 +26,8 @@ from learnetcd.recipes.demo.simulated_cluster import SimulatedCluster, Simulated
 from learnetcd.simulator.decisions import Crash
 
 DELAY_S = 0.00137
-"""The delay of the first program's messages. The cluster counts whole milliseconds, and no small
-multiple of this is one."""
+"""The first program's message delay. The cluster works in whole milliseconds, and no small multiple
+of this delay is a whole millisecond."""
 
 COLUMNS = {None: "no fault", "killed": "killed", "paused": "paused", "cut": "cut off"}
 """The faults of a program, with their headings."""
@@ -80,7 +80,7 @@ def rehearse(name: str, fault: str | None = None, *, naive: bool = False) -> Reh
 
 
 def outcomes(*, naive: bool = False) -> str:
-    """Run each demo with each fault of a program: a table of the verdicts."""
+    """Run every demo with every program fault, and return a table of the verdicts."""
 
     def outcome(name: str, fault: str | None) -> str:
         if fault is not None and fault not in PLAYS[name].faults:

@@ -1,4 +1,4 @@
-"""Simulated clusters for programs that use trio: both share a clock, which never waits.
+"""A simulated cluster for trio programs. Both share a virtual clock that skips idle time.
 
     async def program(cluster: SimulatedCluster, nursery: trio.Nursery) -> None:
         etcd = Client(cluster.urls, SimulatedTransport(cluster))
@@ -6,8 +6,9 @@
 
     play(program, seed=7)
 
-The members are those of the simulator, so a fault is a decision: `cluster.decide(Crash(2))`. Each
-program has a connection of its own to the members: `transport.unreachable.add(1)`.
+The members come from the simulator, so a fault is a decision: `cluster.decide(Crash(2))`. Each
+program has its own connection to the members, which can fail separately:
+`transport.unreachable.add(1)`.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 
 SENT_AGAIN_S = 0.2
-"""TCP sends again what was not acknowledged."""
+"""The delay before TCP retransmits unacknowledged data."""
 
 
 def play(
@@ -46,7 +47,7 @@ def play(
     members: tuple[int, ...] = (1, 2, 3),
     seed: int = 7,
 ) -> None:
-    """Run a program beside a cluster that has a leader; all that the two start ends with it."""
+    """Run a program against a cluster that has a leader. All tasks end when the program does."""
 
     async def main() -> None:
         cluster = SimulatedCluster(Setup(members=members, seed=seed, profile="etcd-3.3"))
@@ -62,7 +63,7 @@ class SimulatedCluster:
     """A world whose clock is trio's."""
 
     def __init__(self, setup: Setup) -> None:
-        """Begin with members that have just started."""
+        """Start with newly booted members."""
         self.world = World(setup)
         self.members = setup.members
         self.urls = [url_of(member) for member in self.members]
@@ -71,7 +72,7 @@ class SimulatedCluster:
         self._happened = trio.Event()
 
     async def live(self, *, task_status: trio.TaskStatus[None]) -> None:
-        """Run the cluster by itself; the caller waits until all members know a leader."""
+        """Run the cluster in the background. The caller waits until all members know a leader."""
         is_waited_for = True
         while True:
             if is_waited_for and all(self.world.member(id).known_leader for id in self.members):
@@ -89,7 +90,7 @@ class SimulatedCluster:
 
     @property
     def leader(self) -> int | None:
-        """The leader, if there is one; of two the one of the later term."""
+        """The leader, if any. If there are two, the one with the higher term."""
         leaders = [
             (raft.term, member)
             for member in self.world.alive_ids
@@ -98,7 +99,7 @@ class SimulatedCluster:
         return max(leaders)[1] if leaders else None
 
     def decide(self, decision: Decision) -> None:
-        """Let something happen now."""
+        """Execute a decision now."""
         now = int((trio.current_time() - self._began) * 1000)
         due = self.world.next_at()
         if self.world.now < now and (due is None or now <= due):
@@ -108,21 +109,21 @@ class SimulatedCluster:
         self._happened = trio.Event()
 
     async def until(self, request_id: int, enough: Callable[[ClientRecord], bool]) -> ClientRecord:
-        """Wait until a client has got enough."""
+        """Wait until a client has received what it is waiting for."""
         while not enough(record := self.world.clients[request_id]):
             await self._happened.wait()
         return record
 
 
 def in_lower_case(response: Result) -> HttpResponse:
-    """The response as a client reads it: names of headers in lower case."""
+    """The response as a client sees it, with lowercase header names."""
     assert isinstance(response, HttpResponse), "no program here has a password"
     headers = tuple((name.lower(), value) for name, value in response.headers)
     return HttpResponse(response.status, headers, response.body)
 
 
 def url_of(member: int) -> str:
-    """Where programs find a member."""
+    """The URL at which programs reach a member."""
     return f"http://S{member}"
 
 
@@ -135,17 +136,17 @@ class SimulatedTransport:
     """The connection of one program to the members."""
 
     def __init__(self, cluster: SimulatedCluster, delay_s: float = 0) -> None:
-        """Reach all members; a message takes `delay_s` each way.
+        """Connect to all members, with a one-way delay of `delay_s`.
 
-        trio wakes tasks that are due at the same moment in a random order. With a delay of its own
-        for each program, no two are due at once, so a run is the same each time.
+        trio wakes tasks that are due at the same moment in random order. Giving each program a
+        different delay prevents such ties, which makes runs deterministic.
         """
         self.cluster = cluster
         self.delay_s = delay_s
         self.unreachable: set[int] = set()
         """Members that are cut off from this program, in both directions."""
         self.stops_hearing: set[int] = set()
-        """Members that get its requests, but whose answers are lost."""
+        """Members that receive this program's requests, but whose responses are lost."""
 
     def close(self) -> None:
         """Do nothing: there are no sockets."""
@@ -158,7 +159,7 @@ class SimulatedTransport:
         headers: Mapping[str, str] | None = None,
         body: bytes = b"",
     ) -> HttpResponse:
-        """Send a request, and wait for its answer."""
+        """Send a request and wait for its response."""
         with trio.move_on_after(ANSWER_S):
             result, request_id = await self._ask(url, method, path, headers or {}, body)
             if isinstance(result, Submission):
@@ -169,7 +170,7 @@ class SimulatedTransport:
     async def begin(
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
     ) -> tuple[HttpResponse, Notices]:
-        """Send a request whose answer comes piece by piece."""
+        """Send a request that has a streaming response."""
         with trio.move_on_after(ANSWER_S) as waiting:
             result, request_id = await self._ask(url, method, path, headers, body)
             answer = await self._answer(url, request_id)
@@ -183,7 +184,7 @@ class SimulatedTransport:
     async def opened(
         self, url: str, path: str, headers: Mapping[str, str]
     ) -> AsyncIterator[tuple[HttpResponse, Notices]]:
-        """Do the same with GET, and close the body at the end."""
+        """Like `begin`, but for GET. The body is closed at the end of the block."""
         head, body = await self.begin(url, "GET", path, headers, b"")
         try:
             yield head, body
@@ -201,7 +202,7 @@ class SimulatedTransport:
             await trio.sleep_forever()
         if path.startswith("/v3/"):
             result: Result = submission(path, body)
-            if path == "/v3/lease/keepalive":  # only the leader can answer, so it is asked
+            if path == "/v3/lease/keepalive":  # only the leader can serve this
                 member = world.member(member).known_leader or member
                 if world.paused(member):
                     raise NoAnswer("the leader is frozen")
@@ -225,7 +226,7 @@ class SimulatedTransport:
     async def told(
         self, url: str, request_id: int, enough: Callable[[ClientRecord], bool]
     ) -> ClientRecord:
-        """Wait until this program has got enough; a lost answer is sent again."""
+        """Wait until this program has what it is waiting for. Lost responses are resent."""
         record = await self.cluster.until(request_id, enough)
         while member_of(url) in self.unreachable | self.stops_hearing:  # noqa: ASYNC110
             await trio.sleep(SENT_AGAIN_S)
@@ -234,7 +235,7 @@ class SimulatedTransport:
 
 
 class Notices:
-    """The events for a watcher, as a body that comes piece by piece."""
+    """A watcher's events, as a streaming body."""
 
     def __init__(
         self,
@@ -244,7 +245,7 @@ class Notices:
         request_id: int,
         first: bytes,
     ) -> None:
-        """Begin with the head of the answer."""
+        """Start with the response head."""
         self._transport = transport
         self._url = url
         self._submission = submission
@@ -253,7 +254,7 @@ class Notices:
         self._rest = first
 
     async def piece(self) -> bytes:
-        """Wait for the next event; nothing more comes after empty bytes."""
+        """Wait for the next event. Return b"" at the end of the stream."""
         if self._rest:
             rest, self._rest = self._rest, b""
             return rest
@@ -270,7 +271,7 @@ class Notices:
         return self._submission.notice(event) or b""
 
     def _has_lost_leader(self) -> bool:
-        """Then a member ends the streams of the v3 API that want one."""
+        """Whether the member has lost its leader, which ends v3 streams that require one."""
         member = self._transport.cluster.world.member(member_of(self._url))
         return isinstance(self._submission.request, V3Request) and not member.known_leader
 

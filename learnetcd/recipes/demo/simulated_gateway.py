@@ -1,4 +1,4 @@
-"""Calls of the v3 API at a simulated member: a server and its gateway do the same with sockets."""
+"""v3 API calls to a simulated member, in place of a real server's gateway and sockets."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from learnetcd.server.v3.member_requests import response_in
 
 
 def submission(path: str, body: bytes) -> Submission:
-    """The request for the member, and how its answers are written."""
+    """Return the request for the member, and how to encode its responses."""
     method = gateway.method_at(path)
     assert method is not None, path
     message = from_json(method.request, body)
@@ -41,5 +41,5 @@ def submission(path: str, body: bytes) -> Submission:
 
 
 def line(message: Message) -> str:
-    """One answer of many."""
+    """Encode one response in a stream."""
     return f'{{"result":{to_json(message)}}}\n'

@@ -102,7 +102,7 @@ def awake(world: World) -> list[int]:
 
 
 def somebody(world: World, chance: Chance) -> int:
-    """Pick a running member, preferring a leader half of the time. Return 0 if all are down."""
+    """Pick a running member, preferring a leader half of the time. Return 0 if none runs."""
     leading = [member for member in leaders(world) if not world.paused(member)]
     if leading and chance.one_in(2):
         return chance.pick(leading)
