@@ -10,7 +10,6 @@ names for `--endpoints` and have their own variables; the newest name in use win
     --total-timeout 5s    the timeout for the whole command (a watch has none)
 
 Source: etcd 3.4 etcdctl/ctlv2/ctl.go, command/util.go. Left out: DNS discovery of endpoints.
-Next page: `exchange`.
 """
 
 from __future__ import annotations
