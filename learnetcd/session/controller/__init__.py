@@ -1,13 +1,13 @@
-"""The controller: all that a user can do to a session, and what the user has chosen.
+"""The controller: the actions that a user can perform on a session, and the user's selections.
 
-    key, click, word  ->  act of the controller  ->  session  ->  view state  ->  screen
+    key, click, command  ->  controller action  ->  session  ->  view state  ->  user interface
 
-A session knows clusters and their histories. The controller adds what belongs to its user: the
-chosen member, on which the next key acts; the chosen thing, about which `?` asks; the speed; the
-last notice. The terminal, `--narrate` and the notebook call the same acts, so a user who knows one
-of them knows all three.
+A session manages clusters and their histories. The controller adds the user's state: the selected
+member, which the next key affects; the selected target, which `?` explains; the speed; and the
+latest notice. The TUI, `--narrate` and the notebook all call the same actions, so a user who knows
+one of them knows all three.
 
-Pages, in reading order: `target`, `view_state`, `keys`, `words`, `answers`, `speed`, `score`,
-`controller`; `lists`, `start_here`, `differences`, `glossary` (what a user can choose or look up).
-`acts/` has the acts.
+Modules, in reading order: `target`, `view_state`, `keys`, `words`, `answers`, `speed`, `score`,
+`controller`; `lists`, `start_here`, `differences`, `glossary` (what a user can select or look up).
+`acts/` contains the actions.
 """

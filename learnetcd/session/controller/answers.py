@@ -1,9 +1,9 @@
-"""Answers: what the session says when the user presses `?` about the chosen thing.
+"""The explanation shown when the user presses `?` on the selected target.
 
-the proxy                           which member does it ask, and which ones not?
-an entry that is not committed      why not?
-a candidate that has not won        why not?
-everything else                     why?
+the proxy                           which member does it forward to, and which does it avoid?
+an uncommitted entry                why isn't it committed?
+a candidate                         why hasn't it won?
+anything else                       why is it so?
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ DIRECTOR = "etcd proxy/httpproxy/director.go"
 
 
 def answer(session: ReadableSession, target: Target) -> WhyAnswer:
-    """Ask the session about a thing."""
+    """Ask the session to explain a target."""
     view = session.view()
     if target.kind == "proxy":
         return about_proxy(view.proxy)
@@ -35,7 +35,7 @@ def answer(session: ReadableSession, target: Target) -> WhyAnswer:
 
 
 def about_proxy(proxy: ProxyView | None) -> WhyAnswer:
-    """Which member the proxy asks, and why no other."""
+    """Explain which member the proxy forwards to, and why it avoids others."""
     if proxy is None:
         raise UserError("There is no proxy in this run.")
     if proxy.endpoints:
@@ -54,7 +54,7 @@ def about_proxy(proxy: ProxyView | None) -> WhyAnswer:
 
 
 def subject_of(target: Target) -> Subject:
-    """The thing as the session names it."""
+    """Convert a target to the session's `Subject`."""
     match target.kind:
         case "entry":
             return Subject.entry(target.member, target.index)
@@ -79,7 +79,7 @@ def subject_of(target: Target) -> Subject:
 
 
 def is_lacking(view: ClusterView, target: Target) -> bool:
-    """Whether the question is why *not*."""
+    """Whether the question is why something has *not* happened."""
     member = next((one for one in view.members if one.id == target.member), None)
     if member is None:
         return False
@@ -89,7 +89,7 @@ def is_lacking(view: ClusterView, target: Target) -> bool:
 
 
 def packet_of(view: ClusterView, target: Target) -> PacketView | None:
-    """The chosen message, if it is still under way."""
+    """Return the selected message if it is still in flight."""
     return next(
         (p for p in view.packets if (p.link, p.number) == (target.link, target.index)), None
     )

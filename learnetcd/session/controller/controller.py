@@ -1,9 +1,9 @@
-"""The controller: a session, what its user has chosen, and all acts by their names.
+"""The controller: a session, the user's selections, and every action by name.
 
     controller.do("step")      controller.do("cut", "1|23")      controller.do("choose_member", "2")
 
-The screen turns keys into acts, `--narrate` lines, a notebook clicks. An impossible act leaves a
-sentence in `notice`; no input of the user raises an exception.
+The TUI maps keys to actions, `--narrate` maps input lines, and a notebook maps clicks. User input
+never raises an exception: an action that can't be performed leaves an explanation in `notice`.
 """
 
 from __future__ import annotations
@@ -42,77 +42,77 @@ ACTS = (
     | setting.ACTS
     | exporting.ACTS
 )
-"""The functions of the acts, by name."""
+"""The function for each action, by name."""
 
 FELT = {*faults.ACTS, *changing_members.ACTS, "put", "get", "ask_v3", "rule"}
-"""The acts that real members would feel."""
+"""The actions that would affect real members."""
 
 UNBOUND_MS = 10_000
-"""The time of the cluster that passes in one frame at the highest speed."""
+"""The cluster time that passes per frame at the highest speed."""
 
 GOAL_MS = 500
-"""The time of real members that passes in one frame, while they run until a condition holds."""
+"""The cluster time that passes per frame while real members run until a condition holds."""
 
 STORY_STEPS = 60
-"""How many steps the story goes back: from this step, or from its chosen sentence."""
+"""How many steps the story covers before the current step or the selected sentence."""
 
 SPACE_TIME_STEPS = 60
-"""How many steps the space-time picture shows at most."""
+"""The maximum number of steps in the space-time diagram."""
 
 
 class Controller:
-    """A session and the choices of its user."""
+    """A session together with the user's selections."""
 
     def __init__(self, session: ReadableSession, score: Score | None = None) -> None:
-        """Take over a session, and the score of earlier predictions."""
+        """Take control of a session, carrying over the score from earlier predictions."""
         self.session = session
         self.member: int
-        """The chosen member: keys that act on a member act on this one."""
+        """The selected member, which is the target of all member actions."""
         self.chosen: Target | None
         self.cursor: int
-        """The place of the arrow in the list of what can happen next."""
+        """The cursor's position in the list of possible next steps."""
         self.running: bool
         self.goal: str
-        """The condition until which real members run."""
+        """The condition that real members are running toward."""
         self.bound_for: int | None
-        """The step to go to when the recording is played so far."""
+        """The step to seek to once the recording has loaded that far."""
         self.goal_left_ms = 0
-        """How much longer, in their time."""
+        """The cluster time left for `goal` to become true."""
         self.is_watched = False
-        """Whether a screen lets time pass frame by frame, and shows each."""
+        """Whether a user interface advances time frame by frame and displays each frame."""
         self.since: int
-        """The step before the last act."""
+        """The step before the last action."""
         self.answer: WhyAnswer | None
         self.asked: Target | None
-        """What the answer is about; asked again after each act, so that it follows the run."""
+        """The subject of `answer`, which is explained again after each action to stay current."""
         self._source: Source | None
         self.notice: str
         self.was_refused = False
-        """Whether the last act was impossible: `notice` says why."""
+        """Whether the last action was rejected; `notice` gives the reason."""
         self.pace = speed.Pace()
         self.last_key = "x"
         self.was_warned = False
         self.present: ReadableSession | None = None
-        """Real members, while the user looks at something else."""
+        """The live session, kept while the user views another one."""
         self.tried: Session | None = None
-        """The past of the real members as the user left it, with all branches."""
+        """The simulated past of the real members as the user left it, with all its branches."""
         self.is_asking = False
-        """Whether the user wants to predict."""
+        """Whether prediction questions are enabled."""
         self.question: Prediction | None = None
         self.card: Card | None = None
         self.known: set[str] = set()
-        """The questions that were asked already."""
+        """The questions that have already been asked."""
         self.score = score or Score()
         self.expression = ""
-        """What the user watches."""
+        """The expression that the user is watching."""
         self.own_files: set[str] = set()
-        """Files that were written or opened here: to write them again loses nothing unseen."""
+        """Files written or opened by this controller, which are therefore safe to overwrite."""
         self.film: Callable[[Session, int], str] | None = None
-        """How a run up to a step is filmed, where there is a screen."""
+        """Renders a run up to a step as a screencast, if the user interface supports it."""
         self.begin(session)
 
     def begin(self, session: ReadableSession) -> None:
-        """Turn to another session."""
+        """Switch to another session."""
         if self.session.is_live:
             self.present, self.was_warned = self.session, False
         self.session = session
@@ -122,14 +122,14 @@ class Controller:
         if isinstance(session, Session) and session.watches:
             self.expression = session.watches
         scene = session.view().scene
-        claim = dict(Session.scenes()).get(scene) if scene else None  # to read them all takes time
+        claim = dict(Session.scenes()).get(scene) if scene else None  # loading the scenes is slow
         self.notice = session.missing or claim or session.greeting
         self.bound_for = None
         if self.is_opening:
             stepping.wait_for(self, session.view().length)
 
     def turn_to(self, other: Session) -> None:
-        """Go on with another run; a simulated run so far stays as a branch, and undo leads back."""
+        """Switch to another run; a simulated run is kept as a branch, and undo returns to it."""
         here = self.session
         if isinstance(here, Session) and not here.is_live:
             here.turn_to(other)
@@ -137,7 +137,7 @@ class Controller:
         self.begin(other)
 
     def do(self, act: str, words: str = "") -> None:
-        """Do one act, or say in `notice` why it is impossible."""
+        """Perform an action, or explain in `notice` why it can't be performed."""
         self.notice, self.bound_for, self.was_refused = "", None, False
         if self.warns(act):
             return
@@ -158,27 +158,27 @@ class Controller:
         if self.is_asking and self.session.view() != before and act != "predict":
             predicting.ask_next(self)
         if all(member.id != self.member for member in self.session.view().members):
-            self.member = self.session.view().members[0].id  # this branch has other members
+            self.member = self.session.view().members[0].id  # this branch has different members
         self.ask_again()
 
     def ask(self, target: Target) -> None:
-        """Ask why (not)."""
+        """Explain why `target` is in its current state."""
         self.answer = answers.answer(self.session, target)
         self.asked = target
 
     def ask_again(self) -> None:
-        """Let the answer follow the run."""
+        """Refresh the explanation to match the current step."""
         if self.asked is not None:
-            with suppress(UserError):  # an answer about what is gone stays as it was
+            with suppress(UserError):  # keep the old explanation if its subject is gone
                 self.ask(self.asked)
 
     def stand_still(self) -> None:
-        """Stop running; the arrow is back at what comes first."""
+        """Pause the run and move the cursor back to the first choice."""
         self.running, self.goal = False, ""
         self.cursor = 0
 
     def look_back(self, before: ClusterView) -> None:
-        """What is new in the story: all that was told since the last act that moved us."""
+        """Mark as new the sentences produced by the last action that changed the step."""
         view = self.session.view()
         if view.branch != before.branch or view.step < before.step:
             self.since = view.step
@@ -187,10 +187,10 @@ class Controller:
         else:
             return
         if self.chosen is not None and self.chosen.kind == "event":
-            self.chosen = None  # the story goes on, and its reader with it
+            self.chosen = None  # deselect the sentence, so that the story scrolls again
 
     def view_state(self) -> ViewState:
-        """The cluster and the choices of the user, as every screen draws them."""
+        """Return the cluster and the user's selections, ready for any user interface to draw."""
         session, view = self.session, self.session.view()
         first = view.step
         if self.chosen is not None and self.chosen.kind == "event":
@@ -225,10 +225,10 @@ class Controller:
         )
 
     sight = view_state
-    """Its old name."""
+    """The former name of `view_state`."""
 
     def watched(self) -> str:
-        """The expression of the user and its value: `S1.term > 3 = False`."""
+        """Format the watched expression and its value: `S1.term > 3 = False`."""
         if not self.expression:
             return ""
         try:
@@ -238,7 +238,7 @@ class Controller:
         return f"{self.expression} = {value}"
 
     def told(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
-        """The story of some steps, with the members' own names."""
+        """Return the story for a range of steps, using the members' configured names."""
         renamed = own_names(self.session.view().members)
         told = self.session.narration(first_step, last_step)
         return tuple(
@@ -254,7 +254,7 @@ class Controller:
         return Standing.SIMULATED if self.present is None else Standing.PAST
 
     def warns(self, act: str) -> bool:
-        """Warn once, before the first act in the past that the real members would not feel."""
+        """Warn once that an action in the simulated past won't affect the real members."""
         if self.standing is not Standing.PAST or self.was_warned or act not in FELT:
             return False
         self.was_warned = True
@@ -265,14 +265,14 @@ class Controller:
         return True
 
     def follow(self, event: Narration) -> None:
-        """Let the source pane show the code of an event, with its place in the paper."""
+        """Show the code that produced an event in the source pane, along with its citation."""
         shown = (self._source.symbol, self._source.citation) if self._source else ()
         if event.source and (event.source, event.citation) != shown:
             path, first_line, lines = Session.source(event.source)
             self._source = Source(path, first_line, lines, event.source, event.citation)
 
     def space_time(self) -> tuple[str, ...]:
-        """The last steps as a space-time picture; empty where messages are not seen."""
+        """Draw the recent steps as a space-time diagram; empty if messages aren't observable."""
         step = self.session.view().step
         if step == 0 or not isinstance(self.session, Session):
             return ()
@@ -281,7 +281,7 @@ class Controller:
         return tuple(row for row in rows if row.strip())
 
     def pass_time(self, seconds: float) -> None:
-        """Let the cluster run for so many of our seconds."""
+        """Run the cluster for `seconds` of wall-clock time."""
         if self.goal:
             self.run_on()
             return
@@ -303,19 +303,19 @@ class Controller:
 
     @property
     def is_opening(self) -> bool:
-        """Whether a long recording is still played."""
+        """Whether a long recording is still loading."""
         return isinstance(self.session, Session) and not self.session.is_played
 
     @property
     def opening(self) -> str:
-        """How much of a long recording can be gone to: `12 % open`."""
+        """How much of a long recording has loaded: `12 % open`."""
         if not self.is_opening:
             return ""
         session = self.session.full()
         return f"{100 * session.played_to // max(1, session.view().length)} % open"
 
     def play_on(self) -> None:
-        """Play more of a long recording, and go where the user waits to go."""
+        """Load more of a long recording, and seek to the requested step once it is available."""
         session = self.session.full()
         session.play_on()
         if session.is_played:
@@ -326,12 +326,12 @@ class Controller:
             self.notice = session.missing
 
     def quiet_ms(self, view: ClusterView) -> int:
-        """How long nothing will happen; 0 while a message is under way."""
+        """Return the time until the next event, or 0 while a message is in flight."""
         choices = () if view.packets else self.session.choices()
         return choices[0].in_ms if choices else 0
 
     def run_on(self) -> None:
-        """A little nearer to the condition until which they run."""
+        """Run for one frame toward the `goal` condition."""
         before = self.session.view()
         try:
             reached = self.session.full().run_until(self.goal, min(GOAL_MS, self.goal_left_ms))
@@ -346,7 +346,7 @@ class Controller:
             self.notice = reached.sentence
 
     def has_news(self) -> bool:
-        """Whether something came from outside; what went wrong there is told."""
+        """Whether there are external updates; any error is reported in `notice`."""
         try:
             return self.session.take_news()
         except UserError as error:
@@ -354,13 +354,13 @@ class Controller:
             return True
 
     def choose(self, target: Target) -> None:
-        """The thing about which `?` asks."""
+        """Select the target that `?` explains."""
         self.chosen = target
         if target.member:
             self.member = target.member
 
     def packet(self) -> PacketView:
-        """The chosen message: in flight, or as the chosen next thing, or the only one."""
+        """Return the selected message, or the one under the cursor, or the first in flight."""
         packet = self._find_packet()
         self.choose(Target("message", link=packet.link, index=packet.number))
         return packet

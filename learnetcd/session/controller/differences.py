@@ -1,8 +1,9 @@
-"""What differs between the profiles, and for each difference the scene that shows it.
+"""The differences between the profiles, each with a scene that demonstrates it.
 
-    F -> pre-vote -> the scene pre-vote, with its run ahead
+    F -> pre-vote -> the pre-vote scene, ready to step through
 
-The names are knobs of `core.raft.config`, with hyphens. A test compares them with the profiles.
+The names are the settings in `core.raft.config`, spelled with hyphens. A test checks them against
+the profiles.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """A knob that is not the same in all profiles."""
+    """A setting that differs between profiles."""
 
     scene: str
     sentence: str
@@ -37,4 +38,4 @@ DIFFERENCES = {
         "pre-vote", "etcd-3.5: a member asks whether it could win before it stands (chapter 3)"
     ),
 }
-"""In the order in which a learner meets them."""
+"""Listed in the order in which a learner encounters them."""

@@ -1,8 +1,9 @@
-"""The glossary: the words of the field, one meaning each, for the screen, lessons and book.
+"""The glossary: one definition for each technical term, shared by the TUI, lessons and book.
 
     GLOSSARY["term"]    "Raft's logical clock: each new election increments it. ..."
 
-A word that a lesson marks ({term}`quorum`) must be here; `learnetcd lesson lint` says if it is not.
+Every term that a lesson marks up ({term}`quorum`) must be defined here; `learnetcd lesson lint`
+reports any that are missing.
 """
 
 from __future__ import annotations
@@ -166,7 +167,7 @@ GLOSSARY = {
     ),
     "watch": "A client's wish to be told of changes of a key.",
 }
-"""In the order in which the book shows them: by the alphabet."""
+"""In alphabetical order, as the book shows them."""
 
 SEE = {
     "ack": ("acknowledge",),
@@ -223,7 +224,7 @@ SEE = {
     "watcher": ("watch",),
     "write-ahead log": ("WAL",),
 }
-"""Other terms of the field, and the entries that a search for them finds."""
+"""Synonyms and related terms, mapped to the entries that a search for them finds."""
 
 
 class Entry(NamedTuple):

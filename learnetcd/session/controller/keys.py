@@ -1,8 +1,8 @@
-"""The keys, in one table: the name of each key, its act, its help, and the words that it asks for.
+"""The key table: each key's name, action, help text and prompt.
 
-The screen, its line of keys, its help and its palette, the lines of `--narrate`, the buttons of a
-notebook and the table in `docs/using-the-screen.md` are all made from this table. So each key is in
-the help, and each act has a key.
+The TUI's bindings, footer, help and command palette, the `--narrate` commands, the notebook's
+buttons and the table in `docs/using-the-screen.md` are all generated from this table. This ensures
+that every key appears in the help and every action has a key.
 """
 
 from __future__ import annotations
@@ -15,19 +15,19 @@ class Key:
     """One key."""
 
     keys: str
-    """As Textual names them, with commas between."""
+    """Textual's names for the keys, separated by commas."""
     label: str
-    """As the user reads it; `--narrate` expects it at the start of a line."""
+    """The label shown to the user, which `--narrate` expects at the start of a line."""
     act: str
-    """An act of the controller or a list; otherwise the method `do_...` of the application."""
+    """The name of a controller action, a list, or one of the application's `do_...` methods."""
     group: str
     help: str
     short: str = ""
-    """For the line of keys at the bottom; empty for keys that need not be there."""
+    """The label in the footer; empty if the key isn't shown there."""
     asks: str = ""
-    """For a key that needs words after it: what they are for, with examples."""
+    """The prompt, with examples, for a key that takes an argument."""
     words: str = ""
-    """The fixed words of an act: the number of a member, the name of a pane."""
+    """A fixed argument for the action, such as a member number or a pane name."""
 
 
 MEMBER_KEYS = tuple(
@@ -129,10 +129,10 @@ LEAVE = Key(
     "save this run? type a name; Enter alone: do not save; Esc: stay",
 )
 # fmt: on
-"""The question of `q` when the run is not saved. It is no row of the table."""
+"""The prompt that `q` shows when the run is unsaved. It isn't part of the table."""
 
 KEYS_BY_NAME = {name: key for key in KEYS for name in key.keys.split(",")}
-"""By the name that Textual has for a key."""
+"""The keys, indexed by their Textual names."""
 
 GROUPS = {
     "go": "Go on, go back",

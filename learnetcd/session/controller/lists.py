@@ -1,9 +1,9 @@
-"""The lists to choose from: scenes, profiles, rules, conditions, exports, branches.
+"""Selection lists: scenes, profiles, rules, conditions, exports and branches.
 
     S -> scenes -> a name -> controller.do("scene", name)
 
-The screen shows a list as rows that can be filtered, `--narrate` says it line by line, a notebook
-gives it to the browser.
+The TUI shows a list as filterable rows, `--narrate` prints it line by line, and a notebook sends it
+to the browser.
 """
 
 from __future__ import annotations
@@ -27,31 +27,31 @@ class Row:
     """One line of a list."""
 
     name: str
-    """What is chosen by it."""
+    """The value that this row selects."""
     sign: str
-    """A few letters before it: `on`, `OFF`, `here`."""
+    """A short status shown before the name: `on`, `OFF` or `here`."""
     text: str
-    """What it is, in a sentence."""
+    """A one-sentence description."""
     group: str = ""
-    """What it is about; rows of one group stand together, under that word."""
+    """The heading under which this row is grouped."""
     keywords: tuple[str, ...] = ()
-    """Other terms that a search finds it by; they are not shown."""
+    """Additional search terms, which are not displayed."""
 
     def __str__(self) -> str:
-        """As `--narrate` says it."""
+        """Format the row for `--narrate`."""
         sign = f" ({self.sign})" if self.sign else ""
         return f"{self.name}{sign}: {self.text}"
 
 
 @dataclass(frozen=True, slots=True)
 class Choosable:
-    """A list, and what is done with the name that is chosen from it."""
+    """A list, and the action to perform with the selected name."""
 
     title: str
     act: str
     rows: Callable[[Controller], list[Row]]
     is_free: bool = False
-    """Something else than a row may be typed, too: the rows are examples."""
+    """Whether the rows are only examples, so that the user may type other text."""
 
 
 def scene_rows(controller: Controller) -> list[Row]:
@@ -60,17 +60,17 @@ def scene_rows(controller: Controller) -> list[Row]:
 
 
 def start_rows(controller: Controller) -> list[Row]:
-    """The scenes for the first hour."""
+    """The introductory scenes."""
     return [Row(name, "", sentence) for name, sentence in START_HERE.items()]
 
 
 def glossary_rows(controller: Controller) -> list[Row]:
-    """The words of the field."""
+    """The glossary terms."""
     return [Row(entry.name, "", entry.meaning, "", entry.keywords) for entry in ENTRIES]
 
 
 def profile_rows(controller: Controller) -> list[Row]:
-    """The profiles, one of them ours; and what differs between them, each with a scene."""
+    """The profiles, with the current one marked, and their differences, each with a scene."""
     ours = controller.session.view().profile
     profiles = {
         "paper": "the extended paper, to the letter",
@@ -96,14 +96,14 @@ def rule_rows(controller: Controller) -> list[Row]:
 
 
 def condition_rows(controller: Controller) -> list[Row]:
-    """What can be waited for."""
+    """The conditions that a run can wait for."""
     own = controller.expression
     rows = [Row(own, "", "the expression that you watch is true")] if own else []
     return rows + [Row(example, "", meaning) for example, meaning in Session.conditions()]
 
 
 def branch_rows(controller: Controller) -> list[Row]:
-    """The branches; ours is the last one: it is the others that it can be compared with."""
+    """The branches, with the current one last because the user compares it with the others."""
     rows = []
     for branch in sorted(controller.session.branches(), key=lambda branch: branch.current):
         origin = f", parts from {branch.parent} after step {branch.parts_at}"
@@ -114,45 +114,45 @@ def branch_rows(controller: Controller) -> list[Row]:
 
 
 def export_rows(controller: Controller) -> list[Row]:
-    """What can be written to a file, each in a few words."""
+    """The available exports, each with a short description."""
     return [Row(name, "", exporting.MEANINGS[name]) for name in exporting.names(controller)]
 
 
 def more_rows(controller: Controller) -> list[Row]:
-    """The acts that have no key of their own, each as it is typed."""
+    """Examples of the actions that have no dedicated key."""
     return [Row(example, "", meaning, group) for example, meaning, group in words.SIDE_ACTS_SHOWN]
 
 
 def member_rows(controller: Controller) -> list[Row]:
-    """The changes of members; the unsafe one comes first, to be looked at."""
+    """The membership changes, preceded by a demonstration of the unsafe one."""
     unsafe = "look at what two changes at the same time break, beside the safe way"
     return [Row(changing_members.AT_ONCE, "", unsafe), *rows_of(words.MEMBERS)]
 
 
 def rows_of(group: str) -> list[Row]:
-    """Some of those acts."""
+    """The rows for one group of the actions that have no dedicated key."""
     return [
         Row(example, "", meaning) for example, meaning, one in words.SIDE_ACTS_SHOWN if one == group
     ]
 
 
 def disk_rows(controller: Controller) -> list[Row]:
-    """The faults of a disk, and what each breaks or keeps."""
+    """The disk faults and their effects."""
     return [Row(fault, "", fault_sentence(controller.member, fault)) for fault in DISK_FAULTS]
 
 
 def v3_rows(controller: Controller) -> list[Row]:
-    """Examples of requests for the v3 interface."""
+    """Examples of v3 API requests."""
     return [Row(example, "", meaning) for example, meaning in words.V3_REQUESTS]
 
 
 def lost_rows(controller: Controller) -> list[Row]:
-    """Examples of messages that can be lost."""
+    """Examples of messages to drop."""
     return [Row(example, "", meaning) for example, meaning in words.NEXT_LOST]
 
 
 def here(is_ours: bool) -> str:
-    """A word beside the one that we have."""
+    """Return the marker for the current item."""
     return "here" if is_ours else ""
 
 

@@ -1,12 +1,12 @@
-"""The speed of a free run: how many milliseconds of the cluster pass in one second of the user.
+"""Playback speed: how many milliseconds of cluster time pass per second of real time.
 
-1 s = 50 ms        twenty times slower than real time: a message takes a fifth of a second
-1 s = 1 000 ms     real time
-as fast as possible
+    1 s = 50 ms        twenty times slower than real time: a message takes a fifth of a second
+    1 s = 1,000 ms     real time
+    as fast as possible
 
-Until the user chooses a speed, it is `1 s = 50 ms or more`: messages are seen at 50 ms a second,
-and while none is under way, time passes as in reality. So the first election begins a second after
-`space`, and is seen slowly.
+Until the user selects a speed, it is `1 s = 50 ms or more`: the cluster runs at 50 ms per second
+while messages are in flight, and in real time otherwise. The first election therefore starts about
+a second after `space` is pressed, and then plays in slow motion.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from __future__ import annotations
 from learnetcd.session.symbols import milliseconds
 
 SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 0)
-"""From a thousandth of real time on; 0 stands for as fast as possible."""
+"""The speeds, starting at a thousandth of real time; 0 means as fast as possible."""
 
 REAL_TIME = 1_000
 
@@ -22,34 +22,35 @@ AT_FIRST = SPEEDS.index(50)
 
 
 class Pace:
-    """Turns seconds of ours into whole milliseconds of the cluster, and forgets no fraction."""
+    """Converts real seconds to whole milliseconds of cluster time, carrying over fractions."""
 
     def __init__(self) -> None:
-        """Begin at the speed at which a message can be watched."""
+        """Start at a speed slow enough to follow individual messages."""
         self.place = AT_FIRST
         self.is_chosen = False
         self.rest = 0.0
 
     def __str__(self) -> str:
-        """The speed as the user reads it."""
+        """Format the speed for display."""
         if self.is_unbound:
             return "as fast as possible"
         return f"1 s = {milliseconds(SPEEDS[self.place])}" + ("" if self.is_chosen else " or more")
 
     @property
     def is_unbound(self) -> bool:
-        """As fast as possible."""
+        """Whether the speed is "as fast as possible"."""
         return SPEEDS[self.place] == 0
 
     def change(self, by: int) -> None:
-        """Go faster or slower by one, as far as there is one."""
+        """Change the speed by `by` levels, staying within the available range."""
         self.place = max(0, min(len(SPEEDS) - 1, self.place + by))
         self.rest, self.is_chosen = 0.0, True
 
     def due(self, seconds: float, quiet_ms: int = 0) -> int:
-        """How many milliseconds of the cluster have become due.
+        """Return the milliseconds of cluster time that correspond to `seconds` of real time.
 
-        Nothing happens in the next `quiet_ms`: they pass in real time, unless a speed was chosen.
+        The next `quiet_ms` contain no events, so they pass in real time unless the user has
+        selected a speed.
         """
         self.rest += seconds * SPEEDS[self.place]
         due = int(self.rest)

@@ -1,9 +1,9 @@
-"""The way in: five scenes for the first hour, in their order, each with what there is to see.
+"""The starting point: five introductory scenes, in order, each with a summary.
 
     first-leader    A timer runs out, and two of three votes make a leader.
 
-They take a newcomer from the first election to the rule that surprises everybody. All other scenes
-are under the key `S`, by topic.
+They take a newcomer from the first election to Raft's most surprising rule. The `S` key lists all
+other scenes by topic.
 """
 
 from __future__ import annotations
@@ -15,4 +15,4 @@ START_HERE = {
     "cut-leader": "A leader is cut off, and goes on believing that it leads.",
     "fig8": "An entry is on two of three disks, and is lost all the same.",
 }
-"""Each scene, and what its viewer will see."""
+"""Maps each scene to a summary of what it shows."""

@@ -1,6 +1,7 @@
-"""The view state: the cluster and what the user has chosen, as every screen draws it.
+"""The view state: the cluster and the user's selections, as drawn by every user interface.
 
-Each act makes a new one, and none ever changes. So a pane can be a plain function of it.
+View states are immutable, and each action produces a new one, so a pane can be a pure function of
+the view state.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from learnetcd.session.views import (
 
 @dataclass(frozen=True, slots=True)
 class WhyAnswer:
-    """The answer to a *why*: a title, then reasons that hold (+), that lack (-), and remarks."""
+    """An explanation: a title, followed by conditions met (+), conditions unmet (-) and remarks."""
 
     title: str
     lines: tuple[tuple[str, str, str], ...]
@@ -34,51 +35,51 @@ class WhyAnswer:
 
 @dataclass(frozen=True, slots=True)
 class Card:
-    """A question about what comes next; after the answer, with the verdict of the run."""
+    """A prediction question and, once it has been answered, the run's verdict."""
 
     question: str
     options: tuple[str, ...]
     answer: int
-    """The place of the chosen option; -1 while the question is open."""
+    """The index of the selected option, or -1 while the question is unanswered."""
     verdict: str
     score: str
 
     @property
     def letters(self) -> tuple[str, ...]:
-        """The keys that answer it while it is open: A, B, ..."""
+        """The keys that answer the question while it is open: A, B, ..."""
         return () if self.verdict else tuple(ascii_uppercase[: len(self.options)])
 
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """A piece of our own code: the one in which the last event happened."""
+    """The source code that produced the most recent event."""
 
     path: str
     first_line: int
     lines: tuple[str, ...]
     symbol: str
     citation: str = ""
-    """The place in the paper, or in etcd, that this event follows."""
+    """The part of the paper, or of etcd, that this event is based on."""
 
 
 class Standing(Enum):
-    """What the members on the screen are."""
+    """Whether the displayed members are real or simulated."""
 
     SIMULATED = ""
     REAL = "● real members"
     PAST = "◌ simulated past"
-    """The past of real members, simulated: no act here reaches the members themselves."""
+    """A simulation of real members' history; actions here don't affect the members."""
 
 
 @dataclass(frozen=True, slots=True)
 class ViewState:
-    """All that a screen or a notebook shows."""
+    """Everything that the TUI or a notebook displays."""
 
     view: ClusterView
     choices: tuple[Choice, ...] = ()
     story: tuple[Narration, ...] = ()
     since: int = 0
-    """Where we stood before the last act: what the story tells after this step is new."""
+    """The step before the last action; sentences after it are shown as new."""
     landmarks: tuple[LandmarkView, ...] = ()
     invariants: tuple[InvariantView, ...] = ()
     branches: tuple[BranchView, ...] = ()
@@ -86,31 +87,31 @@ class ViewState:
     source: Source | None = None
     card: Card | None = None
     watched: str = ""
-    """The expression that the user watches, with its value now."""
+    """The watched expression and its current value."""
     standing: Standing = Standing.SIMULATED
     member: int = 1
-    """The chosen member: keys that act on a member act on this one."""
+    """The selected member, which is the target of all member actions."""
     chosen: Target | None = None
-    """The chosen thing: `?` asks about it."""
+    """The selected target, which `?` explains."""
     cursor: int = 0
-    """The chosen line of the list of what can happen next."""
+    """The selected row in the list of possible next steps."""
     running: bool = False
     space_time: Callable[[], Sequence[str]] = field(default=tuple, compare=False)
-    """The last steps as a space-time picture, a line each below the names of the members."""
+    """Returns the rows of a space-time diagram of recent steps, headed by the member names."""
     speed: str = ""
     opening: str = ""
-    """How much of a long recording is there, while the rest is still played."""
+    """How much of a long recording is available while the rest is loading."""
     invitation: tuple[str, ...] = ()
-    """Lines for another terminal: how to ask real members."""
+    """Example commands that send requests to real members from another terminal."""
     notice: str = ""
-    """What the last act did, or why it could not."""
+    """The result of the last action, or the reason it failed."""
 
     def name_of(self, member: int) -> str:
-        """The name of a member: real ones have names of their own."""
+        """Return a member's display name; real members have configured names."""
         names = (one.name for one in self.view.members if one.id == member)
         return next(names, member_name(member))
 
     @property
     def chosen_member(self) -> MemberView | None:
-        """The chosen member, if it is still there."""
+        """The selected member, if it still exists."""
         return next((one for one in self.view.members if one.id == self.member), None)

@@ -1,4 +1,4 @@
-"""The words after a key: `x=1` after P, `x quorum` after G, `skew 900` after Z."""
+"""Parses the text typed after a key: `x=1` after P, `x quorum` after G, `skew 900` after Z."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ SIDE_ACTS_SHOWN = (
     ("delete x", "delete the key x, as a client", OTHERS),
     ("ctl mk /x 1", "ask what etcdctl asks for this line, as a client", OTHERS),
 )  # fmt: skip
-"""What `Z` does: an example as it is typed, its meaning, its group."""
+"""The actions offered by `Z`, each with an example, a description and a group."""
 
 NEXT_LOST = (
     ("3 votes", "an election fails, and the next term follows"),
@@ -44,7 +44,7 @@ NEXT_LOST = (
     ("5 heartbeats S1>S3", "S3 alone hears nothing of its leader"),
     ("1 S2>S1", "whatever S2 sends to S1 next"),
 )
-"""What `l` can lose: a number, a kind of message or none, a link or none."""
+"""Example arguments for `l`: a count, an optional message kind and an optional link."""
 
 V3_REQUESTS = (
     ("put x=1", "set a key; put x=1 lease:7 lets it end with a lease"),
@@ -60,12 +60,12 @@ V3_REQUESTS = (
     ("role add clerk", "make a role; role grant-permission clerk write a to c: it opens keys"),
     ("auth enable", "clients must say who they are: put x=1 as:alice. First root needs its role"),
 )  # fmt: skip
-"""What `c` asks of the v3 interface: an example as it is typed, and its meaning."""
+"""The v3 requests offered by `c`, each with an example and a description."""
 
 V3_VERBS = tuple(form.example.split()[1] for form in FORMS if form.example.startswith("v3 "))
 
 TAKE_A_MEMBER = ("transfer", "add", "learner", "remove")
-"""After these stands a member, but they act at the chosen one or at the leader."""
+"""These take a member as their argument, but are sent to the selected member or the leader."""
 
 FOR_THE_CHOSEN = (
     *("pause", "resume", "hold", "open", "skew", "timer", "delete", "ctl"),
@@ -77,7 +77,7 @@ SIDE_ACTS = tuple(dict.fromkeys(example.partition(" ")[0] for example, _, _ in S
 
 
 def key_and_value(words: str) -> tuple[str, str, list[str]]:
-    """The key, value and options in `x=1 ttl:5`; a key alone gets an empty value."""
+    """Parse the key, value and options in `x=1 ttl:5`; the value defaults to empty."""
     found = re.fullmatch(
         rf"([^=]*?)(?:=(.*?))?((?: +(?:{OPTION}))*)", without_comment(words).strip(), re.DOTALL
     )
@@ -95,7 +95,7 @@ def key_and_value(words: str) -> tuple[str, str, list[str]]:
 
 
 def key_and_read(words: str, last_key: str) -> tuple[str, str]:
-    """`x quorum` is key x, read through a quorum, `x watch` waits for it to change; else local."""
+    """Parse a key and a read mode, such as `x quorum` or `x watch`; the default mode is local."""
     parts = without_comment(words).split() or [last_key]
     read = parts[1] if len(parts) > 1 else "local"
     if read not in READS:
@@ -106,7 +106,7 @@ def key_and_read(words: str, last_key: str) -> tuple[str, str]:
 
 
 def side_act(words: str) -> tuple[str, str]:
-    """`skew 900` is the act and what it needs."""
+    """Split text such as `skew 900` into an action and its arguments."""
     act, _, rest = words.strip().partition(" ")
     if act not in SIDE_ACTS:
         raise unknown_name("act", act, SIDE_ACTS)
@@ -118,7 +118,7 @@ def side_act(words: str) -> tuple[str, str]:
 
 
 def is_line_of_scene(words: str) -> bool:
-    """Whether an act names its members itself, as the lines of a scene do: `skew S2 900`."""
+    """Whether an action names its members explicitly, as scene lines do: `skew S2 900`."""
     act, _, rest = words.strip().partition(" ")
     if act in ("pause", "resume"):
         return bool(rest)
@@ -129,7 +129,7 @@ def is_line_of_scene(words: str) -> bool:
 
 
 def own_names(members: Iterable[MemberView]) -> Callable[[str], str]:
-    """Puts the names of real members into a sentence that knows them by their ids.
+    """Return a function that replaces member IDs in a sentence with the members' names.
 
     S9e85 leads term 2.   ->   m2 leads term 2.
     """
@@ -141,7 +141,7 @@ def own_names(members: Iterable[MemberView]) -> Callable[[str], str]:
 
 
 def number(words: str, what: str) -> int:
-    """A whole number, or a sentence that says what was expected."""
+    """Parse an integer, or raise `UserError` saying what was expected."""
     try:
         return int(words.strip().lstrip("Ss"))
     except ValueError:
@@ -149,6 +149,6 @@ def number(words: str, what: str) -> int:
 
 
 def delivers(decision: object, packet: PacketView) -> bool:
-    """Does the decision deliver this message?"""
+    """Whether the decision delivers this message."""
     link = (getattr(decision, "sender", 0), getattr(decision, "receiver", 0))
     return link == packet.link and getattr(decision, "number", 0) == packet.number

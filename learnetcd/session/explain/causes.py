@@ -6,9 +6,9 @@
       step 37   S1 votes for S3 in term 2 ...
       step 35   S3 votes for itself and stands in term 2, its election timer fired
 
-Every decision follows from an earlier step. For example, a delivery follows from the step that sent
-the message, and a sync from the step that wrote the record. The world records this cause for its
-latest decision, so the chain can be traced back one step at a time.
+Every decision follows from an earlier step: a delivery from the step that sent the message, a sync
+from the step that wrote the record, and a timeout from the step that set the timer. The world
+records this cause for its latest decision, so the chain can be traced back one step at a time.
 
 This module follows a single chain. Some steps have several causes, such as the votes that a leader
 counted; `origins` traces those.

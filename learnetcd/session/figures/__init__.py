@@ -1,4 +1,4 @@
-"""Figures: pictures of a run as SVG and as text, for files, printouts, mails and web pages.
+"""Figures: diagrams of a run as SVG and text, for files, printouts, email and web pages.
 
     from learnetcd.session.figures.space_time import space_time
 
@@ -6,11 +6,11 @@
     figure.svg                      # for a page, in light and in dark
     figure.text                     # for a terminal, a mail, or a screen reader
 
-Each page draws one kind of picture, as a plain function from the views of a `Session` to a
-`Figure`. It reads no clock and no file, so the same run gives the same bytes.
+Each module draws one kind of figure, as a pure function from a `Session`'s views to a `Figure`.
+These functions read no clock or file, so the same run always produces the same bytes.
 
-Pages, in reading order: `figure`, `svg`, `places`, `flight`, `members`, `ring`, `logs`, `timeline`,
-`cluster_map`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`, `cause_graph`,
-`quorum_overlap`, `probes`, `holders`, `request_path`, `operations`, `commands`, `shiviz`,
-`exports`.
+Modules, in reading order: `figure`, `svg`, `places`, `flight`, `members`, `ring`, `logs`,
+`timeline`, `cluster_map`, `disks`, `rows`, `space_time`, `layout`, `graph`, `role_diagram`,
+`cause_graph`, `quorum_overlap`, `probes`, `holders`, `request_path`, `operations`, `commands`,
+`shiviz`, `exports`.
 """

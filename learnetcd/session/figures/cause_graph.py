@@ -1,11 +1,10 @@
-"""The graph of causes: the steps that led to one event, from the first act on.
+"""The causal graph: the steps that led to an event, starting from the first action.
 
     step 1  S2 stands  -->  step 3  S1 asked  -->  step 4  S1 votes  -->  step 5  S2 leads
                        -->  step 6  S3 asked  -->  step 7  S3 votes  ......^
 
-A line leads from a step to the one that it caused: from sending a message to its delivery, from a
-write to its sync. A dashed line leads from a vote or an acknowledgement to the step in which there
-were enough of them.
+A solid line connects a step to one that it caused, such as a send to its delivery or a write to its
+sync. A dashed line connects a vote or an acknowledgment to the step in which a quorum was reached.
 
 Source: `learnetcd/session/explain/origins.py`, which finds the steps; Lamport 1978 for "happened
 before".
@@ -22,7 +21,7 @@ from learnetcd.session.figures.graph import Arrow, Box, Graph, folded
 from learnetcd.session.views import CauseView
 
 MOST_LINES = 5
-"""The sentences of a step that fit into its box; the text form has all."""
+"""The maximum number of lines in a step's box; the text form is never truncated."""
 
 
 def cause_graph(causes: Sequence[CauseView]) -> Figure:

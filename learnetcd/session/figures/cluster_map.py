@@ -1,12 +1,12 @@
-"""The cluster map: a whole cluster at one step, as a picture and as words.
+"""The cluster map: a whole cluster at one step, as an image and as text.
 
-    cluster_map(session.view()).svg       members in a ring, messages on their way, logs below
-    cluster_map(session.view()).text      S1 ◆ leader, term 2 ...: the same, to be read aloud
+    cluster_map(session.view()).svg       members in a ring, messages in flight, logs below
+    cluster_map(session.view()).text      S1 ◆ leader, term 2 ...: the same, for a screen reader
 
-It is drawn from a `ClusterView` alone, with the symbols that all views share. The notebook's widget
-(`learnetcd.widgets`) shows the same parts, each by itself.
+The map is drawn from a `ClusterView` alone, using the symbols that all views share. The notebook
+widget (`learnetcd.widgets`) shows the same components separately.
 
-Left out: what happens next, the clients and the story, which are text.
+Left out: the possible next steps, the clients and the story, which are text.
 """
 
 from __future__ import annotations
@@ -33,11 +33,11 @@ from learnetcd.session.views import BranchView, ClusterView, LandmarkView, Membe
 from learnetcd.text import printable
 
 MOST_ENTRIES = 20
-"""The last entries of a log that the text form names."""
+"""How many of a log's most recent entries the text form lists."""
 
 
 def cluster_map(view: ClusterView, sentences: Sequence[str] = ()) -> Figure:
-    """The ring, below it the logs, and below them the sentences of this step."""
+    """Draw the ring, then the logs, then the sentences for this step, from top to bottom."""
     text = "\n".join(map(printable, [*in_words(view), *sentences]))
     below = ring.HEIGHT + logs.height_of(view)
     said = [words(14, below + 14 + 20 * place, one) for place, one in enumerate(sentences)]
@@ -52,13 +52,13 @@ def cluster_map(view: ClusterView, sentences: Sequence[str] = ()) -> Figure:
 
 
 def title_of(view: ClusterView) -> str:
-    """The cluster, its time and its step."""
+    """Return a title that names the cluster, time and step."""
     name = view.scene or f"{len(view.members)} members"
     return f"{name}, profile {view.profile}, at {milliseconds(view.now_ms)}, step {view.step}"
 
 
 def shifted(part: Markup, down: float) -> Markup:
-    """The same, further down."""
+    """Translate `part` downward."""
     return group(part, transform=f"translate(0,{value_text(down)})")
 
 
@@ -66,14 +66,14 @@ def shifted(part: Markup, down: float) -> Markup:
 
 
 def ring_picture(view: ClusterView, chosen: int = 0) -> str:
-    """Members and messages."""
+    """Draw the members and messages."""
     text = aloud("\n".join([*members_in_words(view), *messages_in_words(view)]))
     parts = (corners(view), ring.ring(view, chosen))
     return picture(ring.WIDTH, ring.HEIGHT, "Members and messages", text, *parts, role="group")
 
 
 def logs_picture(view: ClusterView) -> str:
-    """The logs."""
+    """Draw the logs."""
     text = "\n".join(log_in_words(one) for one in view.members)
     height = logs.height_of(view)
     return picture(logs.WIDTH, height, "Logs", aloud(text), logs.logs(view), role="group")
@@ -82,7 +82,7 @@ def logs_picture(view: ClusterView) -> str:
 def timeline_picture(
     view: ClusterView, landmarks: Sequence[LandmarkView], branches: Sequence[BranchView]
 ) -> str:
-    """Steps and branches. Keys reach all that the mouse can choose here, so it has no links."""
+    """Draw steps and branches. There are no links, as every target has a keyboard equivalent."""
     marks = [f"Step {one.step}: {one.text}" for one in landmarks if one.kind in LANDMARKS]
     text = " ".join([f"Step {view.step} of {view.length}, branch {view.branch}.", *marks])
     drawn = timeline.timeline(view, landmarks, branches)
@@ -91,9 +91,9 @@ def timeline_picture(
 
 
 def corners(view: ClusterView) -> Markup:
-    """The time, and whether the invariants hold."""
+    """Draw the time and the status of the invariants in the top corners."""
     troubles = [f"cut {cut_in_words(view)}"] if view.cuts else []
-    if view.violated:  # in short lines, here and on the right: the highest member is between them
+    if view.violated:  # short lines on both sides leave room for the top member
         troubles += ["VIOLATED:", view.violated[-1]]
         troubles += [f"and {len(view.violated) - 1} more"] if len(view.violated) > 1 else []
     parts = [words(14, 20, f"t = {milliseconds(view.now_ms)}", size=14)]
@@ -111,7 +111,7 @@ def corners(view: ClusterView) -> Markup:
 
 
 def safety(view: ClusterView) -> str:
-    """The invariants that hold, or the one that broke last."""
+    """Report how many invariants hold, or the most recent violation."""
     if not view.violated:
         return "not judged" if view.is_part else f"safe {view.safe}/{view.invariants}"
     others = len(view.violated) - 1
@@ -122,7 +122,7 @@ def safety(view: ClusterView) -> str:
 
 
 def in_words(view: ClusterView) -> list[str]:
-    """The picture in words, a line for each thing in it."""
+    """Describe the figure in text, one line per element."""
     lines = [f"{title_of(view)}, branch {view.branch}, {safety(view)}."]
     lines += [f"Off: {', '.join(view.broken_rules)}."] if view.broken_rules else []
     lines += members_in_words(view)
@@ -136,20 +136,20 @@ def in_words(view: ClusterView) -> list[str]:
 
 
 def members_in_words(view: ClusterView) -> list[str]:
-    """A line for each member, and one for the cut links."""
+    """Describe each member, and any partition, in one line."""
     lines = [member_in_words(one) for one in view.members]
     return [*lines, f"cut {cut_in_words(view)}."] if view.cuts else lines
 
 
 def cut_in_words(view: ClusterView) -> str:
-    """`1|23`, or one way `S1⇏S3`."""
+    """Describe a partition: `1|23`, or `S1⇏S3` if it is asymmetric."""
     if "|" in view.walls:
         return view.walls
     return "  ".join(f"{member_name(a)}⇏{member_name(b)}" for a, b in view.cuts)
 
 
 def member_in_words(view: MemberView) -> str:
-    """As in: S1 ◆ leader, term 2, voted for S1; match S2:3; heartbeat fires in 40 ms."""
+    """For example: S1 ◆ leader, term 2, voted for S1; match S2:3; heartbeat fires in 40 ms."""
     vote = f"voted for {member_name(view.vote)}" if view.vote else "voted for nobody"
     known = [one for one in (knowledge(view), timer_words(view)) if one]
     who = f"{view.name} {ROLES[view.role][1]} {role_word(view)}, term {view.term}, {vote}"
@@ -157,7 +157,7 @@ def member_in_words(view: MemberView) -> str:
 
 
 def log_in_words(view: MemberView) -> str:
-    """As in: log of S1: 1 x=1 t1 █ applied, 2 y=2 t1 · stored."""
+    """Describe a log: log of S1: 1 x=1 t1 █ applied, 2 y=2 t1 · stored."""
     first = max(1, view.last_index - MOST_ENTRIES + 1)
     entries = [
         f"{one.index} {one.text} t{one.term} {MARKS[one.mark]} {one.mark.value}"
@@ -170,7 +170,7 @@ def log_in_words(view: MemberView) -> str:
 
 
 def messages_in_words(view: ClusterView) -> list[str]:
-    """As in: S1 → S2 append t2 after 3@2 [z=4] commit 2, in 12 ms."""
+    """Describe each message: S1 → S2 append t2 after 3@2 [z=4] commit 2, in 12 ms."""
     return [
         f"{member_name(one.link[0])} → {member_name(one.link[1])} {one.text}, {fate(one)}."
         for one in view.packets

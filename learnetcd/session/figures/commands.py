@@ -1,4 +1,4 @@
-"""Commands: what command lines of etcdctl did to a store, line by line, and their log entries.
+"""Commands: the effect of each etcdctl command on the store and the log.
 
     etcdctl            the store                             the log
     set /msg hello     index 1                               1 msg=hello
@@ -6,10 +6,10 @@
     mk /msg hi         index 1: 105 Key already exists       2 msg=hi (prev_exist False)
     get /msg           index 1: hello                        no entry
 
-Of the store only the nodes that a line has changed are drawn. Behind a node stands the etcd index
-of its last change; `[1→4]`: created at 1, changed at 4.
+Only the nodes that a command changed are drawn. Each node is followed by the etcd index of its last
+change; `[1→4]` means created at 1 and modified at 4.
 
-Left out: other members. They apply the same entries, so their stores become the same.
+Left out: other members, which apply the same entries and so end up with identical stores.
 """
 
 from __future__ import annotations
@@ -26,30 +26,31 @@ from learnetcd.session.views import EntryView, KeyspaceView, KeyView
 from learnetcd.text import printable_lines
 
 MOST_KEYS = 1000
-"""Keys of the store that are compared."""
+"""The maximum number of keys compared."""
 LONG_NUMBER = re.compile(r"(?<=/)0{10,}(?=\d)")
-"""The zeros of a key that was named by its index."""
+"""Matches the leading zeros of an in-order key, which is named after its index."""
 
 COLUMNS = (("etcdctl", 28), ("the store", 34), ("the log", 28))
-"""Their heads, and the letters that fit."""
+"""Each column's heading and its width in characters."""
 MARGIN, LINE, SMALL = 20, 19, 13
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Row:
-    """One line, what it did to the store, and its entry."""
+    """One command, its effect on the store, and its log entry."""
 
     typed: str
     store: tuple[str, ...]
-    """The etcd index and the answer; then a line for each node that has changed."""
+    """The etcd index and the response, followed by a line for each changed node."""
     log: str
-    """The entry that it became; while time passes there may be many."""
+    """The resulting log entry; a wait may produce many."""
 
 
 def commands(typed: str, session: Session | None = None) -> Figure:
-    """Type lines one after the other, as a client of S1, and draw what each did.
+    """Run commands in order as a client of S1, and draw the effect of each.
 
-    Without a session they go to a new member that is alone. A line `wait 6 s` lets time pass.
+    If no session is given, a new single-member cluster is used. The command `wait 6 s` advances
+    time.
     """
     if session is None:
         session = Session.open(members=1)
@@ -59,7 +60,7 @@ def commands(typed: str, session: Session | None = None) -> Figure:
 
 
 def row(session: Session, typed: str) -> Row:
-    """Type one line, and wait for what comes of it."""
+    """Run one command and wait for its result."""
     before, log_end = now(session)
     if typed.startswith("wait "):
         session.act(f"run {typed.removeprefix('wait ')}")
@@ -81,7 +82,7 @@ def row(session: Session, typed: str) -> Row:
 
 
 def log_text(entries: Sequence[EntryView]) -> str:
-    """The new entries; of many the last one."""
+    """Describe the new entries by their index range and the contents of the last one."""
     if not entries:
         return "no entry"
     numbers = " to ".join(str(entries[place].index) for place in sorted({0, len(entries) - 1}))
@@ -89,13 +90,13 @@ def log_text(entries: Sequence[EntryView]) -> str:
 
 
 def now(session: Session) -> tuple[KeyspaceView, int]:
-    """The store of S1, and the end of its log."""
+    """Return S1's store and its last log index."""
     member = session.view().members[0]
     return member.keyspace(MOST_KEYS), member.last_index
 
 
 def changes(before: KeyspaceView, after: KeyspaceView) -> Iterator[str]:
-    """The nodes that are new, or other than before; then those that are gone."""
+    """Describe the new and modified nodes, followed by the deleted ones."""
     there = {key.path: key for key in before.keys}
     left = {key.path for key in after.keys}
     for key in after.keys:
@@ -105,7 +106,7 @@ def changes(before: KeyspaceView, after: KeyspaceView) -> Iterator[str]:
 
 
 def node_text(key: KeyView) -> str:
-    """A node with its indexes."""
+    """Format a node with its indexes."""
     path = shortened(key.path)
     what = f"{path}/" if key.is_dir else f"{path} = {key.value}"
     made = f"{key.created_index}→" if key.created_index != key.modified_index else ""
@@ -114,7 +115,7 @@ def node_text(key: KeyView) -> str:
 
 
 def shortened(path: str) -> str:
-    """A path, without most of the zeros of an in-order key: `/queue/0…21`."""
+    """Abbreviate the leading zeros of an in-order key: `/queue/0…21`."""
     return LONG_NUMBER.sub("0…", path)
 
 
@@ -122,7 +123,7 @@ def shortened(path: str) -> str:
 
 
 def text_lines(rows: list[Row]) -> Iterator[str]:
-    """Each line that was typed, and below it the store and the log."""
+    """Yield each command, followed by lines for the store and the log."""
     for one in rows:
         yield f"$ {one.typed}"
         yield f"    store  {'; '.join(one.store)}"
@@ -130,7 +131,7 @@ def text_lines(rows: list[Row]) -> Iterator[str]:
 
 
 def drawn(rows: list[Row]) -> str:
-    """The three columns."""
+    """Draw the three columns."""
     edges = [MARGIN]
     for _, letters in COLUMNS:
         edges.append(edges[-1] + round(width_of("x" * (letters + 2), SMALL)))
@@ -151,10 +152,10 @@ def drawn(rows: list[Row]) -> str:
 
 
 def cells_of(one: Row) -> tuple[tuple[str, ...], ...]:
-    """What stands in the columns."""
+    """Return the contents of a row's three cells."""
     return (one.typed,), one.store, (one.log,)
 
 
 def broken(said: tuple[str, ...], width: int) -> list[str]:
-    """Lines of at most this width."""
+    """Wrap lines to `width` characters."""
     return [part for one in said for part in wrap(one, width)]

@@ -1,10 +1,10 @@
-"""Disks: the log of each member as records in a row, and the line that fsync has reached.
+"""Disks: each member's WAL as a row of records, with a line marking the last fsync.
 
     ◆ S1   [term 1 vote S1] [x=1] [y=2] ┃                  a crash now leaves x=1 y=2
       S2   [term 1 vote S1] [x=1] ┃ [y=2]                  a crash now leaves x=1
 
-What stands left of the line survives a power cut. What stands right of it may be lost, so the
-member has promised nothing about it yet. Of long logs only the last records are shown.
+Records to the left of the line survive a power failure. Records to the right may be lost, so the
+member hasn't acknowledged them yet. For long logs, only the last records are shown.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from learnetcd.session.views import ClusterView, MemberView, RecordView
 WIDTH, LEFT = 620, 66
 ROW, TOP = 78, 46
 RECORDS = 6
-"""So many records of each member have room."""
+"""How many records are shown per member."""
 
 TITLE = "What is on the disks, and what a crash would leave"
 FSYNC = "left of the line: synced · right of it, dashed: a crash may take it"
@@ -49,7 +49,7 @@ def disks(view: ClusterView) -> Figure:
 
 
 def _records(member: MemberView) -> tuple[list[RecordView], list[RecordView]]:
-    """The last records: those that are synced, and the others."""
+    """Return the last records, split into synced and unsynced."""
     records = member.records(RECORDS)
     return [one for one in records if one.synced], [one for one in records if not one.synced]
 
@@ -66,7 +66,7 @@ def _line(member: MemberView) -> str:
 
 
 def _row(member: MemberView) -> list[Markup]:
-    """The name, the records with the line between them, and the answer to "what if it crashed"."""
+    """Draw a member's name, its records and fsync line, and what would survive a crash."""
     _, shape = ROLES[member.role]
     parts = [words(8, 16, f"{shape} {member.name}", member.role.removeprefix("pre-"))]
     synced, others = _records(member)
@@ -83,7 +83,7 @@ def _row(member: MemberView) -> list[Markup]:
 
 
 def _box(parts: list[Markup], record: RecordView, x: float, room: float) -> float:
-    """Add a record at x; returns how much room it took."""
+    """Add a record at `x`, and return the width that it occupies."""
     said = _short(record.text)
     width = min(width_of(said, 13) + 12, room)
     look = "durable" if record.synced else "fault"
@@ -98,7 +98,7 @@ def _box(parts: list[Markup], record: RecordView, x: float, room: float) -> floa
 
 
 def _short(text: str) -> str:
-    """`x=1` for `entry 1@1 x=1`; of a state its term and its vote."""
+    """Shorten `entry 1@1 x=1` to `x=1`, and a hard state record to its term and vote."""
     if text.startswith("entry "):
         return text.split(" ", 2)[2]
     return text.partition(" commit")[0]

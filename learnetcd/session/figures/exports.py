@@ -1,10 +1,10 @@
-"""Exports: the pictures and logs of a session, by name and format.
+"""Exports: a session's figures and logs, selected by name and format.
 
     export(session, Wish("svg", "space-time", first=1, last=17))        "<svg ..."
     export(session, Wish("text", "causes", of="leads term 2"))          "What led to step 75 ..."
 
-The command line, a key in the terminal and a notebook use the same names. An impossible combination
-is a `UserError`.
+The command line, the TUI and notebooks all use the same names. An unsupported combination raises
+`UserError`.
 """
 
 from __future__ import annotations
@@ -37,28 +37,29 @@ PICTURES = {
     "roles": "follower, candidate, leader: what makes one of them another",
     "quorums": "the members that each two majorities share",
 }
-"""The pictures, with their meanings."""
+"""The available figures, with their descriptions."""
 
 FORMS = {"svg": "space-time", "text": "space-time", "dot": "causes", "shiviz": ""}
-"""In which forms, and the picture that is meant when none is named."""
+"""The available formats, each with its default figure."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Wish:
-    """One export: its form, picture and steps."""
+    """An export request: the format, figure and range of steps."""
 
     form: str
     picture: str = ""
-    """Empty for the default picture of this form."""
+    """Empty to use the format's default figure."""
     first: int | None = None
     last: int | None = None
-    """The steps; None for the first and the last one of the branch."""
+    """The range of steps; None means the first or last step of the branch."""
     of: str = ""
-    """For `causes`, a step or words of a sentence; empty for the last mark of the timeline.
+    """The subject of the figure.
 
-    For `path`, a request, such as `c2`; empty for the last one.
-
-    For `operations`, a key; empty for one that is not linearizable, if there is one."""
+    For `causes`, a step number or part of a sentence; the default is the last landmark. For `path`,
+    a request such as `c2`; the default is the last one. For `operations`, a key; the default is one
+    whose history isn't linearizable, if any.
+    """
     axis: str = "logical"
     """For space-time: `logical` or `real`."""
 
@@ -88,7 +89,7 @@ def export(session: ReadableSession, wish: Wish) -> str:
 
 
 def figure_of(session: ReadableSession, wish: Wish) -> Figure:
-    """The picture of an export; the session does not move."""
+    """Draw the requested figure without changing the session's current step."""
     picture = wish.picture or FORMS[wish.form]
     first, last = span_of(session, wish)
     match picture:
@@ -116,7 +117,7 @@ def figure_of(session: ReadableSession, wish: Wish) -> Figure:
 
 
 def view_of(session: ReadableSession, step: int) -> ClusterView:
-    """The cluster at a step; at the current one this works for running servers, too."""
+    """Return the cluster at a step; running servers support only the current step."""
     view = session.view()
     return view if view.step == step else session.full().view_at(step)
 
@@ -134,7 +135,7 @@ def span_of(session: ReadableSession, wish: Wish) -> tuple[int, int]:
 
 
 def history_of(session: ReadableSession, wish: Wish) -> Judged:
-    """The history that is wanted, as far as the last of the steps."""
+    """Return the requested history, up to the last step of the range."""
     histories = session.full().histories(span_of(session, wish)[1])
     found = [one for one in histories if not wish.of or one.key.strip("/") == wish.of.strip("/")]
     if not histories:
@@ -145,7 +146,7 @@ def history_of(session: ReadableSession, wish: Wish) -> Judged:
 
 
 def request_of(session: ReadableSession, wish: Wish, last: int) -> int:
-    """The number of the request that is wanted."""
+    """Return the ID of the request to draw."""
     known = [f"c{client.id}" for client in view_of(session, last).clients]
     if not known:
         raise UserError("No client has asked for anything up to here.")
@@ -155,7 +156,7 @@ def request_of(session: ReadableSession, wish: Wish, last: int) -> int:
 
 
 def event_of(session: ReadableSession, wish: Wish) -> Narration:
-    """The sentence whose causes are wanted."""
+    """Return the sentence whose causes are to be drawn."""
     told = session.narration(*span_of(session, wish))
     if not told:
         raise UserError("Nothing has happened yet, so nothing was caused.")

@@ -1,10 +1,10 @@
-"""A figure: one picture of a run as a value, in two forms with the same contents.
+"""A figure: one diagram of a run, in two forms with the same content.
 
-    figure.svg      <svg ...><title>S2 leads term 1</title> ...          to look at
-    figure.text     S2 ---- vote request t1 ---> S1                      to read, or to listen to
+    figure.svg      <svg ...><title>S2 leads term 1</title> ...          for viewing
+    figure.text     S2 ---- vote request t1 ---> S1                      for reading or listening
 
-The text is no caption: it holds everything that the picture shows, for a screen reader and for
-tests. A notebook shows the picture and falls back to the text by itself.
+The text is more than a caption: it contains everything that the image shows, for screen readers and
+tests. A notebook displays the image and automatically falls back to the text.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ class Figure:
     """A picture of a run."""
 
     svg: str
-    """The picture; empty if a graph could not be laid out on this machine."""
+    """The image; empty for a graph if Graphviz is unavailable."""
     text: str
-    """The same in words, line by line."""
+    """The same content as lines of text."""
     dot: str = ""
-    """The input of graphviz, if the picture is a graph."""
+    """The Graphviz source, if the figure is a graph."""
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
-        """Both forms, for a notebook: it takes the best that it can show."""
+        """Return both forms, so that a notebook can pick the best one that it supports."""
         picture = {"image/svg+xml": self.svg} if self.svg else {}
         return {**picture, "text/plain": self.text}

@@ -1,10 +1,10 @@
-"""Messages in flight: an arrow head for each, at its present place between two members.
+"""Messages in flight, each drawn as an arrowhead at its current position between two members.
 
      S1 ━━━━━━━▶╌╌╌╌ S2       the lane is solid behind the message and dotted ahead of it
-           append             the kind stands beside the lane, with a star if the message is new
+           append             the label gives the kind, with a star if the message is new
 
-A held message and one on a cut link are marked. Each has its sender and receiver as attributes
-(`data-from`, `data-to`), from which the notebook's widget animates its flight.
+Messages that are held or blocked by a partition are marked. Each message carries its endpoints as
+attributes (`data-from`, `data-to`), which the notebook widget uses to animate it.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from learnetcd.session.views import ClusterView, PacketView
 
 
 def flight(view: ClusterView, places: dict[int, Point], *, has_words: bool) -> Markup:
-    """All messages, and beside each lane their kinds."""
+    """Draw all messages, optionally labeling each lane with their kinds."""
     parts = [packet(one, *lane(places, *one.link), before) for one, before in in_rows(view)]
     if has_words:
         parts += [kinds(sent, *lane(places, *link)) for link, sent in by_link(view).items()]
@@ -37,7 +37,7 @@ def flight(view: ClusterView, places: dict[int, Point], *, has_words: bool) -> M
 
 
 def by_link(view: ClusterView) -> dict[tuple[int, int], list[PacketView]]:
-    """The messages of each link."""
+    """Group the messages by link."""
     links: dict[tuple[int, int], list[PacketView]] = {}
     for one in view.packets:
         links.setdefault(one.link, []).append(one)
@@ -45,7 +45,7 @@ def by_link(view: ClusterView) -> dict[tuple[int, int], list[PacketView]]:
 
 
 def in_rows(view: ClusterView) -> list[tuple[PacketView, int]]:
-    """Each message, and how many stand before it at the same place, the first one on top."""
+    """Pair each message with the number ahead of it at the same spot; the first is drawn on top."""
     rows = []
     for sent in by_link(view).values():
         places = [round(8 * done(one)) for one in sent]
@@ -54,17 +54,17 @@ def in_rows(view: ClusterView) -> list[tuple[PacketView, int]]:
 
 
 def done(packet: PacketView) -> float:
-    """The part of its way that a message has covered, from 0 to 1."""
+    """Return the fraction of its trip that a message has completed, from 0 to 1."""
     return packet.sent_ms_ago / max(1, packet.sent_ms_ago + packet.arrives_in_ms)
 
 
 def look_of(packet: PacketView) -> str:
-    """Whether it will arrive."""
+    """Return the color that shows whether a message is blocked, held or moving."""
     return "fault" if packet.blocked else "leader" if packet.held else "candidate"
 
 
 def packet(view: PacketView, start: Point, end: Point, before: int) -> Markup:
-    """A head on its lane, which is solid behind it and dotted ahead of it."""
+    """Draw a message on its lane, which is solid behind it and dotted ahead of it."""
     part = min(1.0, max(0.0, done(view) - 0.11 * before))
     at = (start[0] + part * (end[0] - start[0]), start[1] + part * (end[1] - start[1]))
     look = look_of(view)
@@ -87,7 +87,7 @@ def packet(view: PacketView, start: Point, end: Point, before: int) -> Markup:
 
 
 def arrow_head(start: Point, end: Point, look: str, is_copy: bool) -> Markup:
-    """The head of a message; that of a copy is hollow."""
+    """Draw a message's arrowhead, which is hollow for a duplicate."""
     across, down = end[0] - start[0], end[1] - start[1]
     length = hypot(across, down) or 1
     ahead, right = (across / length, down / length), to_the_right(start, end)
@@ -102,7 +102,7 @@ def arrow_head(start: Point, end: Point, look: str, is_copy: bool) -> Markup:
 
 
 def kinds(sent: list[PacketView], start: Point, end: Point) -> Markup:
-    """The kinds of the messages on one lane, beside it."""
+    """Label a lane with the kinds of its messages."""
     said = " + ".join(dict.fromkeys(one.kind for one in sent))
     said = f"{'*' if any(one.new for one in sent) else ''}{said}{hindrance(sent[0])}"
     if len(sent) > 1 and "+" not in said:
@@ -129,9 +129,9 @@ def kinds(sent: list[PacketView], start: Point, end: Point) -> Markup:
 
 
 NEAR = 0.35
-"""Words about a lane stand nearer to its start: so those of the two directions do not meet."""
+"""Labels sit closer to the start of a lane, so that those of opposite lanes don't overlap."""
 
 
 def hindrance(view: PacketView) -> str:
-    """The sign of what keeps a message from arriving."""
+    """Return the symbol for whatever prevents a message from arriving."""
     return " ✕" if view.blocked else " ‖" if view.held else ""

@@ -1,11 +1,11 @@
-"""Graphs: boxes and arrows, laid out by graphviz and drawn by learnetcd.
+"""Graphs: boxes and arrows, laid out by Graphviz and drawn by learnetcd.
 
     Graph("Roles", "...", boxes=(Box("follower", ("follower",)), Box("leader", ("leader",))),
           arrows=(Arrow("leader", "follower", "a higher term"),))
 
-Graphviz only gets the sizes of the boxes and returns their places (`layout`). The drawing is our
-own, so a graph looks like the other figures, in light and in dark. On a machine without graphviz
-there is no picture, but still the text form and the input for graphviz.
+Graphviz only receives the sizes of the boxes and returns their positions (`layout`). We do the
+drawing ourselves so that graphs match the other figures in both light and dark mode. Without
+Graphviz there is no image, but the text form and the DOT source are still available.
 """
 
 from __future__ import annotations
@@ -30,33 +30,33 @@ from learnetcd.session.figures.svg import (
 )
 
 LETTERS = 13
-"""The height of the words on arrows."""
+"""The font size of arrow labels."""
 
 LINE = 19
-"""From one line of words to the next."""
+"""The line height."""
 
 HEADLINE = 44
-"""Room for the title above all."""
+"""The height reserved for the title."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Box:
-    """One thing that leads to others."""
+    """A node in the graph."""
 
     name: str
     """The name that arrows use."""
     lines: tuple[str, ...]
-    """Its lines; the first one is a name."""
+    """The lines of text in the box, starting with its heading."""
     said: str = ""
-    """For the text form: the words after that name, in place of the other lines."""
+    """Text that replaces the lines after the heading in the text form."""
     look: str = "ink"
     strong: bool = False
-    """Drawn with a thick edge, as the subject of the picture."""
+    """Whether to highlight the box with a thick border."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Arrow:
-    """One thing leads to another."""
+    """A directed edge between two boxes."""
 
     tail: str
     head: str
@@ -74,7 +74,7 @@ class Graph:
     arrows: tuple[Arrow, ...]
 
     def figure(self) -> Figure:
-        """Draw it; without graphviz the figure has no picture."""
+        """Draw the graph; without Graphviz, the figure has no image."""
         dot = "\n".join(dot_lines(self)) + "\n"
         placed = layout(dot)
         svg = drawn(self, placed) if placed else ""
@@ -82,7 +82,7 @@ class Graph:
 
 
 def folded(said: str, columns: int = 26) -> tuple[str, ...]:
-    """A sentence in short lines."""
+    """Wrap a sentence into short lines."""
     return tuple(wrap(said, columns))
 
 
@@ -90,7 +90,7 @@ def folded(said: str, columns: int = 26) -> tuple[str, ...]:
 
 
 def dot_lines(graph: Graph) -> Iterable[str]:
-    """The graph in graphviz's language; sizes are in inches there, 72 of our units each."""
+    """Yield the graph in DOT, which measures sizes in inches (72 of our units)."""
     yield "digraph {"
     yield f"  label={quoted(graph.title)}; labelloc=t; nodesep=0.35; ranksep=0.45;"
     yield "  node [shape=box, style=rounded, fixedsize=true, fontname=Courier, fontsize=15];"
@@ -107,13 +107,13 @@ def dot_lines(graph: Graph) -> Iterable[str]:
 
 
 def quoted(*lines: str) -> str:
-    """Words as DOT takes them."""
+    """Quote lines of text as a DOT string."""
     inner = "\\n".join(one.replace("\\", "\\\\").replace('"', '\\"') for one in lines)
     return f'"{inner}"'
 
 
 def size_of(box: Box) -> tuple[float, float]:
-    """The size of a box, from its words."""
+    """Return the size that a box needs for its text."""
     return (max(map(width_of, box.lines)) + 28, LINE * len(box.lines) + 16)
 
 
@@ -121,7 +121,7 @@ def size_of(box: Box) -> tuple[float, float]:
 
 
 def drawn(graph: Graph, placed: Layout) -> str:
-    """The picture, with each box and arrow at the place from graphviz."""
+    """Draw each box and arrow at the position that Graphviz computed."""
     width = max(placed.width + 32, width_of(graph.title) + 32)
     left = (width - placed.width) / 2
     routes = list(placed.routes)
@@ -143,7 +143,7 @@ def _moved(point: Point, left: float) -> Point:
 
 
 def _take(routes: list[Route], arrow: Arrow) -> Route:
-    """The way of an arrow; two between the same boxes get one each."""
+    """Remove and return an arrow's route, so that parallel arrows get different routes."""
     route = next(one for one in routes if (one.tail, one.head) == (arrow.tail, arrow.head))
     routes.remove(route)
     return route
@@ -167,7 +167,7 @@ def _box(box: Box, centre: Point) -> Markup:
 
 
 def _arrow(arrow: Arrow, route: Route, left: float) -> Markup:
-    """A curve with a head, and words beside it on a strip of paper."""
+    """Draw a curved arrow and its label."""
     points = [_moved(point, left) for point in route.points]
     start, *rest = points
     path = f"M{_pair(start)}C{' '.join(map(_pair, rest))}"
@@ -185,7 +185,7 @@ def _pair(point: Point) -> str:
 
 
 def _head(points: Sequence[Point]) -> tuple[Point, ...]:
-    """The head of an arrow, in the direction in which its curve ends."""
+    """Return the corners of an arrowhead aligned with the end of the curve."""
     (x, y), before = points[-1], points[-2]
     if before == points[-1]:
         before = points[-3]
@@ -212,7 +212,7 @@ def _said(arrow: Arrow, route: Route, left: float) -> Markup:
 
 
 def text_lines(graph: Graph) -> Iterable[str]:
-    """Every box, and under it where its arrows lead."""
+    """Yield each box, followed by its outgoing arrows."""
     yield graph.title
     names = {box.name: box.lines[0] for box in graph.boxes}
     for box in graph.boxes:

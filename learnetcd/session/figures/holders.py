@@ -1,15 +1,16 @@
-"""Holders: which program had a lock, and which one only believed that it had it.
+"""Holders: which program held a lock, and which only believed that it did.
 
     ms    8     3007  3014  3017  3020
     lock  oak━━━      elm━━━━━━━━━━━━━━━
     oak   ━━━━━━╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌●       prices
     elm               ━━━━━━●━━━━━━━━━━━  prices
 
-The first line is the truth: the key, whose value is the name of a program. The program does not see
-this line. It was told once that it has the lock, and believes so until its last write.
+The first row shows the actual state: the lock's key, whose value is a program's name. Programs
+can't see this row. A program learns once that it has acquired the lock, and assumes that it still
+holds it until its last write.
 
-The moments stand at equal distances, because only their order matters. A write belongs to the
-program that it names.
+Events are evenly spaced because only their order matters. A write is attributed to the program
+named in its value.
 """
 
 from __future__ import annotations
@@ -26,27 +27,27 @@ from learnetcd.session.views import ClusterView
 
 LEFT, COLUMN, ROW, SMALL = 80, 96, 34, 13
 LETTERS = 6
-"""The least width of a column in text, which must fit beside a cluster on the screen."""
+"""The minimum column width in the text form, which must fit next to a cluster in the TUI."""
 MOST = 7
-"""More moments make no picture that can be read."""
+"""The maximum number of events that remains readable."""
 LEGEND = ("━ has the lock · ╌ only believes it", "● writes · ✕ is refused")
 
 
 @dataclass(frozen=True, slots=True)
 class Moment:
-    """The lock changed, or a program got the answer to a write."""
+    """A change of the lock, or the response to a program's write."""
 
     at_ms: int
     holder: str
-    """The value of the lock from now on; empty if there is none."""
+    """The lock's value after this event; empty if the lock is free."""
     writer: str = ""
     key: str = ""
-    """The key that it writes."""
+    """The key being written."""
     is_done: bool = False
 
 
 def holders(runs: Mapping[str, Session], lock: str) -> Figure:
-    """Draw the holders of a lock, from the present step of each run to its end."""
+    """Draw the holders of a lock, from the current step of each run to its end."""
     found = {title: moments_of(run, lock) for title, run in runs.items()}
     parts, lines, top = list[Markup](), list[str](), 24.0
     for title, moments in found.items():
@@ -64,7 +65,7 @@ def holders(runs: Mapping[str, Session], lock: str) -> Figure:
 
 
 def moments_of(run: Session, lock: str) -> list[Moment]:
-    """The changes of a lock, and the answers to the writes of its holders."""
+    """Collect the changes to a lock and the responses to its holders' writes."""
     now = run.view()
     answered = {client.id for client in now.clients}
     found = [Moment(now.now_ms, value_of(now, lock))]
@@ -88,7 +89,7 @@ def moments_of(run: Session, lock: str) -> list[Moment]:
 
 
 def value_of(view: ClusterView, key: str) -> str:
-    """The value of a key at the first member, in the v3 store or else in the v2 store."""
+    """Return a key's value on the first member, trying the v3 store and then the v2 store."""
     member = view.members[0]
     values = {one.path.strip("/"): one.value for one in member.keyspace(MOST).keys}
     newest = {one.key: one.versions[0] for one in member.v3_store(MOST).keys}
@@ -96,12 +97,12 @@ def value_of(view: ClusterView, key: str) -> str:
 
 
 def programs(moments: Sequence[Moment]) -> list[str]:
-    """The programs that had the lock, in order."""
+    """Return the programs that held the lock, in order."""
     return list(dict.fromkeys(one.holder for one in moments if one.holder))
 
 
 def stretches(moments: Sequence[Moment], program: str) -> Iterator[str]:
-    """After each moment: whether the program `has` the lock, or only `believes` it."""
+    """Yield, for each event, whether the program `has` the lock or only `believes` it does."""
     for place, moment in enumerate(moments):
         had_it = any(one.holder == program for one in moments[:place])
         writes_later = any(one.writer == program for one in moments[place + 1 :])
@@ -118,12 +119,12 @@ LOOKS = {"has": ("commit", 5.0, ""), "believes": ("fault", 3.0, "6 5")}
 
 
 def sign(moment: Moment) -> str:
-    """The end of a write."""
+    """Return the symbol for a write's outcome."""
     return "●" if moment.is_done else "✕"
 
 
 def text_lines(moments: Sequence[Moment], lock: str, title: str) -> Iterator[str]:
-    """One run in letters."""
+    """Render one run as text."""
     names = programs(moments)
     width = max(LETTERS, *(len(name) + 2 for name in (lock, *names)))
     yield title
@@ -143,7 +144,7 @@ def text_lines(moments: Sequence[Moment], lock: str, title: str) -> Iterator[str
 
 
 def drawn(moments: Sequence[Moment], lock: str, title: str, top: float) -> Iterator[Markup]:
-    """One run as a picture."""
+    """Render one run as SVG."""
 
     def x(place: int) -> float:
         return LEFT + COLUMN * place

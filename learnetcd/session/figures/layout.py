@@ -1,4 +1,4 @@
-"""Layouts: the places of boxes and arrows in a graph, found by graphviz.
+"""Layouts: the positions of a graph's boxes and arrows, computed by Graphviz.
 
     digraph { a [width=1, height=0.5]; b [width=1, height=0.5]; a -> b }
 
@@ -8,11 +8,11 @@
     edge a b 4 0.5 1 0.5 0.8 0.5 0.7 0.5 0.5 solid black
     stop
 
-This page runs the `dot` of the machine, or else the one in the package `graphviz-pure`, which comes
-with the extra `lab`. Without either there is no layout, and an export of a picture is a `UserError`
-that says what to install.
+This module runs the system's `dot`, falling back to the one in the `graphviz-pure` package, which
+is part of the `lab` extra. If neither is installed there is no layout, and exporting an image
+raises a `UserError` that says what to install.
 
-No other page of the figures starts a program.
+It is the only module in this package that starts another program.
 
 Source: graphviz, Output Formats, plain.
 """
@@ -32,11 +32,11 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.figures.svg import Point
 
 TIMEOUT_S = 20
-"""Our graphs take far less than this."""
+"""A generous limit; our graphs take far less time."""
 
 
 def way_out() -> UserError:
-    """The error for a machine without graphviz."""
+    """Return the error to raise when Graphviz isn't installed."""
     return UserError(
         "This picture needs graphviz, which is not there. Install graphviz, or type "
         f"`{how_to_add('lab')}`. The forms text and dot work without it."
@@ -45,18 +45,18 @@ def way_out() -> UserError:
 
 @fast_dataclass(frozen=True, slots=True)
 class Route:
-    """The way of one arrow."""
+    """The path of one arrow."""
 
     tail: str
     head: str
     points: tuple[Point, ...]
-    """A start, and three points for each piece of the curve."""
+    """The starting point, followed by three points for each Bézier segment."""
     label_at: Point | None
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Layout:
-    """The places of all boxes and arrows, in units of our pictures, from the upper left."""
+    """The positions of all boxes and arrows, in SVG units from the top left."""
 
     width: float
     height: float
@@ -87,7 +87,7 @@ def engine() -> str | None:
 
 
 def read(plain: str) -> Layout:
-    """Read what graphviz answered."""
+    """Parse Graphviz's plain output."""
     centres: dict[str, Point] = {}
     routes: list[Route] = []
     width = height = 0.0
@@ -101,12 +101,12 @@ def read(plain: str) -> Layout:
                 numbers = [72 * float(one) for one in rest[: 2 * int(count)]]
                 points = [(x, height - y) for x, y in zip(numbers[::2], numbers[1::2], strict=True)]
                 label_at = None
-                if len(said := rest[2 * int(count) :]) == 5:  # words, x, y, style, colour
+                if len(said := rest[2 * int(count) :]) == 5:  # label, x, y, style, color
                     label_at = (72 * float(said[1]), height - 72 * float(said[2]))
                 routes.append(Route(tail, head, tuple(points), label_at))
     return Layout(width, height, centres, tuple(routes))
 
 
 def statements(plain: str) -> Iterator[str]:
-    """Its lines; one that is too long was broken with a backslash at its end."""
+    """Yield the output's lines, rejoining those that were split with a trailing backslash."""
     yield from plain.replace("\\\n", "").splitlines()

@@ -1,14 +1,14 @@
-"""Logs: a row for each member, with the same index in the same column.
+"""Logs: one row per member, with entries aligned by index.
 
     index     1      2      3      4
-    ◆ S1    [x=1█] [y=2█] [x=3▣] [z=4·]       the entry, and how far it has got at this member
-              t1     t1     t2     t2         the term in which a leader made it
+    ◆ S1    [x=1█] [y=2█] [x=3▣] [z=4·]       the entry, and its state on this member
+              t1     t1     t2     t2         the term in which a leader created it
             ────────────────────┘ committed 3
 
-The frame of an entry shows the same as its mark: dashed while it is only stored, solid when it is
-durable, thick when it is committed, filled when it is applied. An entry that conflicts with the
-leader's log is hatched. Of long logs only the end is shown; the window moves by half its width, so
-that the entries don't slide at each step.
+An entry's border repeats its mark: dashed when the entry is only stored, solid when durable, thick
+when committed, and filled when applied. An entry that conflicts with the leader's log is hatched.
+For long logs only the tail is shown, and the window scrolls by half its width at a time so that the
+entries don't shift on every step.
 """
 
 from __future__ import annotations
@@ -33,13 +33,13 @@ LEFT = 66
 COLUMNS = 8
 CELL = (WIDTH - LEFT - 6) / COLUMNS
 ROW = 70
-"""Height of a row: the entry, its term, the line of what is committed."""
+"""The height of a row, including the entry, its term and the commit line."""
 
 HEAD = 30
-"""Height of the line of indexes."""
+"""The height of the index header."""
 
 FOOT = 34
-"""Height of the line that says what the marks mean."""
+"""The height of the legend."""
 
 LOOKS = {
     Mark.STORED: "dim",
@@ -50,12 +50,12 @@ LOOKS = {
 
 
 def height_of(view: ClusterView) -> float:
-    """The height of the rows, with the lines above and below."""
+    """Return the total height, including the header and legend."""
     return HEAD + ROW * len(view.members) + FOOT
 
 
 def logs(view: ClusterView) -> Markup:
-    """The indexes, a row for each member, and the meaning of the marks."""
+    """Draw the index header, a row for each member, and the legend."""
     longest = max((one.last_index for one in view.members), default=0)
     first = first_column(longest, COLUMNS)
     columns = range(first, first + COLUMNS)
@@ -72,7 +72,7 @@ def logs(view: ClusterView) -> Markup:
 
 
 def first_column(last_index: int, columns: int) -> int:
-    """The index of the first column: half a window further whenever the end would leave it."""
+    """Return the first visible index, which advances by half a window when the log overflows."""
     half = max(1, columns // 2)
     beyond = max(0, last_index - columns)
     return 1 + -(-beyond // half) * half
@@ -87,7 +87,7 @@ def left_of(column: int) -> float:
 
 
 def row(member: MemberView, columns: range) -> list[Markup]:
-    """The member's name, its entries, and its commit index."""
+    """Draw a member's name, entries and commit index."""
     _, shape = ROLES[member.role]
     look = member.role.removeprefix("pre-")
     name = element("g", words(8, 16, f"{shape} {member.name}", look), font_weight="bold")
@@ -104,7 +104,7 @@ def row(member: MemberView, columns: range) -> list[Markup]:
 
 
 def empty_place(x: float) -> Markup:
-    """A free place for an entry."""
+    """Draw an empty log slot."""
     return element(
         "rect", x=x, y=0, width=CELL - 6, height=32, rx=5, class_="rule", fill="none",
         stroke="currentColor", opacity=0.4,
@@ -112,7 +112,7 @@ def empty_place(x: float) -> Markup:
 
 
 def entry(member: MemberView, one: EntryView, x: float) -> Markup:
-    """A frame with the entry and its mark; below it the term."""
+    """Draw an entry and its mark in a box, with the term below it."""
     width, look = CELL - 6, "fault" if one.conflicts else LOOKS[one.mark]
     frame = element(
         "rect", x=0, y=0, width=width, height=32, rx=5, class_=look, stroke="currentColor",
@@ -142,7 +142,7 @@ def entry(member: MemberView, one: EntryView, x: float) -> Markup:
 
 
 def commit_line(member: MemberView, columns: range) -> Markup:
-    """A rule under the committed entries, with the number of the last one."""
+    """Underline the committed entries, and label the line with the commit index."""
     star = "*" if "commit_index" in member.changed else ""
     said = f"{star}committed {member.commit_index or 'nothing'}"
     if member.applied_index != member.commit_index:
@@ -163,7 +163,7 @@ def commit_line(member: MemberView, columns: range) -> Markup:
 
 
 def meaning() -> list[Markup]:
-    """The four marks, and the hatching."""
+    """Draw the legend for the four marks and the hatching."""
     parts, x = [], LEFT
     for mark, look in LOOKS.items():
         said = f"{MARKS[mark]} {mark.value}"

@@ -1,12 +1,12 @@
-"""Members of a ring: a circle with name, role and term, the timer around it, its votes beside it.
+"""Members in the ring: a circle with name, role and term, surrounded by the timer and votes.
 
-follows S2                 the arc grows shorter until the timer fires; all arcs have one
-election fires in 820 ms      scale, so the shortest one fires first
-╭──────╮
-│  ● S1  │               shape, name, role, term; a star before what changed in the
-│follower│               last step
-│ term 2 │
-╰[vote S2]              its vote of this term; a candidate has a slip for each voter
+      follows S2                 the arc shrinks until the timer fires; all arcs share one
+election fires in 820 ms         scale, so the shortest fires first
+       ╭──────╮
+      │  ● S1  │                 symbol, name, role and term; a star marks what changed
+      │follower│                 in the last step
+      │ term 2 │
+       ╰[vote S2]                its vote in this term; a candidate has a tag per voter
 """
 
 from __future__ import annotations
@@ -28,14 +28,14 @@ from learnetcd.session.views import ClusterView, MemberView
 
 
 def members(view: ClusterView, places: dict[int, Point], chosen: int) -> Markup:
-    """All of them."""
+    """Draw all members."""
     longest = longest_timer(view)
     drawn = (Drawn(one, places, longest, is_chosen=one.id == chosen) for one in view.members)
     return Markup("".join(one.markup() for one in drawn))
 
 
 def longest_timer(view: ClusterView) -> int:
-    """The time that a whole circle stands for."""
+    """Return the duration that a full circle represents."""
     return max((one.timer.full_ms for one in view.members if one.timer), default=1)
 
 
@@ -45,7 +45,7 @@ class Drawn:
     def __init__(
         self, view: MemberView, places: dict[int, Point], longest: int, *, is_chosen: bool
     ) -> None:
-        """Put it in its place."""
+        """Position the member."""
         self.view, self.at, self.longest = view, places[view.id], longest
         self.is_chosen = is_chosen
         self.count = len(places)
@@ -53,7 +53,7 @@ class Drawn:
         self.is_above = self.at[1] < (TOP + BOTTOM) / 2 and self.count > 2
 
     def markup(self) -> Markup:
-        """All of it; later parts cover earlier ones."""
+        """Draw the member; later elements cover earlier ones."""
         view, at = self.view, self.at
         ground = element("circle", r=self.radius + 11, class_="paper", fill="currentColor")
         parts = [ground, self.body(), self.timer(), self.name(), self.ballot(), self.beside()]
@@ -70,15 +70,15 @@ class Drawn:
 
     @property
     def look(self) -> str:
-        """The colour of its role."""
+        """The color for the member's role."""
         return self.view.role.removeprefix("pre-")
 
     def star(self, field: str) -> str:
-        """A star if this changed in the last step."""
+        """Return a star if this field changed in the last step."""
         return "*" if field in self.view.changed else ""
 
     def body(self) -> Markup:
-        """The circle: thick for a leader, dotted for one that is down."""
+        """Draw the circle, which is thick for a leader and dotted for a member that is down."""
         return element(
             "circle", r=self.radius, class_=self.look, stroke="currentColor",
             fill="currentColor", fill_opacity=0.1,
@@ -87,7 +87,7 @@ class Drawn:
         )  # fmt: skip
 
     def name(self) -> Markup:
-        """Shape and name, the role in words where there is room, the term."""
+        """Draw the role symbol, name and term, and the role's name if there is room."""
         view, (_, shape) = self.view, ROLES[self.view.role]
         is_small = self.count > CROWDED
         bold = words(
@@ -104,12 +104,12 @@ class Drawn:
         return Markup("".join(parts))
 
     def chosen_mark(self) -> Markup:
-        """The sign of the member on which the next key acts."""
+        """Draw the marker for the selected member."""
         x = -self.radius - 15
         return polygon([(x, 0), (x - 11, -8), (x - 11, 8)], "durable")
 
     def timer(self) -> Markup:
-        """An arc for the time until the timer fires, clockwise from the top."""
+        """Draw the time until the timer fires as an arc, clockwise from the top."""
         view, radius = self.view, self.radius + 7
         track = element("circle", r=radius, class_="rule", stroke="currentColor", fill="none")
         if view.timer is None:
@@ -124,7 +124,7 @@ class Drawn:
         return group(track, arc, tip=timer_words(view), data_target=f"timer {view.id}")
 
     def ballot(self) -> Markup:
-        """The vote of this term, on the rim of the circle."""
+        """Draw this term's vote on the rim of the circle."""
         if not self.view.vote:
             return Markup()
         said = f"{self.star('vote')}vote {member_name(self.view.vote)}"
@@ -134,7 +134,7 @@ class Drawn:
         )
 
     def beside(self) -> Markup:
-        """Its votes or its leader, and its timer: above the upper members, below the others."""
+        """Draw the votes or leader, and the timer: above the upper members, below the others."""
         view, is_short = self.view, self.count >= CROWDED
         known = f"votes {granted(view)} of {view.votes_needed}" if view.votes else knowledge(view)
         lines = [(known, "follower"), (timer_words(view, short=is_short), "dim")]
@@ -149,7 +149,7 @@ class Drawn:
         ))  # fmt: skip
 
     def tally(self) -> Markup:
-        """A slip for each voter: yes, no, or none yet."""
+        """Draw a tag for each voter: granted, rejected or pending."""
         votes = self.view.votes
         width = 48 if len(votes) <= 3 else 43 if self.count <= CROWDED else 30
         y = -self.radius - 56 if self.is_above else self.radius + 56
@@ -170,7 +170,7 @@ def granted(view: MemberView) -> int:
 def slip(
     x: float, y: float, width: float, said: str, look: str, rim: str = "3", dash: str | None = None
 ) -> list[Markup]:
-    """Words on a small piece of paper."""
+    """Draw text on a small tag."""
     place = {"x": x - width / 2, "y": y - 9, "width": width, "height": 18}
     return [
         element("rect", **place, rx=rim, class_="paper", fill="currentColor"),

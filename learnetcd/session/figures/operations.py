@@ -1,18 +1,19 @@
-"""Operations: a client history as bars, with the moment at which each operation took effect.
+"""Operations: a client history drawn as bars, with each operation's linearization point.
 
     c1 put x=1        |--1---|
     c3 put x=2             |-----2--|
     c4 get x: 1                        |--✕--|      2 was there already, and no client wrote 1 again
 
-An operation takes effect at one moment between its call and its return. The numbered dots are such
-moments: in this order, each answer is right. If no order fits all operations, the picture shows the
-one that fits most of them, and crosses out the operation that does not fit.
+Each operation takes effect at a single point between its call and its return. The numbered dots
+mark these points, in an order that makes every response correct. If no order explains all the
+operations, the figure shows the order that explains the most, and crosses out the operation that
+doesn't fit.
 
-Calls and returns stand from left to right in their order, at equal distances, because only the
-order matters. An open bar has no answer.
+Calls and returns are evenly spaced from left to right, because only their order matters. An
+open-ended bar is an operation that received no response.
 
-Of a long history only the end is shown, or the part around the operation that does not fit. One
-line says what the key held before.
+For a long history, the figure shows only the end, or the part around the operation that doesn't
+fit. A caption gives the key's previous value.
 
 Source: Herlihy and Wing, Linearizability: A Correctness Condition for Concurrent Objects, 1990, §2.
 """
@@ -45,17 +46,17 @@ from learnetcd.simulator.words import request_text
 from learnetcd.text import printable
 
 MOST_BARS = 24
-"""The bars of one picture."""
+"""The maximum number of bars in a figure."""
 
 BEFORE = 8
-"""The placed operations that are shown before the one that does not fit."""
+"""How many linearized operations are shown before the one that doesn't fit."""
 
 NEXT = 0.6
-"""The distance to the next moment, if there is room: a part of the way to the next event."""
+"""The preferred gap between linearization points, as a fraction of the gap between events."""
 
 WIDTH, MARGIN, ROW, TOP = 520, 20, 48, 66
 COLUMNS = 60
-"""The small letters in one line of the picture."""
+"""How many small characters fit on one line of the figure."""
 
 
 def operations(
@@ -69,12 +70,12 @@ def operations(
 
 
 class Chart:
-    """The operations that are shown, and the places of their calls, returns and moments."""
+    """The visible operations, with the positions of their calls, returns and dots."""
 
     def __init__(
         self, key: str, history: Sequence[Operation], verdict: LinearizabilityResult[Operation]
     ) -> None:
-        """Choose the operations and place them."""
+        """Select the operations and lay them out."""
         self.key, self.verdict = key, verdict
         self.shown = chosen(history, verdict)
         self.hidden = len(history) - len(self.shown)
@@ -89,14 +90,14 @@ class Chart:
         self.taken = self._taken_effect()
 
     def _moments(self) -> Iterator[tuple[float, bool, int]]:
-        """Every call and return; of two at one time, the call comes first."""
+        """Yield every call and return; at equal times, calls sort first."""
         for number, one in enumerate(self.shown):
             yield one.called, False, number
             if one.returned is not None:
                 yield one.returned, True, number
 
     def _values(self) -> Iterator[tuple[int, Value]]:
-        """The value of the key after each operation of the order."""
+        """Yield the key's value after each operation in the linearization."""
         value: Value = None
         for one in self.verdict.order:
             left = after(value, one)
@@ -105,9 +106,10 @@ class Chart:
             yield id(one), value
 
     def _taken_effect(self) -> dict[int, float]:
-        """The moment of each placed operation: after the one before it, and not too close.
+        """Position each linearization point after the previous one, leaving a gap if possible.
 
-        It can't be later than `latest`, where a later operation of the order has returned.
+        A point can't be later than `latest`, the earliest return of this or any later operation in
+        the order.
         """
         ends = [float(self.last_slot)]
         for one in reversed(self.order):
@@ -121,23 +123,23 @@ class Chart:
         return taken
 
     def call(self, one: Operation) -> int:
-        """The slot of its call."""
+        """Return the slot of an operation's call."""
         return self.slots[one.called, False, self.place(one)]
 
     def end(self, one: Operation) -> int:
-        """The slot of its return; behind all others if there was none."""
+        """Return the slot of an operation's return, or the last slot if it never returned."""
         if one.returned is None:
             return self.last_slot
         return self.slots[one.returned, True, self.place(one)]
 
     def place(self, one: Operation) -> int:
-        """Its row."""
+        """Return an operation's row."""
         return next(row for row, other in enumerate(self.shown) if other is one)
 
     # -- the picture ----------------------------------------------------------------------------
 
     def svg(self) -> str:
-        """A row for each operation."""
+        """Draw a row for each operation."""
         below = [row for said in self.verdict_lines() for row in wrap(said, COLUMNS)]
         bottom = TOP + ROW * len(self.shown) + 22
         return picture(
@@ -155,11 +157,11 @@ class Chart:
         )
 
     def x(self, slot: float) -> float:
-        """The x of a slot."""
+        """Return a slot's x coordinate."""
         return MARGIN + 8 + slot * (WIDTH - 2 * MARGIN - 24) / max(1, self.last_slot)
 
     def _bar(self, one: Operation) -> Markup:
-        """Its words, and below them its bar with what became of it."""
+        """Draw an operation's label and, below it, its bar and outcome."""
         y = TOP + ROW * self.place(one) + 30
         start, end = self.x(self.call(one)), self.x(self.end(one))
         is_stuck, is_open = one is self.verdict.stuck, one.returned is None
@@ -188,7 +190,7 @@ class Chart:
         )
 
     def _moment(self, one: Operation, y: float) -> Markup:
-        """The numbered dot where it took effect, or the cross of what can't have."""
+        """Draw a numbered dot at the linearization point, or a cross if there can't be one."""
         if one is self.verdict.stuck:
             middle = self.x((self.call(one) + self.end(one)) / 2)
             return words(middle, y, "✕", "fault", at="middle", size=26)
@@ -209,7 +211,7 @@ class Chart:
         return f"The history of {self.key}: {self.verdict.finding.value}"
 
     def before(self) -> str:
-        """A line about the operations that are not shown."""
+        """Summarize the operations that are not shown."""
         if not self.hidden:
             return "calls and returns in their order, from left to right"
         first = next((one for one in self.verdict.order if id(one) in self.numbers), None)
@@ -234,7 +236,7 @@ class Chart:
                 )
 
     def text_lines(self) -> Iterable[str]:
-        """The operations in the order in which they took effect, then those that have no place."""
+        """Yield the operations in linearization order, followed by those that weren't placed."""
         yield self.title()
         yield f"  {self.before()}"
         for one in self.order:
@@ -252,13 +254,13 @@ class Chart:
 def chosen(
     history: Sequence[Operation], verdict: LinearizabilityResult[Operation]
 ) -> list[Operation]:
-    """The operations that are shown, by the time of their calls."""
+    """Select the operations to show, sorted by call time."""
     placed = {id(one) for one in verdict.order}
     stuck = verdict.stuck
     if stuck is None:
         shown = list(verdict.order)[-MOST_BARS:]
     else:
-        # What was called after the one that does not fit had returned has no part in it.
+        # Operations called after the offending one returned are irrelevant.
         rest = [one for one in history if id(one) not in placed and one.called <= _end(stuck)]
         rest.sort(key=lambda one: (one is not stuck, one.called))
         shown = [*verdict.order[-BEFORE:], *rest[: MOST_BARS - BEFORE]]
@@ -272,7 +274,7 @@ def _end(one: Operation) -> float:
 
 
 def operation_in_words(one: Operation) -> str:
-    """An operation with its client and its answer."""
+    """Describe an operation, including its client and response."""
     said = f"{one.client} {request_text(one.asked)}"
     if one.told is None:
         return said if one.client == "expiry" or one.returned is not None else f"{said}: no answer"
@@ -282,17 +284,17 @@ def operation_in_words(one: Operation) -> str:
 
 
 def found_text(found: object) -> str:
-    """The value in a client's answer."""
+    """Describe the value in a response."""
     if found is SOME_VALUE:
         return "some value"
     return "nothing there" if found is None else str(found)
 
 
 def holds(value: Value) -> str:
-    """The value of a key in words."""
+    """Describe a key's value."""
     return "is not there" if value is None else f"holds {value}"
 
 
 def times_of(one: Operation) -> str:
-    """From when to when."""
+    """Describe an operation's call and return times."""
     return f"from {one.called:g} to {'?' if one.returned is None else f'{one.returned:g}'}"

@@ -1,8 +1,8 @@
-"""Places: the positions of the members on the ring, and the lanes of the messages between them.
+"""Geometry: the positions of the members on the ring, and the message lanes between them.
 
-S1              members stand clockwise, the first one on top; two side by side
-↗↙  ↘↖
-S3  ⇄  S2           messages keep to the right: a question and its answer do not meet
+   S1              members are arranged clockwise from the top; two are placed side by side
+ ↗↙  ↘↖
+S3  ⇄  S2          messages keep to the right, so a request and its response don't overlap
 """
 
 from __future__ import annotations
@@ -15,23 +15,23 @@ from learnetcd.session.views import ClusterView
 WIDTH, HEIGHT = 560, 436
 MIDDLE = 280.0
 TOP, BOTTOM = 108.0, 328.0
-"""The heights of the highest and the lowest member: a candidate's votes are above or below it."""
+"""The y coordinates of the top and bottom members, leaving room for a candidate's votes."""
 
 NOWHERE = (MIDDLE, 220.0)
-"""The place of a removed member: a message to it may still be in flight."""
+"""The position of a removed member, which may still have messages in flight."""
 
 CROWDED = 5
-"""With more members than this, some words are left out for lack of room."""
+"""Above this many members, some labels are omitted for lack of space."""
 
 SMALL = 13
-"""The height of words that stand beside something."""
+"""The font size of labels."""
 
 LANE = 9
 """The distance of a lane from the straight line between two members."""
 
 
 def places_of(view: ClusterView) -> dict[int, Point]:
-    """The middle of each member: the first one on top, the others clockwise."""
+    """Return the center of each member, arranged clockwise from the top."""
     count = len(view.members)
     if count <= 2:  # side by side
         across = [0.0] if count == 1 else [-150.0, 150.0]
@@ -51,12 +51,12 @@ def radius_of(count: int) -> float:
 
 
 def half_way(one: Point, other: Point) -> Point:
-    """The point between."""
+    """Return the midpoint of two points."""
     return ((one[0] + other[0]) / 2, (one[1] + other[1]) / 2)
 
 
 def to_the_right(start: Point, end: Point) -> Point:
-    """One unit to the right of the way from start to end."""
+    """Return the unit vector pointing to the right of the direction from `start` to `end`."""
     across, down = end[0] - start[0], end[1] - start[1]
     length = hypot(across, down) or 1
     return (-down / length, across / length)

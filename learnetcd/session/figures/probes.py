@@ -1,17 +1,17 @@
-"""Probes: where a leader looks for the last entry that a follower's log shares with its own.
+"""Probes: how a leader searches for the last entry that a follower's log shares with its own.
 
     index      1  2  3  4  5  6
     S2         1  1  1  4  4  5        the terms of the leader's entries, and of the follower's
     S3         1  1  1  2  2  2
-                                ✕      S3 refuses the entries after 6
-                             ✕         ... after 5
-                          ✕
-                       ✓               it takes those after 3: up to there the logs are equal
+                              ✕        S3 rejects the entries after 6
+                           ✕           ... after 5
+                        ✕
+                     ✓                 it accepts those after 3, where the logs match
 
-A leader only guesses how far the logs agree. Each refusal moves its next index for this follower to
-the left. The picture compares the guesses of several runs that begin with the same two logs.
+A leader can only guess how far the logs match, and each rejection lowers its next index for that
+follower. The figure compares the guesses in several runs that start with the same two logs.
 
-Source: Raft §5.3 and Figure 7; the next index is that of `learnetcd/core/raft/progress.py`.
+Source: Raft §5.3 and Figure 7; the next index is defined in `learnetcd/core/raft/progress.py`.
 """
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ from learnetcd.session.session import Session
 
 LEFT, CELL, ROW, STAIR = 60, 38, 36, 24
 MOST_COLUMNS = 20
-"""A longer log makes no picture that can be read."""
+"""The longest log that remains readable."""
 
 Terms = tuple[int, ...]
 
 
 def probes(runs: Mapping[str, Session], leader: int, follower: int) -> Figure:
-    """Draw the guesses of a leader, from the present step of each run to its end."""
+    """Draw a leader's guesses, from the current step of each run to its end."""
     guesses = {title: guesses_of(run, leader, follower) for title, run in runs.items()}
     first = next(iter(runs.values()))
     logs = {member: terms_of(first, member) for member in (leader, follower)}
@@ -49,7 +49,7 @@ def probes(runs: Mapping[str, Session], leader: int, follower: int) -> Figure:
 
 
 def guesses_of(run: Session, leader: int, follower: int) -> tuple[int, ...]:
-    """The indexes after which the leader offered entries; the follower took the last offer."""
+    """Return the previous index of each probe; the follower accepted the last one."""
     found: list[int] = []
     now = run.view()
     for step in range(now.step, now.length + 1):
@@ -69,13 +69,13 @@ def guesses_of(run: Session, leader: int, follower: int) -> tuple[int, ...]:
 
 
 def terms_of(run: Session, member: int) -> Terms:
-    """The terms of a member's entries at the present step."""
+    """Return the terms of a member's entries at the current step."""
     one = next(one for one in run.view().members if one.id == member)
     return tuple(entry.term for entry in one.entries(1, one.last_index))
 
 
 def sentence(title: str, guesses: Sequence[int], follower: int) -> str:
-    """The guesses of one run in words."""
+    """Describe the guesses in one run."""
     *refused, agreed = guesses
     name = member_name(follower)
     taken = f"{name} takes the entries after {agreed}"
@@ -87,7 +87,7 @@ def sentence(title: str, guesses: Sequence[int], follower: int) -> str:
 def text_lines(
     logs: Mapping[int, Terms], guesses: Mapping[str, Sequence[int]], columns: int
 ) -> list[str]:
-    """The picture in letters."""
+    """Render the figure as text."""
     lines = ["index".ljust(8) + "".join(f"{index:3}" for index in range(1, columns + 1))]
     for member, terms in logs.items():
         lines.append(member_name(member).ljust(8) + "".join(f"{term:3}" for term in terms))
@@ -98,7 +98,7 @@ def text_lines(
 
 
 def sign(guesses: Sequence[int], place: int) -> str:
-    """The follower's answer to one guess."""
+    """Return the symbol for the follower's response to a guess."""
     return "✓" if place == len(guesses) - 1 else "✕"
 
 
@@ -112,7 +112,7 @@ def drawn(
     title: str,
     told: str,
 ) -> str:
-    """Both logs, and below them a staircase for each run."""
+    """Draw both logs, with a staircase of guesses for each run below them."""
     inside = [words(12, 18, "index", "dim", size=13)]
     inside += [
         words(middle(index), 18, f"{index}", "dim", at="middle", size=13)
@@ -133,12 +133,12 @@ def drawn(
 
 
 def middle(index: int) -> float:
-    """The middle of a column; index 0 is the place before the log."""
+    """Return the center of a column; index 0 is the position before the first entry."""
     return LEFT + CELL * (index - 0.5)
 
 
 def cell(index: int, y: float, terms: Terms, leaders: Terms) -> Markup:
-    """An entry by its term; with a hatching if the leader has another one, or none."""
+    """Draw an entry as its term, hatched if the leader's entry is different or missing."""
     differs = terms[:index] != leaders[:index]
     x, look = middle(index) - 16, "fault" if differs else "ink"
     frame = element(
@@ -151,7 +151,7 @@ def cell(index: int, y: float, terms: Terms, leaders: Terms) -> Markup:
 
 
 def staircase(guesses: Sequence[int], top: float) -> list[Markup]:
-    """A sign for each guess, and the way from one to the next."""
+    """Draw a symbol for each guess, with lines connecting consecutive guesses."""
     places = [(middle(index), top + STAIR * at) for at, index in enumerate(guesses)]
     parts: list[Markup] = []
     for (right, above), (left, below) in pairwise(places):

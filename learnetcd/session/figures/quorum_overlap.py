@@ -1,13 +1,13 @@
-"""The overlap of quorums: any two majorities share a member.
+"""Quorum intersection: any two majorities share a member.
 
                 12    13    23
-          12    --    1     2          three members: each two majorities share one
+          12    --    1     2          with three members, any two majorities share one
           13          --    3
           23                --
 
-Raft's safety depends on the members in this table: each of them took part in the first majority's
-decision and brings it into the second. If a quorum has one member too few, the table has holes, and
-in each hole two halves of the cluster can decide differently.
+Raft's safety depends on the members in this table: each took part in the first majority's decision
+and carries it into the second. If the quorum is one member too small, the table has gaps, and each
+gap is a pair of disjoint groups that can make conflicting decisions.
 
 Source: Raft §5.4.3; `learnetcd/core/raft/quorum.py`.
 """
@@ -24,7 +24,7 @@ from learnetcd.session.figures.figure import Figure
 from learnetcd.session.figures.svg import Markup, element, line, picture, words
 
 MOST_SETS = 10
-"""Five members have ten majorities. Seven have 35, and their 595 pairs fill no readable table."""
+"""Five members have ten majorities. Seven have 35, whose 595 pairs are too many to read."""
 
 CELL_WIDTH, CELL_HEIGHT = 50, 30
 EDGE, TOP = 70, 92
@@ -33,7 +33,7 @@ Set = tuple[int, ...]
 
 
 def quorum_overlap(voters: Iterable[int], needed: int | None = None) -> Figure:
-    """Draw the members that each two sets of `needed` voters share; by default, majorities."""
+    """Draw the members shared by each pair of sets of `needed` voters (a majority by default)."""
     members = tuple(sorted(voters))
     needed = majority(len(members)) if needed is None else needed
     sets = list(combinations(members, needed))
@@ -60,7 +60,7 @@ def quorum_overlap(voters: Iterable[int], needed: int | None = None) -> Figure:
 
 
 def shared(one: Set, other: Set) -> Set:
-    """The members of both sets."""
+    """Return the intersection of two sets."""
     return tuple(member for member in one if member in other)
 
 
@@ -102,7 +102,7 @@ def _place(row: int, column: int) -> tuple[float, float]:
 
 
 def _cell(row: int, column: int, members: Set) -> Markup:
-    """The shared members: a ring around a single one, a cross for none."""
+    """Draw the shared members, circling a lone member and showing a cross if there are none."""
     x, y = _place(row, column)
     if not members:
         return words(x, y, "✕", "fault", at="middle", size=18)

@@ -1,4 +1,4 @@
-"""The path of a request: which part of which member worked for it, in order.
+"""The request path: which components of which members handled a request, in order.
 
                S1                  S2                  S3
     HTTP       1 is asked
@@ -8,10 +8,10 @@
                6 commits it
     WAL        3 is synced         5 is synced         5 is synced
 
-Each number is a station. Members that do the same at the same moment share one. A part without a
-number did nothing for this request.
+Each number is a stage. Members that do the same thing at the same time share a stage, and a
+component without a number wasn't involved in the request.
 
-Left out: watches, and the entries before and after that of the request.
+Left out: watches, and all log entries other than the request's own.
 """
 
 from __future__ import annotations
@@ -39,14 +39,14 @@ from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.world import World
 
 HTTP, STORE, RAFT, WAL = PARTS = ("HTTP", "Store", "Raft", "WAL")
-"""The parts of a member, from the clients down to the disk."""
+"""A member's components, from the client side down to the disk."""
 
 AT_ONCE: dict[type[TraceEvent], str] = {
     ProposalForwarded: "passes it on",
     ReadForwarded: "asks the leader",
     ReadWaits: "asks the others",
 }
-"""What the asked member's Raft does if no entry comes of it there."""
+"""What the receiving member's Raft layer does when it doesn't append an entry itself."""
 
 WITH_ENTRY: dict[type[TraceEvent], tuple[str, str]] = {
     LeaderAppended: (RAFT, "appends it"),
@@ -54,26 +54,26 @@ WITH_ENTRY: dict[type[TraceEvent], tuple[str, str]] = {
     EntriesDurable: (WAL, "is synced"),
     EntryCommitted: (RAFT, "commits it"),
 }
-"""What happens to the entry of a request: events with a first and a last entry."""
+"""The events that process a request's entry; each covers a range of entries."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Station:
-    """One part of one member, at work for a request."""
+    """The work that one component of one member does for a request."""
 
     number: int
-    """From 1; the same for members that do the same at the same moment."""
+    """Starts at 1, and is shared by members that do the same thing at the same time."""
     member: int
     part: str
     does: str
-    """`appends it`."""
+    """A description of the work, such as `appends it`."""
     at_ms: int
     entry: int
-    """The index of the entry on which it worked; 0 if it knew only the request."""
+    """The index of the entry being processed, or 0 if only the request is known."""
 
 
 def stations(session: Session, request: int, last: int) -> tuple[Station, ...]:
-    """The stations of a client's request, up to a step."""
+    """Return the stages of a client's request, up to step `last`."""
     moments: dict[tuple[int, str, str], int] = {}
     found = []
     for at_ms, member, part, does, entry in _work(session.recording(), request, last):
@@ -85,7 +85,7 @@ def stations(session: Session, request: int, last: int) -> tuple[Station, ...]:
 def _work(
     recording: Recording, request: int, last: int
 ) -> Iterator[tuple[int, int, str, str, int]]:
-    """All that was done for a request: ms, member, part, what it did, entry."""
+    """Yield all the work done for a request, as (ms, member, component, action, entry)."""
     heard: list[tuple[int, TraceEvent]] = []
     times: list[int] = []
     world = World(recording.setup, tracer=lambda *event: heard.append(event))
@@ -94,7 +94,7 @@ def _work(
         world.decide(decision)
     times += [world.now] * (len(heard) - len(times))
     places = places_of_entries(world).get(request, [])
-    index = places[0][0] if places else 0  # a plain read has no entry
+    index = places[0][0] if places else 0  # a local read has no entry
     asked = False
     for at_ms, (member, event) in zip(times, heard, strict=True):
         if type(event) in AT_ONCE and asked:
@@ -105,7 +105,7 @@ def _work(
 
 
 def _done_by(event: TraceEvent, request: int, index: int) -> Iterator[tuple[str, str, int]]:
-    """What an event says about a request and its entry: the part, what it does, the entry."""
+    """Yield the work that an event reports for a request, as (component, action, entry)."""
     match event:
         case RequestReceived(request_id=number) if number == request:
             yield HTTP, "is asked", 0
@@ -126,7 +126,7 @@ LEFT, TOP, COLUMN, LINE = 70, 78, 168, 22
 
 
 def request_path(session: Session, request: int, last: int) -> Figure:
-    """Draw the members up to a step; the parts that worked for the request are lit."""
+    """Draw the members, highlighting the components that handled the request up to step `last`."""
     view = session.view_at(last)
     asked = next((one for one in view.clients if one.id == request), None)
     if asked is None:
@@ -171,7 +171,7 @@ def _drawn(title: str, text: str, members: list[int], found: tuple[Station, ...]
 
 
 def _room(x: float, y: float, height: float, here: list[Station]) -> Markup:
-    """One part of one member: bright with its stations, or dark."""
+    """Draw one component of one member, highlighted if it has stages and dimmed otherwise."""
     frame = element(
         "rect",
         x=x,

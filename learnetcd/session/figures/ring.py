@@ -4,11 +4,10 @@
           ╱            ╲
      append            append
         ▼                ╲
-     ● S3       ✕        ● S2        a wall stands across a link that is cut
+     ● S3       ✕        ● S2        a wall across a link marks a partition
 
-Each element has an id (`data-id`), so that the notebook's widget can animate it from one picture to
-the next, and the name of the thing that it stands for (`data-target`), so that a click can choose
-it.
+Each element has an ID (`data-id`), which the notebook widget uses to animate it between frames, and
+the name of the object that it represents (`data-target`), so that a click can select it.
 
 Left out: the logs (`logs`).
 """
@@ -32,7 +31,7 @@ __all__ = ["HEIGHT", "WIDTH", "ring"]
 
 
 def ring(view: ClusterView, chosen: int = 0) -> Markup:
-    """Links, then messages, then members: later elements cover earlier ones."""
+    """Draw the links, then the messages, then the members; later elements cover earlier ones."""
     places = places_of(view)
     parts = [
         links(view, places),
@@ -43,7 +42,7 @@ def ring(view: ClusterView, chosen: int = 0) -> Markup:
 
 
 def links(view: ClusterView, places: dict[int, Point]) -> Markup:
-    """A thin line for each link; a wall across a cut one, and half a wall for a one-way cut."""
+    """Draw each link, with a wall if it is partitioned, or half a wall if only in one direction."""
     drawn = []
     for one, start in places.items():
         for other, end in places.items():
@@ -60,7 +59,7 @@ def links(view: ClusterView, places: dict[int, Point]) -> Markup:
 
 
 def wall(start: Point, end: Point, first: float, last: float) -> Markup:
-    """A bar across the middle of a link, from one side of it to the other, and a cross."""
+    """Draw a bar and a cross at the middle of a link, between offsets `first` and `last`."""
     middle, right = half_way(start, end), to_the_right(start, end)
     ends = [(middle[0] + side * right[0], middle[1] + side * right[1]) for side in (first, last)]
     at = half_way(*ends)

@@ -1,8 +1,8 @@
-"""The role diagram: follower, candidate, leader, and the reasons for each change of role.
+"""The role diagram: follower, candidate and leader, and the reason for each transition.
 
-It is drawn from the table that the members themselves use (`TRANSITIONS` in
-`learnetcd/core/raft/roles.py`), so it always agrees with the code. Given a picture of a cluster, it
-also names the members in each role.
+The diagram is drawn from the table that the members themselves use (`TRANSITIONS` in
+`learnetcd/core/raft/roles.py`), so it always agrees with the code. Given a cluster view, it also
+lists the members in each role.
 
 Source: Raft Figure 4; Thesis §9.6 for pre-vote.
 """
@@ -19,7 +19,7 @@ START = "start"
 
 
 def role_diagram(cluster: ClusterView | None = None, *, pre_vote: bool = False) -> Figure:
-    """Draw the roles; those of pre-vote only if asked for."""
+    """Draw the roles, including pre-candidate only if `pre_vote` is true."""
     roles = [role for role, _ in dict.fromkeys(TRANSITIONS)]
     roles = [role for role in dict.fromkeys(roles) if pre_vote or role != BEFORE_VOTE]
     arrows = [
@@ -38,7 +38,7 @@ def role_diagram(cluster: ClusterView | None = None, *, pre_vote: bool = False) 
 
 
 def _box(role: str, cluster: ClusterView | None) -> Box:
-    """A role, and the members in it."""
+    """Build the box for a role, listing the members in it."""
     members = [m for m in cluster.members if m.role == role] if cluster else []
     who = " ".join(f"{member.name}:t{member.term}" for member in members)
     look = "candidate" if role == BEFORE_VOTE else role

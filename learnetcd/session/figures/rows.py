@@ -1,12 +1,12 @@
-"""The rows of a space-time diagram: the steps that changed something, in words and as text art.
+"""The rows of a space-time diagram: the steps that changed something, as text and text art.
 
      step   ms    S1   S2   S3
         1 1100    │    C    │    S2: C t1; sends vote request to S1, S3
         3 1110    F◀───╎    │    S2→S1 vote request t1 log ends 0@0; S1: F t1
 
-A step that changes nothing visible (a sync, a heartbeat timer) has no row. The row in which a
-message arrives has its text; the row in which it was sent names only the receivers. So each row is
-a line of text that a screen reader can read, with a small drawing in front of it.
+Steps with no visible effect, such as a sync or a heartbeat timer, have no row. A message's contents
+appear in the row where it arrives; the row where it was sent lists only its kind and receivers.
+Each row is thus a line of text that a screen reader can read, preceded by a small drawing.
 """
 
 from __future__ import annotations
@@ -26,21 +26,21 @@ CELLS = {
     "paused": "‖",
     "down": " ",
 }
-"""The line of a member in each role, as one character."""
+"""The character that draws a member's line in each role."""
 
 
 class Rows:
     """The visible events of a span, step by step."""
 
     def __init__(self, span: SpanView) -> None:
-        """Sort the messages and signs of a span by step."""
+        """Group a span's messages and markers by step."""
         self.span = span
         self.signs: dict[int, list[SignView]] = defaultdict(list)
         for sign in span.signs:
             self.signs[sign.step].append(sign)
         self.sent: dict[int, list[MessageView]] = defaultdict(list)
         self.ended: dict[int, list[MessageView]] = defaultdict(list)
-        """By step; those still in flight at 0."""
+        """Keyed by step; messages still in flight are under 0."""
         for message in span.messages:
             self.sent[message.sent_step].append(message)
             self.ended[message.ended_step].append(message)
@@ -72,7 +72,7 @@ class Rows:
             yield f"sends {label} to {to}"
 
     def _cells(self, step: int) -> str:
-        """The lines of all members, as they are after a step, with the arrow that ends there."""
+        """Draw each member's line after a step, along with any arrow that ends in that step."""
         members = self.span.members
         row = [" "] * 5 * len(members)
         now = {one.member: one for one in self.span.stretches if one.first_step <= step}

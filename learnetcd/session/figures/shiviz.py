@@ -1,4 +1,4 @@
-r"""A log for ShiViz, a viewer for distributed runs: the events of a run with vector clocks.
+r"""Exports a run's events with vector clocks for ShiViz, a viewer for distributed executions.
 
     (?<step>\d+) (?<ms>\d+) (?<event>.*)\n(?<host>\S*) (?<clock>{.*})
 
@@ -7,16 +7,17 @@ r"""A log for ShiViz, a viewer for distributed runs: the events of a run with ve
     3 1110 S1 votes for S2 in term 1 ...
     S1 {"S1": 1, "S2": 1}
 
-ShiViz (bestchai.bitbucket.io/shiviz) draws space-time diagrams. It needs a vector clock at each
-event: for each host, the number of its events that may have led there. Our members keep no such
-clocks, so this page counts them from the messages of a span. A step is one event, and a message
-carries the clock that its sender had when it sent it.
+ShiViz (bestchai.bitbucket.io/shiviz) draws space-time diagrams. It needs a vector clock for each
+event, which counts the events on each host that may have influenced it. Our members don't keep
+vector clocks, so this module computes them from a span's messages: each step is one event, and a
+message carries the clock that its sender had when sending it.
 
-The first line is the regular expression with which ShiViz reads the rest: paste it into the field
-for it. The world (a cut, a rule switched off) is a host of its own that sends no messages.
+The first line is the regular expression that ShiViz uses to parse the rest; paste it into ShiViz's
+parser field. Global events, such as a partition or a disabled rule, belong to a separate host named
+"world", which sends no messages.
 
 Source: Fidge, Timestamps in Message-Passing Systems That Preserve the Partial Ordering, 1988; for
-the form, ShiViz's js/model/parser.js.
+the format, ShiViz's js/model/parser.js.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.session.views import MessageView, SpanView, StepView
 
 PARSER = r"(?<step>\d+) (?<ms>\d+) (?<event>.*)\n(?<host>\S*) (?<clock>{.*})"
-"""The regular expression with which ShiViz reads the log."""
+"""The regular expression that ShiViz uses to parse the log."""
 
 Clock = dict[str, int]
 
@@ -67,5 +68,5 @@ def clocks(span: SpanView) -> Iterator[tuple[StepView, str, Clock]]:
 
 
 def _sent(message: MessageView, first_sent: dict[tuple[tuple[int, int], int], int]) -> int:
-    """The step of its sender; a copy was made by the network, later, but knows no more."""
+    """Return the step of the original send; a duplicate is made later but has the same clock."""
     return first_sent.get((message.link, message.number), 0)

@@ -1,16 +1,16 @@
-"""Space-time diagrams: members as lines from top to bottom, messages as arrows between them.
+"""Space-time diagrams: members as vertical lines, and messages as arrows between them.
 
       S1        S2        S3
-      |       (C t1)      |         S2 stands, and asks both for their votes:
+      |       (C t1)      |         S2 starts an election and requests votes;
     (F t1)<-----:         |         a candidate's line is dashed
       |         :------>(F t1)
       '------>(L t1)      |         a leader's is thick
 
-Time runs down, so that a long run can be scrolled and fits a phone. The line of a leader is thick,
-that of a candidate dashed, and a member that is down has none. There are two time axes:
+Time runs downward, so that a long run scrolls naturally and fits on a phone. A leader's line is
+thick, a candidate's is dashed, and a member that is down has none. There are two time axes:
 
-    logical     one row for each step: shows which event could influence which
-    real        more distance where more time passed; a long pause is cut short
+    logical     one row per step; shows which events could have influenced which
+    real        distance reflects elapsed time, with long pauses shortened
 
 Source: Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, 1978, Figure 1.
 """
@@ -43,15 +43,15 @@ from learnetcd.text import printable
 AXES = ("logical", "real")
 
 MOST_ROWS = 400
-"""More rows are not readable in one picture."""
+"""The maximum number of rows that remains readable."""
 
 # Sizes, in units of the picture.
 AXIS, EDGE = 62, 70
-"""Room for the times at the left, and from there to the first line."""
+"""The width of the time axis on the left, and its distance from the first member's line."""
 ROW, PILL = 44, 22
 WIDEST_GAP, NARROWEST_GAP = 190, 132
 MS, LONGEST_SILENCE = 2, 5 * ROW
-"""On a real axis: the distance of a millisecond, and the largest distance of two rows."""
+"""On the real axis, the height of one millisecond and the maximum distance between rows."""
 SMALL = 13
 
 PLAIN = frozenset({"heartbeat", "heartbeat reply"})
@@ -59,7 +59,7 @@ PLAIN = frozenset({"heartbeat", "heartbeat reply"})
 
 
 def space_time(span: SpanView, axis: str = "logical") -> Figure:
-    """Draw the messages and changes of some steps."""
+    """Draw the messages and state changes in a range of steps."""
     if axis not in AXES:
         raise unknown_name("axis", axis, AXES)
     rows = Rows(span)
@@ -74,10 +74,10 @@ def space_time(span: SpanView, axis: str = "logical") -> Figure:
 
 
 class Diagram:
-    """The places of the members, from left to right, and of the rows, from top to bottom."""
+    """The horizontal positions of the members and the vertical positions of the rows."""
 
     def __init__(self, rows: Rows, axis: str) -> None:
-        """Find where the rows stand."""
+        """Lay out the rows."""
         self.span, self.rows = rows.span, rows
         gap = 3 * WIDEST_GAP / max(3, len(rows.span.members))
         self.gap = max(NARROWEST_GAP, min(WIDEST_GAP, gap))
@@ -88,7 +88,7 @@ class Diagram:
         self.top = y - ROW / 2
         self.y: dict[int, float] = {}
         self.cut_short: list[float] = []
-        """The rows before which a long pause is cut short."""
+        """The y coordinates at which a long pause is shortened."""
         for number, step in enumerate(self.rows.steps):
             if axis == "real" and number:
                 silence = MS * (step.at_ms - at_ms)
@@ -104,18 +104,18 @@ class Diagram:
         self.width = max(lanes, 32 + max(width_of(self.rows.title()), width_of(LETTERS, SMALL)))
 
     def _tallest(self, step: int) -> int:
-        """The highest number of signs below each other in a row."""
+        """Return the height of the tallest stack of markers in a row."""
         members = [sign.member for sign in self.rows.signs[step]]
         return max((members.count(member) for member in members), default=0)
 
     def x(self, member: int) -> float:
-        """The x of a member's line."""
+        """Return the x coordinate of a member's line."""
         return AXIS + EDGE + self.gap * self.span.members.index(member)
 
     # -- the picture ----------------------------------------------------------------------------
 
     def svg(self) -> str:
-        """Lines first, then arrows over them, then what must not be covered."""
+        """Draw the lines, then the arrows, and finally the labels, which must stay on top."""
         return picture(
             self.width,
             self.height,
@@ -130,7 +130,7 @@ class Diagram:
         )
 
     def description(self) -> str:
-        """The story in a few sentences."""
+        """Summarize the span in a few sentences."""
         told = [one.text for one in self.span.sentences if one.landmark]
         return " ".join(told[:12]) or f"{len(self.span.messages)} messages, and no change of roles."
 
@@ -146,7 +146,7 @@ class Diagram:
             yield words(AXIS, y, "⋮", "dim", at="end")
 
     def _heads(self) -> Iterable[Markup]:
-        """The members' names above their lines, and what the letters mean below."""
+        """Draw the title, the members' names above their lines, and the legend at the bottom."""
         yield words(16, 22, fitted(self.rows.title(), self.width - 32), "ink")
         yield words(
             16, self.height - 20, fitted(LETTERS, self.width - 32, SMALL), "dim", size=SMALL
@@ -166,11 +166,11 @@ class Diagram:
         return line((x, top), (x, next(later, bottom)), look, width, dash)
 
     def y_of(self, step: int) -> float:
-        """The y of a step; steps before the span are at the top."""
+        """Return a step's y coordinate; steps before the span are at the top."""
         return self.y.get(step, self.top)
 
     def _message(self, message: MessageView) -> Markup:
-        """From the step in which it was sent to the one in which it ended."""
+        """Draw a message from the step in which it was sent to the one in which it ended."""
         start, end = self._start(message), self._end(message)
         if message.fate == "delivered":
             look = "dim" if message.label in PLAIN else "ink"
@@ -187,7 +187,7 @@ class Diagram:
         return (self.x(message.link[0]), self.y_of(message.sent_step))
 
     def _end(self, message: MessageView) -> Point:
-        """The end of its line: at the receiver, or a little before it if the message is lost."""
+        """Return where a message's line ends: at the receiver, or short of it if undelivered."""
         x, y = self.x(message.link[1]), self.y.get(message.ended_step, self.bottom)
         if message.fate == "delivered":
             return (x + self._side(message) * self._reach(message), y)
@@ -195,18 +195,18 @@ class Diagram:
         return (from_x + 0.75 * (x - from_x), from_y + 0.75 * (y - from_y))
 
     def _side(self, message: MessageView) -> int:
-        """From which side a message comes: -1 from the left, 1 from the right."""
+        """Return the side that a message comes from: -1 for left, 1 for right."""
         sender, receiver = message.link
         return 1 if self.x(sender) > self.x(receiver) else -1
 
     def _reach(self, message: MessageView) -> float:
-        """The width of the sign, on that side, under which the message ends."""
+        """Return half the width of the marker at which a message ends, or 0 if there is none."""
         signs = self.rows.signs[message.ended_step]
         own = next((sign for sign in signs if sign.member == message.link[1]), None)
         return pill_width(own) / 2 if own else 0
 
     def _label(self, message: MessageView) -> Markup:
-        """The words of a message: below its end, on the side of its sender."""
+        """Draw a message's label below its end, on the sender's side."""
         if message.label in PLAIN or not message.ended_step:
             return Markup()
         x, y = self._end(message)
@@ -231,7 +231,7 @@ class Diagram:
                 yield element("circle", cx=x, cy=y, r=4, class_="ink", fill="currentColor")
 
     def _pill(self, sign: SignView, y: float) -> Markup:
-        """A sign on the line of its member."""
+        """Draw a marker on its member's line."""
         x, look = self.x(sign.member), look_of(sign)
         width, said = pill_width(sign), pill_text(sign)
         box = {"x": x - width / 2, "y": y - 10, "width": width, "height": 20, "rx": 10}
@@ -243,7 +243,7 @@ class Diagram:
         )
 
     def _world_sign(self, sign: SignView, y: float) -> Markup:
-        """Something that concerns all: a line across."""
+        """Draw a cluster-wide event as a horizontal line."""
         look = look_of(sign)
         across = line((AXIS + 12, y), (self.width - 16, y), look, 1.6, "8 5")
         return Markup(across + strip(AXIS + 18, y - 11, sign.text, look, size=SMALL))
@@ -257,23 +257,23 @@ LANES = {
     "paused": ("down", 2, "2 6"),
     "down": ("paper", 2, ""),
 }
-"""Colour, width and dashes of a line."""
+"""The color, width and dash pattern of each role's line."""
 
 LETTERS = "F follower, C candidate, L leader; t2: term 2"
 
 
 def pill_text(sign: SignView) -> str:
-    """The short text of a sign on its line."""
+    """Return a marker's text, truncated to fit."""
     return fitted(sign.text, 2 * EDGE - 24, SMALL)
 
 
 def pill_width(sign: SignView) -> float:
-    """The width of a sign."""
+    """Return a marker's width."""
     return width_of(pill_text(sign), SMALL) + 16
 
 
 def look_of(sign: SignView) -> str:
-    """The colour of a sign."""
+    """Return a marker's color."""
     match sign.kind:
         case "role":
             roles = {"L": "leader", "C": "candidate", "P": "candidate"}
@@ -287,6 +287,6 @@ def look_of(sign: SignView) -> str:
 
 
 def name_of(message: MessageView) -> str:
-    """A name that no other message has: `S1-S2-17.0`."""
+    """Return a unique name for a message: `S1-S2-17.0`."""
     sender, receiver = message.link
     return f"S{sender}-S{receiver}-{message.number}.{message.copy_number}"

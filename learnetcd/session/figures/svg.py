@@ -1,20 +1,21 @@
-"""SVG: a picture as text, written element by element.
+"""SVG: builds an image as text, element by element.
 
     element("circle", cx=20, cy=30, r=8, class_="leader")
     <circle cx="20" cy="30" r="8" class="leader"/>
 
-All text from users (keys, values, names of scenes) is escaped: a plain `str` inside an element is
-text. Only a `Markup` is inserted as it is, and only this page makes one.
+All user-supplied text (keys, values, scene names) is escaped, because a plain `str` inside an
+element is always treated as text. Only `Markup` is inserted verbatim, and all markup originates in
+this module.
 
-**Colours** have names, the same ones as on the screen: `leader`, `commit`, `fault`. The name is the
-class of an element, and the table below gives its colour in light and in dark. A picture has a
-background of its own, so that it is readable on any page. Colour is never the only difference:
-there is also a letter, a shape, a dash or a word.
+**Colors** have the same names as in the TUI: `leader`, `commit`, `fault`. The name becomes the
+element's class, and the table below defines its light and dark variants. Each image has its own
+background, so it is readable on any page. Color is never the only cue; there is always a letter,
+shape, dash pattern or word as well.
 
-**Widths** are known without a browser: all text is monospaced, and a letter is three fifths as wide
-as it is high.
+**Widths** can be computed without a browser, because all text is monospaced and a character is
+three fifths as wide as it is tall.
 
-A picture begins with a title and a description for screen readers.
+Every image begins with a title and a description for screen readers.
 
 Source: W3C, Scalable Vector Graphics 2, §5.8 (title and desc) and §13.2 (currentColor).
 """
@@ -42,10 +43,10 @@ COLOURS = {
     "commit": ("#1c6b2a", "#8ccf8f"),
     "fault": ("#b3261e", "#f08a7c"),
 }
-"""Each name's colour on a light and on a dark background, with enough contrast to be read."""
+"""Each color's variants for light and dark backgrounds, with enough contrast to be readable."""
 
 SIZE = 15
-"""The usual height of text, in units of the picture."""
+"""The default font size, in SVG units."""
 
 FONT = "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace"
 
@@ -53,7 +54,7 @@ Point = tuple[float, float]
 
 
 class Markup(str):
-    """SVG that is ready: the words in it are escaped."""
+    """SVG markup whose text has already been escaped."""
 
     __slots__ = ()
 
@@ -77,13 +78,13 @@ def element(name: str, /, *inside: str, **attributes: str | float | None) -> Mar
 
 @cache
 def attribute_name(key: str) -> str:
-    """An attribute's name, from one that Python allows."""
+    """Convert a Python identifier to an attribute name."""
     return key.rstrip("_").replace("_", "-")
 
 
-@lru_cache(maxsize=10_000)  # pictures say the same few thousand things over and over
+@lru_cache(maxsize=10_000)  # figures reuse the same few thousand values
 def value_text(value: str | float) -> str:
-    """An attribute's value: words escaped, numbers with one digit after the point at most."""
+    """Format an attribute value: escape strings, and round numbers to one decimal place."""
     return (
         escaped(value)
         if isinstance(value, str)
@@ -97,17 +98,17 @@ UNPRINTABLE = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]
 
 @lru_cache(maxsize=10_000)
 def escaped(words: str) -> str:
-    """Words, as they may stand in an element or in an attribute."""
-    return escape(printable_lines(words))  # XML cannot hold the others, not even escaped
+    """Escape text for use in an element or attribute."""
+    return escape(printable_lines(words))  # XML forbids control characters even when escaped
 
 
 def width_of(words: str, size: float = SIZE) -> float:
-    """The width of some words."""
+    """Return the rendered width of some text."""
     return 0.602 * size * len(words)
 
 
 def fitted(words: str, width: float, size: float = SIZE) -> str:
-    """The words, cut to a width with three dots at the end."""
+    """Truncate text to a width, ending it with an ellipsis."""
     room = int(width / width_of("x", size))
     return words if len(words) <= room else words[: max(0, room - 1)] + "…"
 
@@ -118,7 +119,7 @@ def fitted(words: str, width: float, size: float = SIZE) -> str:
 def words(
     x: float, y: float, said: str, look: str = "ink", *, at: str = "start", size: float = SIZE
 ) -> Markup:
-    """Words on a line whose middle is at y; `at` says which end of them is at x."""
+    """Draw text vertically centered on `y`; `at` selects which part of it is anchored at `x`."""
     anchor = None if at == "start" else at
     own_size = None if size == SIZE else size
     return element(
@@ -127,7 +128,7 @@ def words(
 
 
 def line(start: Point, end: Point, look: str = "rule", width: float = 1, dash: str = "") -> Markup:
-    """A line, dashed if asked for."""
+    """Draw a line, optionally dashed."""
     return element(
         "line",
         x1=start[0],
@@ -144,7 +145,7 @@ def line(start: Point, end: Point, look: str = "rule", width: float = 1, dash: s
 def arrow(
     start: Point, end: Point, look: str = "ink", width: float = 1.6, dash: str = ""
 ) -> Markup:
-    """A line with a head at its end."""
+    """Draw a line with an arrowhead at its end."""
     across, down = end[0] - start[0], end[1] - start[1]
     length = hypot(across, down) or 1
     across, down = HEAD * across / length, HEAD * down / length
@@ -170,7 +171,7 @@ HEAD = 9
 def strip(
     x: float, y: float, said: str, look: str = "ink", at: str = "start", size: float = SIZE
 ) -> Markup:
-    """Words on a strip of paper, so that the lines behind them don't cross them."""
+    """Draw text on a background strip, so that lines don't run through it."""
     width = width_of(said, size)
     left = {"start": x, "middle": x - width / 2, "end": x - width}[at]
     ground = element(
@@ -187,7 +188,7 @@ def strip(
 
 
 def group(*inside: str, tip: str = "", **attributes: str | float | None) -> Markup:
-    """Elements that belong together; the tip is shown where a pointer rests on them."""
+    """Group elements, with an optional tooltip."""
     return element("g", element("title", tip) if tip else Markup(), *inside, **attributes)
 
 
@@ -197,9 +198,10 @@ def group(*inside: str, tip: str = "", **attributes: str | float | None) -> Mark
 def picture(
     width: float, height: float, title: str, description: str, *inside: str, role: str = "img"
 ) -> str:
-    """A whole picture on its own background, with a title and a description for screen readers.
+    """Build a complete image with a background, and a title and description for screen readers.
 
-    Its role is `group` if something in it can be chosen, because an `img` has no parts.
+    Use the role `group` if the image has selectable elements, because an `img` has no accessible
+    children.
     """
     ground = element("rect", width=width, height=height, rx=8, class_="paper", fill="currentColor")
     return element(
@@ -217,7 +219,7 @@ def picture(
 
 
 def style_sheet() -> str:
-    """The colours by name. The class in front keeps them inside the picture."""
+    """Return the CSS for the named colors, scoped to the image by a class prefix."""
 
     def rules(ground: int) -> str:
         return "".join(

@@ -1,11 +1,11 @@
-"""The timeline: every step of a run from left to right, and each branch on a line of its own.
+"""The timeline: a run's steps from left to right, with each branch on its own line.
 
     ├──e─L───c──c──▲ ─ ─ ─ ─ ─ ─ main
                 └──f──c── cut at 12
 
-`symbols.LANDMARKS` has the letters of the marks; `▲` is the current step, and the line behind it is
-dashed. The line has room for 32 steps, and for 64, 128 ... when the run outgrows it. So the marks
-stay in place while the run grows, except when the scale doubles.
+`symbols.LANDMARKS` defines the letter for each landmark. `▲` marks the current step, and the line
+after it is dashed. The scale starts at 32 steps and doubles whenever the run outgrows it, so
+landmarks otherwise stay in place as the run grows.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ def height_of(branches: Sequence[BranchView]) -> float:
 
 
 def shown(branches: Sequence[BranchView]) -> list[BranchView]:
-    """The current branch first, then the newest ones of the others."""
+    """Return the current branch, followed by the most recent other branches."""
     others = [one for one in branches if not one.current]
     return [one for one in branches if one.current] + others[-(MOST_BRANCHES - 1) :]
 
@@ -47,7 +47,7 @@ def shown(branches: Sequence[BranchView]) -> list[BranchView]:
 def timeline(
     view: ClusterView, landmarks: Sequence[LandmarkView], branches: Sequence[BranchView]
 ) -> Markup:
-    """Each branch, and on the current one the marks and the current step."""
+    """Draw the branches, with the landmarks and the current step on the current branch."""
     lanes = shown(branches)
     scale = Scale(max([view.length, *(one.length for one in lanes)]))
     rows = {one.name: 18 + ROW * place for place, one in enumerate(lanes)}
@@ -69,23 +69,23 @@ def timeline(
 
 
 class Scale:
-    """The places of the steps on the line."""
+    """Maps steps to positions on the line."""
 
     def __init__(self, length: int) -> None:
-        """Room for so many steps."""
+        """Choose a scale that fits `length` steps."""
         self.room = 32
         while self.room < length:
             self.room *= 2
         self.each = max(1, self.room // 128)
-        """In a long run a click can only reach each n-th step; this is n."""
+        """The number of steps per click target, which exceeds 1 in a long run."""
 
     def at(self, step: int) -> float:
-        """The x of a step."""
+        """Return a step's x coordinate."""
         return LEFT + (RIGHT - LEFT) * step / self.room
 
 
 def branch(one: BranchView, rows: dict[str, int], scale: Scale, here: int) -> Markup:
-    """A line from where it parts; the current one is solid up to the current step."""
+    """Draw a branch from its fork point; the current branch is solid up to the current step."""
     y, start, end = rows[one.name], scale.at(one.parts_at), scale.at(one.length)
     if one.current:
         behind = line((LEFT, y), (scale.at(here), y), "ink", 2)
@@ -103,14 +103,14 @@ def branch(one: BranchView, rows: dict[str, int], scale: Scale, here: int) -> Ma
 
 
 def landmark(x: float, mark: LandmarkView) -> Markup:
-    """A letter on the line."""
+    """Draw a landmark's letter on the line."""
     ground = element("circle", cx=x, cy=18, r=7, class_="paper", fill="currentColor")
     sign = words(x, 17, LANDMARKS[mark.kind], LOOKS[mark.kind], at="middle", size=12)
     return group(ground, sign, tip=f"step {mark.step}: {mark.text}")
 
 
 def step_area(step: int, scale: Scale) -> Markup:
-    """The area in which a click goes to a step."""
+    """Draw the invisible area that the user clicks to go to a step."""
     width = scale.at(scale.each) - scale.at(0)
     return group(
         element("rect", x=scale.at(step) - width / 2, y=6, width=width, height=30, opacity=0),

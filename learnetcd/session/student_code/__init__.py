@@ -1,4 +1,4 @@
-"""Student code: you write a part of a member, the cluster runs it, and it is compared with ours.
+"""Student code: run your own version of a member's part, and compare it with the reference.
 
     # mine.py
     from learnetcd.session.student_code import Voter, VoteRequest
@@ -11,10 +11,10 @@
     reference refused, because S1's log ends with 3@1, its own with 1@2: a leader must have all
     that this voter has.
 
-Pages, in reading order: `values` (the arguments of a part), `reference` (our own parts), `answers`,
-`parts` (the table), `calling`, `file`, `stub`, `disk`, `store_adapter` and `adapters` (which build
-it into a member), `random_workload`, `cases`, `divergence` (the first difference),
-`subprocess_run`, `trial`.
+Modules, in reading order: `values` (a part's arguments), `reference` (our implementations),
+`answers`, `parts` (the table of parts), `calling`, `file`, `stub`, `disk`, `store_adapter` and
+`adapters` (which plug your code into a member), `random_workload`, `cases`, `divergence` (the first
+difference), `subprocess_run`, `trial`.
 """
 
 from learnetcd.session.student_code.calling import OwnFault

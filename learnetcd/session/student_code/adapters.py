@@ -1,23 +1,23 @@
-"""Adapters: plain functions of values as parts of a member.
+"""Adapters: plug pure functions into a member.
 
-    the core                    here                                    your function
+    the core                    the adapter                             your function
     accept_entries(raft, ...)   Follower(term, log, commit_index)  ->   append_entries(...)
                                 AppendAnswer(...)                  <-
-    raft.log, raft.promises     carried out, and traced
+    raft.log, raft.promises     applied and traced
 
-An adapter turns a member's question into values, calls your function, and carries the answer out.
-It carries out a wrong answer too, so that you can watch its consequences. An impossible answer (to
-remove a committed entry) is a failed assertion, and the member stops.
+An adapter converts the member's state to plain values, calls your function, and applies the result.
+It applies incorrect results too, so that you can observe their consequences. An impossible result,
+such as removing a committed entry, fails an assertion and stops the member.
 
-Each adapter gets a function `ask(name, *question)`. It calls your file, or your file and the
-reference to compare them (`divergence`).
+Each adapter takes a function `ask(name, *question)`, which calls either your code alone, or both
+your code and the reference in order to compare them (`divergence`).
 
-The log of a real member gets long, and its beginning is forgotten after a snapshot. Then
-`append_entries` and `advance_commit` see only what is not committed yet, counted from 1 again. What
-is committed is the same at all members, so it can stand for "before the log".
+A real member's log grows long and is compacted after a snapshot. In those cases, `append_entries`
+and `advance_commit` see only the uncommitted entries, renumbered from 1. The committed prefix is
+identical on all members, so it can be treated as lying before the start of the log.
 
-Left out: in `advance_commit` and `serve_read`, joint configurations; leases. There our own code
-answers, so that your functions need not know of them.
+Left out: joint configurations in `advance_commit` and `serve_read`, and leases. Our own code
+handles those, so your functions can ignore them.
 """
 
 from __future__ import annotations
@@ -74,11 +74,11 @@ from learnetcd.simulator.setup import Setup
 WAL = {function.name for function in PARTS["wal"].functions}
 
 LONG = 500
-"""The most entries that your functions see of a log that is whole."""
+"""The longest uncompacted log that your functions see in full."""
 
 
 def fitted(names: Collection[str], ask: Ask) -> Overrides:
-    """The overrides of a member for functions of these names, which `ask` answers."""
+    """Build the member overrides that route the named functions to `ask`."""
     return Overrides(
         grant_vote=vote_rule(ask) if "grant_vote" in names else None,
         append_entries=follower_part(ask) if "append_entries" in names else None,
@@ -94,13 +94,13 @@ def fitted(names: Collection[str], ask: Ask) -> Overrides:
 
 
 def with_student_code(setup: Setup, own: StudentCode, members: Collection[int] = ()) -> Setup:
-    """A cluster whose `members` run a file of yours; by default all, and those added later."""
+    """Make `members` run your code; by default all members do, including those added later."""
     parts = fitted(own.functions, own.ask)
     return replace(setup, parts=tuple((member, parts) for member in members or range(1, 8)))
 
 
 def answered_rule(rule: Rule[Facts], name: str, holds: Callable[[Facts], bool]) -> Rule[Facts]:
-    """A rule of ours whose clauses are replaced by the answer of a function of yours."""
+    """Return a copy of `rule` whose clauses are replaced by your function's result."""
     yes, no = f"your {name} says yes", f"your {name} says no"
     clause = Clause(f"your {name}", holds, lambda _: yes, lambda _: no)
     return Rule(rule.name, rule.source, rule.citation, (clause,))
@@ -110,9 +110,9 @@ def answered_rule(rule: Rule[Facts], name: str, holds: Callable[[Facts], bool]) 
 
 
 def vote_rule(ask: Ask) -> Rule[VoteFacts]:
-    """The rule of voting, as `ask` answers it."""
+    """Build a voting rule that delegates to `ask`."""
 
-    @lru_cache(maxsize=256)  # explanations ask for the member's verdict again
+    @lru_cache(maxsize=256)  # explanations evaluate the same facts again
     def grants(facts: VoteFacts) -> bool:
         voter = Voter(facts.current_term, facts.vote, facts.last_index, facts.last_term)
         request = VoteRequest(
@@ -127,17 +127,17 @@ def vote_rule(ask: Ask) -> Rule[VoteFacts]:
 
 
 def unseen(log: RaftLog) -> int:
-    """The entries at the beginning of a log that your functions do not see."""
+    """Return how many entries at the start of the log are hidden from your functions."""
     return log.commit_index if log.snapshot_index or log.last_index > LONG else 0
 
 
 def moved(entries: tuple[Entry, ...], by: int) -> tuple[Entry, ...]:
-    """The same entries with other indexes."""
+    """Return the entries with their indexes shifted by `by`."""
     return tuple(replace(entry, index=entry.index + by) for entry in entries) if by else entries
 
 
 def follower_part(ask: Ask) -> Callable[[Raft, AppendEntries], None]:
-    """A follower's handling of entries, as `ask` answers it."""
+    """Build a follower's AppendEntries handler that delegates to `ask`."""
 
     def append(raft: Raft, message: AppendEntries) -> None:
         log = raft.log
@@ -166,7 +166,7 @@ def follower_part(ask: Ask) -> Callable[[Raft, AppendEntries], None]:
 def take(
     raft: Raft, message: AppendEntries, follower: Follower, answer: AppendAnswer, before: int
 ) -> None:
-    """Change the log as answered, and reply to the leader; `before` entries were not seen."""
+    """Update the log from `answer` and reply to the leader; `before` entries were hidden."""
     log, leader = raft.log, message.sender
     for place, entry in enumerate(answer.log, 1):
         assert entry.index == place, f"your append_entries put entry {entry} at place {place}"
@@ -197,7 +197,7 @@ def take(
 
 
 def leader_part(ask: Ask) -> Callable[[Raft], bool]:
-    """A leader's commit index, as `ask` answers it."""
+    """Build a function that advances the leader's commit index by delegating to `ask`."""
 
     def advance(raft: Raft) -> bool:
         log, configuration = raft.log, raft.configuration
@@ -234,7 +234,7 @@ def leader_part(ask: Ask) -> Callable[[Raft], bool]:
 
 
 def commit_index_part(ask: Ask) -> Callable[[tuple[int, ...], Mapping[int, int]], int]:
-    """The index that a majority of some voters holds, as `ask` answers it."""
+    """Build a function that uses `ask` to find the highest index stored by a majority."""
 
     def committed(voters: tuple[int, ...], acknowledged: Mapping[int, int]) -> int:
         if not voters:
@@ -245,7 +245,7 @@ def commit_index_part(ask: Ask) -> Callable[[tuple[int, ...], Mapping[int, int]]
 
 
 def read_rule(ask: Ask) -> Rule[ReadFacts]:
-    """The rule of serving reads, as `ask` answers it."""
+    """Build a rule for serving reads that delegates to `ask`."""
 
     @lru_cache(maxsize=256)
     def may_answer(facts: ReadFacts) -> bool:
@@ -258,7 +258,7 @@ def read_rule(ask: Ask) -> Rule[ReadFacts]:
 
 
 def change_rule(ask: Ask) -> Rule[ChangeFacts]:
-    """The rule of starting a change of members, as `ask` answers it."""
+    """Build a rule for starting a membership change that delegates to `ask`."""
 
     @lru_cache(maxsize=256)
     def may_start(facts: ChangeFacts) -> bool:
@@ -271,7 +271,7 @@ def change_rule(ask: Ask) -> Rule[ChangeFacts]:
 
 
 def compact_part(ask: Ask) -> Callable[[RaftLog, int], None]:
-    """The truncation of a log after a snapshot, as `ask` answers it."""
+    """Build a log compaction function that delegates to `ask`."""
 
     def compact(log: RaftLog, index: int) -> None:
         index = min(index, log.applied_index, log.durable_index)
@@ -292,9 +292,10 @@ def compact_part(ask: Ask) -> Callable[[RaftLog, int], None]:
 
 
 def log_part(ask: Ask) -> Wal:
-    """The write-ahead log, as `ask` answers: its bytes, when to sync them, how to read them.
+    """Build a WAL that delegates to `ask` for encoding, decoding and deciding when to sync.
 
-    A member always waits for a snapshot from the leader, because that is a file as well.
+    A member always waits for a snapshot from the leader to be synced, because that involves a
+    separate file.
     """
 
     def must_sync(before: State, after: State, entries: tuple[Entry, ...]) -> bool:

@@ -1,10 +1,10 @@
-"""Answers: what is wrong with one, what it says in words, and why another one is right.
+"""Answers: validate a function's result, describe it, and explain why the reference differs.
 
-    is_append_answer(answer)           whether all its fields have their types
+    is_append_answer(answer)           whether every field has the right type
     append_in_words(answer, other)     "made the log 1@1 2@1"
-    why_append(question, yours, ours)  the clause of the rule that decided
+    why_append(question, yours, ours)  the clause of the rule that determined the result
 
-`parts` has the table of functions that uses them.
+The table in `parts` assigns these helpers to the functions that a student can replace.
 """
 
 from __future__ import annotations
@@ -43,14 +43,14 @@ from learnetcd.session.student_code.values import (
     Write,
 )
 
-Question = tuple[Any, ...]  # the arguments of a function: another tuple for each
+Question = tuple[Any, ...]  # a function's arguments, whose types vary by function
 Answer = Any
 
 # -- votes ---------------------------------------------------------------------------------------
 
 
 def why_vote(question: Question, yours: bool, ours: bool) -> str:
-    """The clauses of the rule of voting."""
+    """Explain the result using the clauses of the voting rule."""
     voter: Voter
     request: VoteRequest
     voter, request = question
@@ -60,7 +60,7 @@ def why_vote(question: Question, yours: bool, ours: bool) -> str:
 
 
 def vote_facts(voter: Voter, request: VoteRequest) -> VoteFacts:
-    """The facts for the rule of voting."""
+    """Collect the facts that the voting rule needs."""
     return VoteFacts(
         candidate=request.candidate,
         term=request.term,
@@ -79,7 +79,7 @@ def vote_facts(voter: Voter, request: VoteRequest) -> VoteFacts:
 
 
 def is_append_answer(answer: object) -> bool:
-    """Whether all fields have their types, which Python does not check."""
+    """Whether every field has its declared type, which Python doesn't enforce."""
     if not isinstance(answer, AppendAnswer):
         return False
     numbers = is_number(answer.commit_index) and is_number(answer.match_index)
@@ -87,22 +87,22 @@ def is_append_answer(answer: object) -> bool:
 
 
 def is_row_of(kind: type, answer: object) -> bool:
-    """Whether it is a tuple with nothing else in it."""
+    """Whether `answer` is a tuple containing only instances of `kind`."""
     return isinstance(answer, tuple) and all(isinstance(one, kind) for one in answer)
 
 
 def is_bool(answer: object) -> bool:
-    """Whether it is True or False, and not just something like it."""
+    """Whether `answer` is an actual bool, rather than merely truthy or falsy."""
     return isinstance(answer, bool)
 
 
 def is_number(answer: object) -> bool:
-    """Whether it is a whole number (True is none)."""
+    """Whether `answer` is an integer and not a bool."""
     return isinstance(answer, int) and not isinstance(answer, bool)
 
 
 def append_in_words(answer: AppendAnswer, other: AppendAnswer) -> str:
-    """The fields in which the two answers differ."""
+    """Describe the first field in which `answer` differs from `other`."""
     if answer.success != other.success:
         return "accepted" if answer.success else "refused"
     if answer.log != other.log:
@@ -113,13 +113,13 @@ def append_in_words(answer: AppendAnswer, other: AppendAnswer) -> str:
 
 
 def log_text(log: tuple[Entry, ...]) -> str:
-    """A log by the names of its entries; of a long one, its end."""
+    """Format a log as a list of entries, showing only the tail of a long one."""
     names = [str(entry) for entry in log[-6:]]
     return " ".join(["...", *names] if len(log) > len(names) else names) or "empty"
 
 
 def why_append(question: Question, yours: AppendAnswer, ours: AppendAnswer) -> str:
-    """The reason behind the first field in which the two answers differ."""
+    """Explain the first field in which the two answers differ."""
     follower: Follower
     request: AppendRequest
     follower, request = question
@@ -137,7 +137,7 @@ def why_append(question: Question, yours: AppendAnswer, ours: AppendAnswer) -> s
 
 
 def why_accepted(follower: Follower, request: AppendRequest) -> str:
-    """The clauses of the previous-entry check."""
+    """Explain the result using the clauses of the log consistency check."""
     if request.term < follower.current_term:
         return f"term {request.term} is older than the follower's, {follower.current_term}"
     index, log = request.previous_index, follower.log
@@ -147,7 +147,7 @@ def why_accepted(follower: Follower, request: AppendRequest) -> str:
 
 
 def why_log(follower: Follower, request: AppendRequest, yours: AppendAnswer) -> str:
-    """Whether an entry had to stay, had to go, or had to come."""
+    """Explain which entries should have been kept, removed or appended."""
     old = {entry.index: entry for entry in follower.log}
     for entry in request.entries:
         if entry.index in old and old[entry.index].term != entry.term:
@@ -161,7 +161,7 @@ def why_log(follower: Follower, request: AppendRequest, yours: AppendAnswer) -> 
 
 
 def why_commit(question: Question, yours: int, ours: int) -> str:
-    """The clauses of the rule of committing, for the higher of the two answers."""
+    """Explain the higher of the two answers using the clauses of the commit rule."""
     leader: Leader = question[0]
     index = max(yours, ours)
     if index > len(leader.log):
@@ -175,7 +175,7 @@ def why_commit(question: Question, yours: int, ours: int) -> str:
 
 
 def why_quorum(question: Question, yours: int, ours: int) -> str:
-    """What a group of that size leaves to the others."""
+    """Explain why your quorum is too large or too small."""
     size: int = question[0]
     if yours > ours:
         return f"{ours} of {size} are more than half already"
@@ -183,13 +183,13 @@ def why_quorum(question: Question, yours: int, ours: int) -> str:
 
 
 def why_tolerance(question: Question, yours: int, ours: int) -> str:
-    """What is left after so many failures."""
+    """Explain how many members remain after that many failures."""
     size: int = question[0]
     return f"{size - max(yours, ours)} of {size} are left then, and {majority(size)} are a quorum"
 
 
 def why_commit_index(question: Question, yours: int, ours: int) -> str:
-    """How many members hold the higher of the two indexes."""
+    """Explain how many members store the higher of the two indexes."""
     match_index: dict[int, int] = dict(question[0])
     index = max(yours, ours)
     holders = [member_name(member) for member, held in match_index.items() if held >= index]
@@ -204,17 +204,17 @@ def why_commit_index(question: Question, yours: int, ours: int) -> str:
 
 
 def why_read_may_go(question: Question, yours: bool, ours: bool) -> str:
-    """The clauses of the rule of serving reads."""
+    """Explain the result using the clauses of the rule for serving reads."""
     return SERVE_READ.verdict(reference.read_facts(question[0])).because()
 
 
 def why_change(question: Question, yours: bool, ours: bool) -> str:
-    """The clauses of the rule of starting a change."""
+    """Explain the result using the clauses of the rule for starting a membership change."""
     return START_CHANGE.verdict(reference.change_facts(question[0])).because()
 
 
 def short_log_in_words(answer: ShortLog, other: ShortLog) -> str:
-    """The fields in which the two answers differ."""
+    """Describe the first field in which `answer` differs from `other`."""
     if answer.snapshot_index != other.snapshot_index:
         return f"forgot all up to {answer.snapshot_index}"
     if answer.snapshot_term != other.snapshot_term:
@@ -223,7 +223,7 @@ def short_log_in_words(answer: ShortLog, other: ShortLog) -> str:
 
 
 def why_short_log(question: Question, yours: ShortLog, ours: ShortLog) -> str:
-    """What the log was, and what it was asked to forget."""
+    """Describe the original log and the index up to which it was to be compacted."""
     log: ShortLog
     log, index = question
     behind = f" behind {log.snapshot_index}@{log.snapshot_term}" if log.snapshot_index else ""
@@ -231,12 +231,12 @@ def why_short_log(question: Question, yours: ShortLog, ours: ShortLog) -> str:
 
 
 def entries_text(log: tuple[Entry, ...]) -> str:
-    """A log as a part of a sentence."""
+    """Format a log for use within a sentence."""
     return f"the entries {log_text(log)}" if log else "no entries"
 
 
 def is_short_log(answer: object) -> bool:
-    """Whether all fields have their types."""
+    """Whether every field has its declared type."""
     if not isinstance(answer, ShortLog):
         return False
     numbers = is_number(answer.snapshot_index) and is_number(answer.snapshot_term)
@@ -247,7 +247,7 @@ def is_short_log(answer: object) -> bool:
 
 
 def is_outcome(answer: object) -> bool:
-    """Whether it says what becomes of a key."""
+    """Whether `answer` is a well-formed `Write`, `Remove` or `Refuse`."""
     match answer:
         case Write(value):
             return isinstance(value, str)
@@ -258,7 +258,7 @@ def is_outcome(answer: object) -> bool:
 
 
 def outcome_in_words(answer: Write | Remove | Refuse, other: object) -> str:
-    """The effect of a command in words."""
+    """Describe the effect of a command."""
     match answer:
         case Write(value):
             return f"wrote {value!r}"
@@ -269,7 +269,7 @@ def outcome_in_words(answer: Write | Remove | Refuse, other: object) -> str:
 
 
 def why_outcome(question: Question, yours: Answer, ours: Answer) -> str:
-    """The key and the command."""
+    """Describe the key's previous state and the command."""
     there: Key | None
     command: Command
     there, command = question
@@ -282,7 +282,7 @@ def why_outcome(question: Question, yours: Answer, ours: Answer) -> str:
 
 
 def command_text(command: Command) -> str:
-    """A command in words: `compareAndSwap '2' (prev_value '1')`."""
+    """Format a command: `compareAndSwap '2' (prev_value '1')`."""
     asked = {"prev_value": command.prev_value, "prev_index": command.prev_index}
     conditions = ", ".join(f"{name} {value!r}" for name, value in asked.items() if value)
     value = "" if command.action in ("delete", "compareAndDelete") else f" {command.value!r}"
@@ -293,20 +293,20 @@ def command_text(command: Command) -> str:
 
 
 def bytes_in_words(answer: bytes, other: bytes) -> str:
-    """The bytes around the first that differs."""
+    """Describe the bytes around the first difference."""
     at = first_difference(answer, other)
     start = max(0, at - 2)
     return f"wrote {answer[start : at + 4].hex(' ') or 'nothing'} at byte {start}"
 
 
 def first_difference(one: bytes, other: bytes) -> int:
-    """The first place at which two rows of bytes differ."""
+    """Return the first offset at which two byte strings differ."""
     shorter = min(len(one), len(other))
     return next((i for i in range(shorter) if one[i] != other[i]), shorter)
 
 
 def why_bytes(question: Question, yours: bytes, ours: bytes) -> str:
-    """The field of the record that differs."""
+    """Explain which part of the record differs."""
     at = first_difference(yours, ours)
     if at < 8:
         return "these are the eight bytes of the length, the lowest first, the padding on top"
@@ -317,7 +317,7 @@ def why_bytes(question: Question, yours: bytes, ours: bytes) -> str:
 
 
 def why_sync(question: Question, yours: bool, ours: bool) -> str:
-    """The contents of the batch that a member must not forget."""
+    """Explain what in the batch must survive a crash, if anything."""
     before: HardState
     after: HardState
     before, after, entries = question
@@ -331,13 +331,13 @@ def why_sync(question: Question, yours: bool, ours: bool) -> str:
 
 
 def log_in_words(answer: ReadLog, other: ReadLog) -> str:
-    """The result of `read_log` in words."""
+    """Describe the result of `read_log`."""
     found = f"found {len(answer.records)} records up to byte {answer.end}"
     return f"{found}, and then something broken" if answer.broken else f"{found}, and then the end"
 
 
 def why_read(question: Question, yours: ReadLog, ours: ReadLog) -> str:
-    """The bytes behind the last whole record."""
+    """Explain the result in terms of the bytes after the last intact record."""
     if len(yours.records) == len(ours.records) and yours.records != ours.records:
         return "the types or the data of some records differ"
     log: bytes = question[0]
@@ -349,7 +349,7 @@ def why_read(question: Question, yours: ReadLog, ours: ReadLog) -> str:
 
 
 def is_read_log(answer: object) -> bool:
-    """Whether all fields are of their kinds."""
+    """Whether every field has its declared type."""
     if not isinstance(answer, ReadLog):
         return False
     if not (is_row_of(Record, answer.records) and is_number(answer.end)):

@@ -1,16 +1,16 @@
-"""Calls of your functions: a mistake in one is reported in one sentence, with its line.
+"""Calls your functions, and reports any error in one sentence that includes its line number.
 
     grant_vote, line 7 of mine.py: ZeroDivisionError: division by zero.
     grant_vote, line 9 of mine.py: it gave None, and True or False was expected.
     grant_vote, line 4 of mine.py: it has not come to an end after 500,000 steps.
 
-A mistake is raised as a failed assertion. In a cluster it stops the member, and the run shows a
-violation, as for a member of ours that finds its own state impossible.
+An error is raised as a failed assertion. In a cluster, it stops the member and appears as a
+violation, just as when one of our members detects that its own state is impossible.
 
-An endless loop is found by counting the Python bytecodes that your file runs in one call. A count
-gives the same result on any machine and in any thread, which a clock does not. One bytecode that
-takes for ever, or all memory, is not found by counting: for that, `trial` runs your file in a
-process of its own.
+Infinite loops are detected by counting the bytecode instructions that your file executes in one
+call. Unlike a timeout, a count gives the same result on every machine and in every thread. It can't
+catch a single instruction that runs forever or exhausts memory, so `trial` also runs your file in a
+separate process.
 """
 
 from __future__ import annotations
@@ -23,23 +23,23 @@ from types import FrameType, TracebackType
 from typing import Any
 
 MOST_STEPS = 500_000
-"""The bytecodes that one call may run: a log in a lesson has a few dozen entries."""
+"""The instruction limit for one call; logs in the lessons have only a few dozen entries."""
 
 
 class OwnFault(AssertionError):
-    """A function of yours gave no usable answer."""
+    """One of your functions failed to return a usable result."""
 
 
 class TooLong(BaseException):
-    """Ends a call; not an `Exception`, so that no `except` of yours stops it."""
+    """Aborts a call. It isn't an `Exception`, so `except Exception` in your code won't catch it."""
 
 
 def call(
     function: Callable[..., object], complaint: Callable[[object], str], *given: object
 ) -> object:
-    """Call a function of yours; an `OwnFault` says what went wrong in it.
+    """Call one of your functions, raising `OwnFault` to describe any failure.
 
-    `complaint` returns what is wrong with an answer, or "".
+    `complaint` returns a description of what is wrong with a result, or "" if it is valid.
     """
     code = function.__code__
     with counted(code.co_filename, code.co_firstlineno) as steps:
@@ -52,7 +52,7 @@ def call(
             raise OwnFault(fault(function, steps.last, deep)) from None
         except KeyboardInterrupt:
             raise
-        except BaseException as error:  # SystemExit as well: it shall not end the program
+        except BaseException as error:  # including SystemExit, which must not end the program
             line = line_of(error.__traceback__, code.co_filename)
             raise OwnFault(fault(function, line, error_text(error))) from None
     if wrong := complaint(answer):
@@ -62,7 +62,7 @@ def call(
 
 @contextmanager
 def counted(file: str, line: int) -> Iterator[Steps]:
-    """Count the steps that the code of a file takes in this block; `TooLong` after too many."""
+    """Count the instructions that `file` executes in this block; raise `TooLong` at the limit."""
     steps = Steps(file, line)
     outer = sys.gettrace()
     sys.settrace(steps.trace)
@@ -73,21 +73,21 @@ def counted(file: str, line: int) -> Iterator[Steps]:
 
 
 class Steps:
-    """The steps of one file's code while it runs."""
+    """Counts the instructions executed by the code in one file."""
 
     def __init__(self, file: str, line: int) -> None:
         """Start the count at 0."""
         self.file = file
         self.last = line
-        """The line that ran last."""
+        """The most recently executed line."""
         self.count = 0
 
     def trace(self, frame: FrameType, event: str, _: Any) -> Any:  # noqa: ANN401 (as settrace wants it)
-        """Python calls this for each step."""
+        """The trace function, which Python calls for each event."""
         if frame.f_code.co_filename != self.file:
             return None
         if event == "call":
-            frame.f_trace_opcodes = True  # a loop in one line has no events of lines
+            frame.f_trace_opcodes = True  # a one-line loop generates no line events
         elif event == "line":
             self.last = frame.f_lineno
         elif event == "opcode":
@@ -98,13 +98,13 @@ class Steps:
 
 
 def error_text(error: BaseException) -> str:
-    """An exception in a few words."""
+    """Summarize an exception in one line."""
     words = " ".join(str(error).split())
     return f"{type(error).__name__}: {words}" if words else type(error).__name__
 
 
 def line_of(traceback: TracebackType | None, file: str) -> int:
-    """The innermost line of a file in a traceback; 0 if the file is not in it."""
+    """Return the innermost line of `file` in a traceback, or 0 if it doesn't appear."""
     line = 0
     while traceback is not None:
         if traceback.tb_frame.f_code.co_filename == file:
@@ -114,7 +114,7 @@ def line_of(traceback: TracebackType | None, file: str) -> int:
 
 
 def fault(function: Callable[..., object], line: int, what: str) -> str:
-    """The place and the mistake, as a sentence without its full stop."""
+    """Format an error and its location as a sentence without a final period."""
     code = function.__code__
     where = f"line {line or code.co_firstlineno} of {Path(code.co_filename).name}"
     return f"{function.__name__}, {where}: {what.rstrip('.')}"

@@ -1,20 +1,20 @@
-"""Cases: all small inputs of each part.
+"""Cases: an exhaustive set of small inputs for each part.
 
-    grant_vote       every pair of logs with ends up to 3@2, every vote, an older term
-    append_entries   every log of three entries in terms 1 and 2, and every message that fits one
+    grant_vote       every pair of logs ending at up to 3@2, every vote, and a stale term
+    append_entries   every log of up to three entries in terms 1 and 2, with every valid message
     quorum           clusters of one to nine members
-    commit_index     every way in which one to four members can hold three entries
-    serve_read       every group of members that can have answered, in four clusters
-    start_change     every state of a change before, with joint configurations and without
-    compact          every small log, up to every entry
-    advance_commit   every way in which three members can hold three entries; some of four and five
-    apply            every command, with and without conditions, on a key that is there or is not
-    wal              records of all lengths modulo 8; every small batch; logs that are whole, cut
-                     anywhere, or flipped
+    commit_index     every distribution of three entries over one to four members
+    serve_read       every set of members that could have responded, in four clusters
+    start_change     every state of the previous change, with and without joint configurations
+    compact          every small log, compacted at every index
+    advance_commit   every distribution of three entries over three members; some for four or five
+    apply            every command, with and without conditions, on existing and missing keys
+    wal              records of every length modulo 8; every small batch; logs that are intact,
+                     truncated at any byte, or have a flipped bit
 
-A run tests a part only with the inputs that come up in it. An input that comes up in one run of a
-million is tested here, where all small inputs are. (Most mistakes show in small cases: the small
-scope hypothesis, Jackson, "Software Abstractions", 2006.)
+A run tests a part only with the inputs that happen to occur in it. Enumerating all small inputs
+also covers those that occur in only one run in a million. Most bugs show up in small cases; this is
+the small scope hypothesis (Jackson, "Software Abstractions", 2006).
 """
 
 from __future__ import annotations
@@ -42,16 +42,16 @@ from learnetcd.session.student_code.values import (
 )
 
 TERMS = ((), (1,), (1, 1), (1, 2), (2, 2), (1, 1, 1), (1, 1, 2), (1, 2, 2), (2, 2, 2))
-"""The terms of the entries of small logs."""
+"""Small logs, each given as the terms of its entries."""
 
 
 def log_of(terms: tuple[int, ...], first: int = 1) -> tuple[Entry, ...]:
-    """Entries of these terms."""
+    """Build entries with these terms."""
     return tuple(Entry(first + place, term) for place, term in enumerate(terms))
 
 
 def votes() -> Iterator[Question]:
-    """Term 3, with every earlier vote and every pair of log ends."""
+    """Yield a voter in term 3 with every previous vote and every pair of last entries."""
     ends = [(0, 0), (1, 1), (2, 1), (3, 1), (1, 2), (2, 2), (3, 2)]
     for own, theirs, voted_for in product(ends, ends, (0, 1, 2)):
         yield Voter(3, voted_for, *own), VoteRequest(3, 1, *theirs)
@@ -59,14 +59,14 @@ def votes() -> Iterator[Question]:
 
 
 def appends() -> Iterator[Question]:
-    """A follower in term 2 with any small log, and messages of a leader with any small log."""
+    """Yield a follower in term 2 with each small log, and requests from each small leader log."""
     for own, theirs in product(TERMS, TERMS):
         log, leaders = log_of(own), log_of(theirs)
         same = next((i for i, (a, b) in enumerate(zip(own, theirs, strict=False)) if a != b), 9)
         agreed = min(same, len(own), len(theirs))
         for commit, previous in product(range(agreed + 1), range(len(leaders) + 1)):
             if previous < commit:
-                continue  # nothing up to the commit index is ever in question
+                continue  # committed entries are never in dispute
             previous_term = leaders[previous - 1].term if previous else 0
             for end in range(previous, len(leaders) + 1):
                 for leaders_commit in {commit, end, len(leaders)}:
@@ -78,7 +78,7 @@ def appends() -> Iterator[Question]:
 
 
 def commits() -> Iterator[Question]:
-    """A leader of term 2, and what each member holds."""
+    """Yield a leader in term 2 with various match indexes."""
     for terms in ((1, 1, 2), (1, 2, 2), (2, 2, 2), (1, 1, 1)):
         log = log_of(terms)
         for held in product(range(4), repeat=3):
@@ -95,7 +95,7 @@ def sizes() -> Iterator[Question]:
 
 
 def copies() -> Iterator[Question]:
-    """Every way in which one to four members hold three entries, and some of five."""
+    """Yield every distribution of three entries over one to four members, and some over five."""
     for size in range(1, 5):
         for held in product(range(4), repeat=size):
             yield (dict(enumerate(held, 1)),)
@@ -104,7 +104,7 @@ def copies() -> Iterator[Question]:
 
 
 def reads() -> Iterator[Question]:
-    """A leader of term 2, and every group that can have answered it; 9 is no voter."""
+    """Yield a leader in term 2 with every set of responders; member 9 is not a voter."""
     for voters in ((1,), (1, 2, 3), (1, 2, 3, 4), (1, 2, 3, 4, 5)):
         others = (*voters[1:], 9)
         for commit_term, count in product(range(3), range(len(others) + 1)):
@@ -113,13 +113,13 @@ def reads() -> Iterator[Question]:
 
 
 def changes() -> Iterator[Question]:
-    """Every place of the change before, and every kind of change."""
+    """Yield every position of the previous change, with every kind of new change."""
     for numbers in product(range(4), range(4), (False, True), (False, True)):
         yield (ChangingLeader(*numbers),)
 
 
 def short_logs() -> Iterator[Question]:
-    """Every small log, whole or behind a snapshot, up to every entry."""
+    """Yield every small log, with and without a snapshot, and every compaction index."""
     for terms, (index, term) in product(TERMS, ((0, 0), (4, 1))):
         log = ShortLog(index, term, log_of(terms, first=index + 1))
         for forgotten in range(index + len(terms) + 1):
@@ -139,7 +139,7 @@ def commands() -> Iterator[Question]:
 
 
 def batches() -> Iterator[Question]:
-    """Every change of a state, with entries and without."""
+    """Yield every hard state transition, with and without entries."""
     states = [HardState(*numbers) for numbers in product((1, 2), (0, 1, 2), (0, 3))]
     for before, after in product(states, states):
         if before.term <= after.term:
@@ -155,7 +155,7 @@ def records() -> Iterator[Question]:
 
 
 def logs() -> Iterator[Question]:
-    """A log that is whole, that ends in zeros, that is cut anywhere, that has a wrong byte."""
+    """Yield logs that are intact, zero-padded, truncated at each byte, or corrupt."""
     log, running = b"", 0
     data: list[int] = []
     for size in (3, 8, 13):
@@ -189,14 +189,14 @@ CASES: dict[str, Callable[[], Iterator[Question]]] = {
     "must_sync": batches,
     "read_log": logs,
 }
-"""The questions for each function."""
+"""The input generator for each function."""
 
 
 # -- cases that a lesson leaves out --------------------------------------------------------------
 
 
 def has_conflict(name: str, question: Question) -> bool:
-    """Whether a follower has a different entry at the place of a new one or of the previous one."""
+    """Whether the follower's log conflicts with a new entry or with the entry preceding them."""
     if name != "append_entries":
         return False
     follower, request = question
@@ -206,7 +206,7 @@ def has_conflict(name: str, question: Question) -> bool:
 
 
 def is_late(name: str, question: Question) -> bool:
-    """Whether a message leaves a gap behind the follower's log, or repeats entries of it."""
+    """Whether a request would leave a gap after the follower's log, or overlaps that log."""
     if name != "append_entries":
         return False
     follower, request = question
@@ -214,4 +214,4 @@ def is_late(name: str, question: Question) -> bool:
 
 
 LATER: dict[str, Callable[[str, Question], bool]] = {"conflicts": has_conflict, "late": is_late}
-"""Kinds of questions that a lesson may leave out, by name."""
+"""The kinds of input that a lesson may exclude, by name."""

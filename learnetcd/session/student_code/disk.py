@@ -1,23 +1,25 @@
-"""The disk of a member whose write-ahead log is your code.
+"""The disk of a member that uses your implementation of the write-ahead log.
 
     member      WriteWal(3@1)       your write_record(Record(2, ...), running)  ->  40 bytes
-    sync                            ... | 2@1 | 3@1 |                  safe from now on
-    crash       what was not synced is gone; torn: some of its bytes are there, and then zeros
-    start       your read_log(all that is there)  ->  records, end          the rest is cut off
+    sync                            ... | 2@1 | 3@1 |                  now durable
+    crash       unsynced data is lost; a torn write leaves some of its bytes, followed by zeros
+    start       your read_log(the whole file)  ->  records, end        the rest is truncated
 
-After a crash, the member knows only what your `read_log` finds in the synced bytes that your
-`write_record` made. If your log loses its tail, the member forgets its promises, and an invariant
-breaks ("entry 3@1 was durable, and is gone after the restart"). No code of ours repairs it.
+After a crash, the member recovers only what your `read_log` finds in the synced bytes that your
+`write_record` produced. If your log loses its tail, the member forgets what it has promised, and an
+invariant is violated ("entry 3@1 was durable, and is gone after the restart"). Our code makes no
+attempt to repair it.
 
-Metadata and snapshot files are kept for you. A long log begins a new file, and `read_log` gets each
-file by itself, with the last checksum of the file before it. A mistake while a member writes, or a
-log that can't be read, stops the member and is a violation.
+Metadata and snapshot files are managed for you. A long log rolls over to a new file, and `read_log`
+receives each file separately, along with the final checksum of the previous one. An error during a
+write, or an unreadable log, stops the member and counts as a violation.
 
-If your code does the same as ours, so does the whole run: a test compares the digests.
+If your code behaves like ours, the entire run is identical; a test checks this by comparing
+digests.
 
-Differs: the disk of your own log (`learnetcd exercise`, `--own`) is simpler than the simulator's.
-`read_log` gets one file at a time. And a torn write leaves its first bytes, not any of its sectors,
-because the small records of a lesson fit into one sector.
+Differs: the disk used with your own WAL (`learnetcd exercise`, `--own`) is simpler than the
+simulator's. `read_log` receives one file at a time, and a torn write leaves a prefix of its bytes
+rather than an arbitrary subset of its sectors, because a lesson's small records fit in one sector.
 """
 
 from __future__ import annotations
@@ -38,16 +40,17 @@ from learnetcd.simulator.disks.disk import DiskFailed, Reading, Record, Row
 from learnetcd.simulator.disks.file_disk import SEGMENT_BYTES, bytes_of, value_of
 
 TEARING = 710
-"""The first number of the random draws."""
+"""The stream number for this module's random draws."""
 
 ZEROS = 64
-"""The zeros behind a torn write, in half of the cases."""
+"""The number of extra zeros that follow half of all torn writes."""
 
 
 class OwnDisk(Row):
-    """A disk whose bytes your functions write and read.
+    """A disk whose bytes are written and read by your functions.
 
-    Invariants: `_log` holds the records from `_first` to `synced`, `_unsafe` those after them.
+    Invariants: `_log` holds the records from `_first` through `synced`, and `_unsafe` holds the
+    later ones.
     """
 
     __slots__ = (
@@ -63,28 +66,28 @@ class OwnDisk(Row):
     )
 
     def __init__(self, begin: Stored, ask: Callable[..., object]) -> None:
-        """Begin with a log without records, that stands for what is given."""
+        """Start with an empty log on top of the initial state `begin`."""
         super().__init__()
         self._ask = ask
         self._closed = Reading(begin)
-        """The contents of the files before this one."""
+        """The contents of the earlier files."""
         self._begin_running = 0
-        """The checksum with which this file begins."""
+        """The running checksum at the start of the current file."""
         self._first = 1
-        """The number of its first record."""
+        """The number of the current file's first record."""
         self._log = b""
         self._safe_running = 0
         self._unsafe: tuple[tuple[bytes, int], ...] = ()
-        """The unsynced records, each with the checksum after it."""
+        """The unsynced records, each with the running checksum after it."""
         self._snapshots: dict[tuple[int, int], Snapshot] = {}
-        """Their files, by index and term. Never changed in place."""
+        """The snapshot files, by index and term. Never mutated in place."""
         self._found: Reading | None = None
-        """The result of the last read, until something changes."""
+        """The result of the last read, cached until the log changes."""
 
     # -- writing ------------------------------------------------------------------------------
 
     def write(self, records: Iterable[Record]) -> None:
-        """Write records; they are not safe yet."""
+        """Write records without making them durable."""
         for record in records:
             kind, data = bytes_of(record)
             running = self._unsafe[-1][1] if self._unsafe else self._safe_running
@@ -99,7 +102,7 @@ class OwnDisk(Row):
             super().write((record,))
 
     def sync(self, written: int) -> None:
-        """Make the first `written` records safe."""
+        """Make the first `written` records durable."""
         count = len(self._become_safe(written))
         done, self._unsafe = self._unsafe[:count], self._unsafe[count:]
         if not done:
@@ -115,7 +118,7 @@ class OwnDisk(Row):
     # -- crashes ------------------------------------------------------------------------------
 
     def crash(self, kept: int, torn: int = 0) -> None:
-        """Lose what was not synced, but for its `kept` oldest records; tear those behind."""
+        """Lose all but the oldest `kept` unsynced records; `torn` leaves part of the rest."""
         self.sync(min(self.synced + kept, self.written))
         rest = b"".join(data for data, _ in self._unsafe)
         self._records.truncate(self.synced + 1)
@@ -125,14 +128,14 @@ class OwnDisk(Row):
             self._start()
 
     def _start(self) -> None:
-        """Read the log as a member does when it starts, and cut off a broken end."""
+        """Read the log as a member does at startup, and truncate any corrupt tail."""
         self._found, read = self._read()
         self._log = self._log[: read.end]
         running = self._begin_running
         for record in read.records:
             running = crc32c.extend(running, record.data)
         self._safe_running = running
-        # If `read_log` accepts a torn record, it counts as a record from now on.
+        # If `read_log` accepts a torn record, it is treated as a valid record afterward.
         for record in read.records[self.synced + 1 - self._first :]:
             try:
                 super().write((self._value_of(record),))
@@ -143,13 +146,13 @@ class OwnDisk(Row):
     # -- reading ------------------------------------------------------------------------------
 
     def recovered(self) -> Stored:
-        """Read all that is safe, as a member does when it starts; or raise `DiskRefused`."""
+        """Read the durable state as a member does at startup, or raise `DiskRefused`."""
         if self._found is None:
             self._found, _ = self._read() if self._log else (self._closed, None)
         return self._found.stored()
 
     def _read(self) -> tuple[Reading, ReadLog]:
-        """The result of your `read_log` for this file; `Reading` keeps the first problem."""
+        """Run your `read_log` on the current file; the `Reading` retains the first error."""
         found, read = self._closed.fork(), ReadLog((), 0, broken=True)
         try:
             answer = self._ask("read_log", self._log, self._begin_running)
@@ -174,23 +177,23 @@ class OwnDisk(Row):
         try:
             value = value_of(kind, record.data, self._snapshots.__getitem__)
             if isinstance(value, Entry) and isinstance(value.payload, bytes) and value.payload:
-                decode_command(value.payload)  # else nobody could say what it asks for
+                decode_command(value.payload)  # reject commands that can't be decoded
             return value
         except (Malformed, KeyError, ValueError, AssertionError):
             what = f"a record of type {record.type}"
             raise NoRecord(f"read_log found {what} whose data make no sense") from None
 
     def after_crash(self, kept: int = 0) -> Stored:
-        """What `recovered` would return after a crash now; the disk does not change."""
+        """Return what `recovered` would after a crash now, without changing the disk."""
         copy = self.fork()
         copy.crash(kept)
         return copy.recovered()
 
     def set_rules(self, rules: Rules) -> None:
-        """Ignore the rules: your code decides by itself which records are whole."""
+        """Ignore the rules: your code alone decides which records are intact."""
 
     def fork(self) -> OwnDisk:
-        """Copy it for next to nothing."""
+        """Return a cheap copy."""
         copy = OwnDisk.__new__(OwnDisk)
         for name in (*OwnDisk.__slots__, "synced"):
             setattr(copy, name, getattr(self, name))
@@ -199,11 +202,11 @@ class OwnDisk(Row):
 
 
 class NoRecord(Exception):
-    """Your `read_log` returned a record without a meaning; the message names it."""
+    """Your `read_log` returned an invalid record, which the message identifies."""
 
 
 def torn_bytes(rest: bytes, torn: int) -> bytes:
     """The bytes that a torn write leaves on the disk."""
     there = rest[: draw(torn, TEARING, 1, len(rest) + 1)]
-    # A file is made long in advance and full of zeros, or grows with what is written.
+    # A file is either preallocated and filled with zeros, or grows as it is written.
     return there.ljust(len(rest) + ZEROS, b"\0") if draw(torn, TEARING, 2, 2) else there

@@ -4,12 +4,12 @@
     reference refused, because S2's log ends with 4@2, its own with 2@3: a leader must have all that
     this voter has.
 
-As long as both give the same answers, the run is the same. So one run is enough: it asks both at
-each question and stops at the first different answer. The steps before that are an ordinary run,
-which can be opened just before the difference.
+As long as both implementations return the same results, their runs are identical. A single run is
+therefore enough: it calls both on every input and stops at the first disagreement. The preceding
+steps form an ordinary run, which can be opened just before the difference.
 
-Scenes and random runs come first, because they show how the difference comes about. Then `cases`
-asks the small questions that came up in no run.
+Scenes and random runs are tried first, because they show how the difference arises. After that,
+`cases` covers the small inputs that no run produced.
 """
 
 from __future__ import annotations
@@ -56,10 +56,10 @@ SCENES = {
     "must_sync": ("one-write", "newer-beats-longer"),
     "read_log": ("restart-replays",),
 }
-"""For each function, runs with a story."""
+"""The scenes that exercise each function."""
 
 STORMS = 6
-"""The random runs, by default."""
+"""The default number of random runs."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -68,13 +68,13 @@ class Divergence:
 
     function: str
     sentence: str
-    """The whole story in one sentence: when, what, and why."""
+    """One sentence stating when the difference occurred, what it was, and why."""
     is_fault: bool = False
-    """Whether yours gave no usable answer: an exception, an endless loop, a wrong type."""
+    """Whether your function raised an exception, looped forever or returned the wrong type."""
     setup: Setup | None = None
     """The setup of the run; None if the difference was found in `cases`."""
     decisions: tuple[Decision, ...] = ()
-    """The decisions up to and including the one that asked."""
+    """The decisions up to and including the one that triggered the call."""
 
     @property
     def step(self) -> int:
@@ -82,7 +82,7 @@ class Divergence:
         return max(0, len(self.decisions) - 1)
 
     def recording(self) -> Recording | None:
-        """The run, played by our own members."""
+        """Record the run using the reference implementation."""
         if self.setup is None:
             return None
         timeline = Timeline(self.setup)
@@ -92,10 +92,10 @@ class Divergence:
 
 
 class Parted(Exception):
-    """Ends a run at the first different answer."""
+    """Raised to end a run at the first disagreement."""
 
     def __init__(self, function: str, told: str, *, is_fault: bool) -> None:
-        """`told` says it in words: "yours granted, the reference refused, because ..."."""
+        """`told` describes it, as in "yours granted, the reference refused, because ..."."""
         super().__init__(told)
         self.function = function
         self.told = told
@@ -110,10 +110,11 @@ def first_divergence(
     cases: bool = True,
     without: Collection[str] = (),
 ) -> Divergence | None:
-    """The first difference between a file of yours and the reference; None if there is none.
+    """Return the first difference between your code and the reference, or None.
 
-    Searches scenes, random runs and small cases, in this order, in less than a second. With
-    `without`, a lesson leaves out kinds of questions that come later; `cases.LATER` names them.
+    This searches scenes, random runs and small cases, in that order, and takes less than a second.
+    A lesson can use `without` to exclude kinds of input that it hasn't covered yet; `cases.LATER`
+    lists their names.
     """
     both = ask_both(own, without)
     parts = fitted(own.functions, both)
@@ -126,7 +127,7 @@ def first_divergence(
 
 
 def ask_both(own: StudentCode, without: Collection[str] = ()) -> Callable[..., Answer]:
-    """Ask yours and the reference; `Parted` unless they agree."""
+    """Return a function that calls both implementations and raises `Parted` if they disagree."""
     left_out = [LATER[name] for name in without]
 
     def ask(name: str, *question: object) -> Answer:
@@ -150,11 +151,11 @@ def ask_both(own: StudentCode, without: Collection[str] = ()) -> Callable[..., A
 # -- runs ----------------------------------------------------------------------------------------
 
 Run = tuple[str, Setup, Callable[[World], Iterator[Decision]]]
-"""(title, setup, a function that gives the decisions)."""
+"""A title, a setup, and a function that yields the decisions."""
 
 
 def runs(scenes: Iterable[str | Scene], storms: int) -> Iterator[Run]:
-    """All runs in which your code is asked."""
+    """Yield all the runs that exercise your code."""
     for scene in scenes:
         one = load_scene(scene) if isinstance(scene, str) else scene
         yield f"the scene {one.name}", one.setup, acting(one)
@@ -163,7 +164,7 @@ def runs(scenes: Iterable[str | Scene], storms: int) -> Iterator[Run]:
 
 
 def acting(scene: Scene) -> Callable[[World], Iterator[Decision]]:
-    """The decisions of a scene's acts, planned on a copy with our own members."""
+    """Plan the decisions for a scene's commands on a copy that runs the reference."""
 
     def decisions(_: World) -> Iterator[Decision]:
         world = World(scene.setup)
@@ -188,7 +189,7 @@ def storming(seed: int) -> Callable[[World], Iterator[Decision]]:
 def in_run(
     title: str, setup: Setup, decisions: Callable[[World], Iterator[Decision]], parts: Overrides
 ) -> Divergence | None:
-    """Play a run until the answers differ."""
+    """Play a run until the two implementations disagree."""
     everybody = (*setup.members, *setup.learners)
     world = World(replace(setup, parts=tuple((member, parts) for member in everybody)))
     made: list[Decision] = []
@@ -208,7 +209,7 @@ def in_run(
 
 
 def moment(title: str, before: World, made: Sequence[Decision]) -> str:
-    """The place in a run: "After message 9 of storm 3 (RequestVote, S2 to S3)"."""
+    """Describe a point in a run: "After message 9 of storm 3 (RequestVote, S2 to S3)"."""
     decision = made[-1]
     if not isinstance(decision, Deliver):
         return f"At step {len(made)} of {title} ({decision.text()})"
@@ -223,7 +224,7 @@ def moment(title: str, before: World, made: Sequence[Decision]) -> str:
 
 
 def in_cases(own: StudentCode, ask: Callable[..., Answer]) -> Divergence | None:
-    """Ask all questions of `cases`."""
+    """Compare the implementations on every input in `cases`."""
     for name in own.functions:
         for question in CASES[name]():
             try:

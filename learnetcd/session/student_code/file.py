@@ -1,11 +1,12 @@
-"""Your file: loaded, with the functions in it that replace parts of a member.
+"""Loads your file and finds the functions in it that replace parts of a member.
 
     own = load(Path("mine.py"))
     own.parts                                  ("grant_vote",)
     own.ask("grant_vote", voter, request)      True, or an `OwnFault` with the line
 
-Your file is plain Python. A function with the name of a part (`parts`) replaces that part of a
-member. All other functions are helpers of your own, and all other parts stay ours.
+Your file is plain Python. A function named after a part (see `parts`) replaces that part of a
+member. Any other functions are treated as your helpers, and the remaining parts keep our
+implementation.
 """
 
 from __future__ import annotations
@@ -26,11 +27,11 @@ from learnetcd.text import read_text
 
 @fast_dataclass(frozen=True, slots=True)
 class StudentCode:
-    """A student's functions in place of parts of a member."""
+    """A student's functions, which replace parts of a member."""
 
     path: Path
     functions: Mapping[str, FunctionType]
-    """By the names of `FUNCTIONS`."""
+    """Keyed by the names in `FUNCTIONS`."""
 
     @property
     def parts(self) -> tuple[str, ...]:
@@ -42,12 +43,12 @@ class StudentCode:
         )
 
     def ask(self, name: str, *question: object) -> Answer:
-        """The answer of the function of this name; an `OwnFault` if it gives none."""
+        """Call the named function; raise `OwnFault` if it doesn't return a usable result."""
         return call(self.functions[name], FUNCTIONS[name].complaint, *question)
 
 
 def load(path: Path) -> StudentCode:
-    """Run a file and find its parts; a `UserError` says what is wrong with it."""
+    """Execute a file and find its parts; raise `UserError` if the file is invalid."""
     try:
         text = read_text(path, "Python file")
     except OSError as error:
@@ -56,10 +57,10 @@ def load(path: Path) -> StudentCode:
 
 
 def loaded(path: Path, text: str) -> StudentCode:
-    """The parts of a file with this text."""
+    """Like `load`, but take the file's contents from `text`."""
     module = ModuleType("learnetcd_own_file")
     module.__file__ = str(path)
-    sys.modules[module.__name__] = module  # dataclasses look there for the types of their fields
+    sys.modules[module.__name__] = module  # dataclasses look up field types there
     try:
         with counted(str(path), 1) as steps:
             exec(compile(text, str(path), "exec"), vars(module))
@@ -70,7 +71,7 @@ def loaded(path: Path, text: str) -> StudentCode:
         raise UserError(f"{where}: this is not Python: {error.msg}.") from None
     except KeyboardInterrupt:
         raise
-    except BaseException as error:  # SystemExit as well
+    except BaseException as error:  # including SystemExit
         line = line_of(error.__traceback__, str(path))
         where = f"{path}, line {line}" if line else str(path)
         raise UserError(f"{where}: {error_text(error)}, while the file was read.") from None
@@ -78,7 +79,7 @@ def loaded(path: Path, text: str) -> StudentCode:
 
 
 def _functions(path: Path, names: Mapping[str, object]) -> dict[str, FunctionType]:
-    """The functions with the name of a part, checked for their arguments."""
+    """Find the functions named after a part, and check their signatures."""
     found: dict[str, FunctionType] = {}
     for name, function in FUNCTIONS.items():
         if name not in names:
@@ -93,7 +94,7 @@ def _functions(path: Path, names: Mapping[str, object]) -> dict[str, FunctionTyp
 
 
 def _check_arguments(path: Path, yours: FunctionType, ours: Callable[..., object]) -> None:
-    """A function must take as many arguments as the reference."""
+    """Check that a function accepts the same number of arguments as the reference."""
     wanted = inspect.signature(ours)
     required = [p for p in wanted.parameters.values() if p.default is p.empty]
     try:
@@ -106,7 +107,7 @@ def _check_arguments(path: Path, yours: FunctionType, ours: Callable[..., object
 
 
 def _check_whole(path: Path, found: Mapping[str, object]) -> None:
-    """A file must replace at least one part, with all functions of that part."""
+    """Check that the file replaces at least one part, and defines all of each part's functions."""
     if not found:
         names = ", ".join(FUNCTIONS)
         raise UserError(f"{path} replaces nothing: it has no function called {names}.")

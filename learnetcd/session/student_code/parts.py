@@ -1,19 +1,20 @@
-"""Parts: the table of all parts of a member that you can replace.
+"""Parts: the table of the components of a member that you can replace.
 
     part             functions                 chapter    what it does
-    grant_vote       grant_vote                3          gives a vote, or does not
+    grant_vote       grant_vote                3          grants or rejects a vote
     quorum           quorum, tolerance,        4          counts members
                      commit_index
-    append_entries   append_entries            5, 7       takes entries from the leader
-    wal              write_record, must_sync,  6          writes what must survive, says when it
-                     read_log                             must be there, and finds it
-    advance_commit   advance_commit            8          says what can't be lost any more
-    serve_read       serve_read                9          says when a read is fresh
-    apply            apply                     10         does what a client asked, to one key
-    compact          compact                   12         forgets what a snapshot has
-    start_change     start_change              14         lets members come and go, one by one
+    append_entries   append_entries            5, 7       accepts entries from the leader
+    wal              write_record, must_sync,  6          writes records, decides when to sync,
+                     read_log                             and recovers them
+    advance_commit   advance_commit            8          decides which entries are committed
+    serve_read       serve_read                9          decides when a read is linearizable
+    apply            apply                     10         applies a client's command to one key
+    compact          compact                   12         discards entries covered by a snapshot
+    start_change     start_change              14         allows one membership change at a time
 
-`reference` has our own version of each function, `answers` explains a difference between the two.
+`reference` contains our implementation of each function, and `answers` explains any difference
+between it and yours.
 """
 
 from __future__ import annotations
@@ -32,15 +33,15 @@ class Function:
     name: str
     reference: Callable[..., Answer]
     expected: str
-    """The expected type of answer, in words."""
+    """A description of the expected return type."""
     is_answer: Callable[[object], bool]
     told: Callable[[Answer, Answer], str]
-    """(answer, the other's answer) in words, in the past tense: "granted"."""
+    """Describes an answer in the past tense ("granted"), given it and the other answer."""
     why: Callable[[Question, Answer, Answer], str]
-    """(question, your answer, the reference's): the clause that decided, in words."""
+    """Describes the deciding clause, given the arguments, your answer and the reference's."""
 
     def complaint(self, answer: object) -> str:
-        """What would be wrong with this answer to any question; "" if nothing is."""
+        """Describe why `answer` is malformed, or return "" if it is well formed."""
         if self.is_answer(answer):
             return ""
         return f"it gave {shortly(answer)}, and {self.expected} was expected"
@@ -52,15 +53,15 @@ class Part:
 
     name: str
     sentence: str
-    """Its job in a few words."""
+    """A short description of what the part does."""
     functions: tuple[Function, ...]
 
 
 def shortly(value: object) -> str:
-    """A value in one line, however long it is."""
+    """Return a value's repr, truncated to 80 characters."""
     try:
         text = repr(value)
-    except Exception:  # a `__repr__` of yours
+    except Exception:  # your `__repr__` may fail
         text = f"something of type {type(value).__name__}"
     return text if len(text) <= 80 else f"{text[:77]}..."
 
@@ -68,7 +69,7 @@ def shortly(value: object) -> str:
 def yes_or_no(
     reference: Callable[..., bool], yes: str, no: str, why: Callable[[Question, bool, bool], str]
 ) -> Function:
-    """A function that answers True or False, with both in words."""
+    """Define a function that returns a bool; `yes` and `no` describe its two results."""
     return Function(
         reference.__name__,
         reference,
@@ -82,7 +83,7 @@ def yes_or_no(
 def number(
     reference: Callable[..., int], told: str, why: Callable[[Question, int, int], str]
 ) -> Function:
-    """A function that answers a number, which follows on the words."""
+    """Define a function that returns a number, described as `told` followed by that number."""
     return Function(
         reference.__name__,
         reference,

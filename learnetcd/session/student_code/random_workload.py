@@ -1,11 +1,11 @@
-"""Random workloads ("storms"): short random runs in which much happens to a log.
+"""Random workloads ("storms"): short random runs that put the log through many changes.
 
-    storm 7      messages are lost, doubled and overtaken; now and then a client writes or reads, a
-                 member loses power, or a member stands for election although there is a leader
-    storm 3, 6   ... and the members take snapshots, and forget old entries
+    storm 7      messages are lost, duplicated and reordered; occasionally a client reads or writes,
+                 a member loses power, or a member starts an election although there is a leader
+    storm 3, 6   the same, and the members also take snapshots and compact their logs
 
-A storm only asks the parts of a member as many different questions as possible. It checks no
-invariants; the swarm (`learnetcd check swarm`) does that, with many more kinds of faults.
+A storm's only purpose is to call a member's parts with as many different inputs as possible. It
+checks no invariants; the swarm (`learnetcd check swarm`) does that, with many more kinds of faults.
 """
 
 from __future__ import annotations
@@ -22,11 +22,11 @@ STEPS = 400
 """The length of a storm."""
 
 BREWING = 950
-"""The first number of the random draws."""
+"""The stream number for this module's random draws."""
 
 
 def setup_of(seed: int) -> Setup:
-    """Five members or three, on a bad network; every third storm has snapshots."""
+    """Set up three or five members on an unreliable network; every third seed adds snapshots."""
     members = (1, 2, 3) if seed % 2 else (1, 2, 3, 4, 5)
     snapshots = () if seed % 3 else (("snapshot_entries", 3), ("keep_entries", 1))
     return Setup(
@@ -40,7 +40,7 @@ def setup_of(seed: int) -> Setup:
 
 
 def decisions(world: World, seed: int) -> Iterator[Decision]:
-    """The decisions, one by one; the caller carries each out before it asks for the next."""
+    """Yield the decisions; the caller must apply each one before requesting the next."""
     request_id = 0
     for turn in range(STEPS):
         member = world.member_ids[draw(seed, BREWING, 2 * turn, len(world.member_ids))]
@@ -59,7 +59,7 @@ def decisions(world: World, seed: int) -> Iterator[Decision]:
 
 
 def request_of(seed: int, number: int) -> KeyRequest:
-    """A read, or a write under one condition or another."""
+    """Return a random read, write, conditional write or delete."""
     key = f"/{'xy'[draw(seed, BREWING + 1, number, 2)]}"
     value = str(number)
     match draw(seed, BREWING + 2, number, 7):

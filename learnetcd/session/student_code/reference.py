@@ -1,8 +1,9 @@
-"""The reference: each part as our own member does it, in the form in which you write yours.
+"""The reference implementation of each part, with the same signature as yours.
 
-Each function passes your values to the code that runs in every member, and returns its result. So
-the reference always does what learnetcd does. To see how, follow the calls. To find out on your
-own, read only the docstrings (`learnetcd exercise --stub` prints them as a file to fill in).
+Each function passes its arguments to the code that runs in every member and returns the result, so
+the reference always behaves exactly like learnetcd. To see how it works, follow the calls. To work
+it out yourself, read only the docstrings, which `learnetcd exercise --stub` prints as a file to
+fill in.
 """
 
 from __future__ import annotations
@@ -54,7 +55,7 @@ from learnetcd.session.student_code.values import (
 )
 
 ME, LEADER = 1001, 1002
-"""Names that no candidate has."""
+"""Member IDs that no candidate uses."""
 
 
 def grant_vote(voter: Voter, request: VoteRequest) -> bool:
@@ -116,7 +117,7 @@ def advance_commit(leader: Leader) -> int:
 
 
 def commit_facts(leader: Leader, index: int) -> CommitFacts:
-    """The facts for the rule of committing."""
+    """Collect the facts that the commit rule needs."""
     match_index = dict(leader.match_index)
     return CommitFacts(
         index=index,
@@ -162,7 +163,7 @@ def serve_read(leader: ReadingLeader) -> bool:
 
 
 def read_facts(leader: ReadingLeader) -> ReadFacts:
-    """The facts for the rule of serving reads."""
+    """Collect the facts that the rule for serving reads needs."""
     votes = dict.fromkeys(leader.answered, True)
     confirmed = vote_result(leader.voters, votes) is VoteResult.WON
     return ReadFacts(leader.current_term, leader.commit_term, confirmed)
@@ -179,7 +180,7 @@ def start_change(leader: ChangingLeader) -> bool:
 
 
 def change_facts(leader: ChangingLeader) -> ChangeFacts:
-    """The facts for the rule of starting a change."""
+    """Collect the facts that the rule for starting a membership change needs."""
     return ChangeFacts(
         leader.last_change, leader.applied_index, leader.is_joint, leader.leaves_joint
     )
@@ -299,5 +300,5 @@ def read_log(log: bytes, running: int = 0) -> ReadLog:
 
 
 def _core(begin: Snapshot, hard_state: HardState, log: tuple[Entry, ...] = ()) -> Raft:
-    """A Raft core that is there for one question."""
+    """Create a throwaway Raft core for a single call."""
     return Raft(ME, PROFILES["paper"], Stored(begin, hard_state, log), seed=1)

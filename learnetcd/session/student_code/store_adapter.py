@@ -1,10 +1,10 @@
-"""The store adapter: your `apply` as the execution of commands in a member.
+"""The store adapter: makes a member execute commands with your `apply`.
 
     the core                            here                              your function
     result_of(store, request)           Key("1", 7), Command("set", ...)  ->   apply(...)
     an event, or an error               Write("2")                        <-
 
-Left out: directories, and times to live. There our own code answers.
+Left out: directories and TTLs, which our own code handles.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ from learnetcd.session.student_code.answers import Answer
 from learnetcd.session.student_code.values import Command, Key, Refuse, Remove, Write
 
 Ask = Callable[..., Answer]
-"""`ask(name, *question)`: the answer of the function of that name."""
+"""`ask(name, *question)` calls the named function and returns its result."""
 
 
 def store_part(ask: Ask) -> Callable[..., Event | EtcdError]:
-    """The execution of a command on a key, as `ask` answers it."""
+    """Build a function that executes a command on a key by delegating to `ask`."""
 
     def execute(
         store: Store, request: KeyRequest, *, expires_ns: int | None = None, now_ns: int = 0
@@ -50,13 +50,13 @@ def store_part(ask: Ask) -> Callable[..., Event | EtcdError]:
 
 
 def is_plain(request: KeyRequest) -> bool:
-    """Whether it is about one key and its value, and nothing else."""
+    """Whether a request writes or deletes a single key, with no options except conditions."""
     others = set(request.options) - {"prev_exist", "prev_value", "prev_index"}
     return request.method in (Method.PUT, Method.DELETE) and not others
 
 
 def is_for_a_file(store: Store, path: str) -> bool:
-    """Whether there is a file at a path, or could be one."""
+    """Whether a file exists at `path` or could be created there."""
     item: Item | None = store.root
     for name in names_in(path):
         if not isinstance(item, Directory):
@@ -68,7 +68,7 @@ def is_for_a_file(store: Store, path: str) -> bool:
 
 
 def key_at(store: Store, path: str) -> Key | None:
-    """The key as your function gets it."""
+    """Return the key in the form that your function receives."""
     item: Item | None = store.root
     for name in names_in(path):
         item = item.children.get(name) if isinstance(item, Directory) else None
@@ -76,7 +76,7 @@ def key_at(store: Store, path: str) -> Key | None:
 
 
 def command_of(request: KeyRequest) -> Command:
-    """The command as your function gets it: see `learnetcd.core.member.execution`."""
+    """Convert a request to a `Command`; see `learnetcd.core.member.execution`."""
     compares = bool(request.prev_value or request.prev_index)
     if request.method is Method.DELETE:
         action = "compareAndDelete" if compares else "delete"
@@ -93,7 +93,7 @@ def command_of(request: KeyRequest) -> Command:
 def otherwise(
     store: Store, path: str, there: Key | None, answer: Write | Remove | Refuse
 ) -> Event | EtcdError:
-    """Do what the reference would not have done."""
+    """Apply a result that differs from the reference's."""
     match answer:
         case Refuse(code):
             return EtcdError(code, path, store.etcd_index)

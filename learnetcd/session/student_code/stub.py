@@ -1,7 +1,7 @@
-"""Stubs: files to fill in, which say what a part must do and not how.
+"""Stubs: files to fill in, which specify what a part must do but not how.
 
-A stub consists of the signatures and docstrings of the reference, and the fields of its arguments.
-So the task and the reference can't contradict each other.
+A stub is generated from the reference's signatures and docstrings and from the fields of its
+arguments, so the exercise can never contradict the reference.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from learnetcd.session.student_code.parts import Part
 
 
 def stub(part: Part) -> str:
-    """The text of a file with the functions of a part, to be written."""
+    """Return the text of a file containing a part's unimplemented functions."""
     heads = [head_of(function.reference) for function in part.functions]
     names = named_in("\n".join(heads))
     shown = dict.fromkeys([*names, *(inner for name in names for inner in held_by(name))])
@@ -34,7 +34,7 @@ def stub(part: Part) -> str:
 
 
 def head_of(function: object) -> str:
-    """The lines of a function up to the end of its docstring."""
+    """Return a function's source up to the end of its docstring."""
     source = inspect.getsource(function)  # type: ignore[arg-type]  # a function, as `object`
     tree = ast.parse(source).body[0]
     assert isinstance(tree, ast.FunctionDef), "a reference is a function"
@@ -43,17 +43,17 @@ def head_of(function: object) -> str:
 
 
 def named_in(text: str) -> list[str]:
-    """The values of this package that a text names."""
+    """Return the names from `values` that `text` mentions."""
     return [name for name in values.__all__ if re.search(rf"\b{name}\b", text)]
 
 
 def held_by(name: str) -> list[str]:
-    """The values that such a value holds: of a Follower, entries."""
+    """Return the value types nested in the named one, such as `Entry` in `Follower`."""
     return named_in(" ".join(getattr(getattr(values, name), "__annotations__", {}).values()))
 
 
 def fields_of(name: str) -> list[str]:
-    """The fields of such a value, one a line: `voted_for: int` and its meaning."""
+    """List a value type's fields with their descriptions, such as `voted_for: int`."""
     kind = getattr(values, name)
     if not isinstance(kind, type) or not dataclasses.is_dataclass(kind):
         return []
@@ -71,7 +71,7 @@ def fields_of(name: str) -> list[str]:
 
 
 def wrapped(names: list[str]) -> list[str]:
-    """The import of these names, in lines that are not too long."""
+    """Return an import statement for these names, wrapped if it is too long."""
     line = f"from learnetcd.session.student_code import {', '.join(names)}"
     if len(line) <= 88:
         return [line]

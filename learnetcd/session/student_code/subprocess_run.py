@@ -1,15 +1,15 @@
-r"""A subprocess for your file: when it ends, all that it started ends, too.
+r"""Runs your file in a subprocess, and cleans up everything that it starts.
 
     ended = run_apart([sys.executable, "-c", "print('hi')"], seconds=5)
-    ended.code          0; None: its time was up
-    ended.printed       "hi\n": what it printed, in one text with its errors
+    ended.code          0, or None if it timed out
+    ended.printed       "hi\n": stdout and stderr, combined
 
-Your file may start processes and threads, print without end, or exit in the middle. So the process
-leads a session of its own, and when it ends, all processes of that session are stopped. Its output
-goes to a file, not to a pipe: a pipe stays open as long as any process that was left behind holds
-it. Its result goes to a second file, which no print can disturb.
+Your file might start processes or threads, print endlessly, or exit partway through. The subprocess
+therefore gets its own session, and its whole process group is killed when it ends. Its output goes
+to a file rather than a pipe, because a pipe stays open as long as any leftover process holds it.
+Its result goes to a second file, where printed output can't corrupt it.
 
-Left out: protection against malicious code. It is your own file on your own machine.
+Left out: protection against malicious code, since this is your own file on your own machine.
 """
 
 from __future__ import annotations
@@ -27,15 +27,15 @@ from typing import Never
 from learnetcd.fast_dataclass import fast_dataclass
 
 MOST_WRITTEN = 16 << 20
-"""The bytes that it may write into one file."""
+"""The maximum number of bytes that the subprocess may write to one file."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class ProcessResult:
-    """The end of a process."""
+    """The outcome of a process."""
 
     code: int | None
-    """Its exit code; None if it was stopped after its time limit."""
+    """The exit code, or None if the process was killed at its time limit."""
     printed: str
 
 
@@ -45,7 +45,7 @@ def run_apart(
     folder: Path | None = None,
     environment: Mapping[str, str] | None = None,
 ) -> ProcessResult:
-    """Run a program in a folder, for so many seconds at most."""
+    """Run a program in `folder`, with a time limit of `seconds`."""
     with tempfile.TemporaryFile() as printed:
         process = subprocess.Popen(
             words,
@@ -60,8 +60,8 @@ def run_apart(
             code = process.wait(seconds)
         except subprocess.TimeoutExpired:
             code = None
-        finally:  # Ctrl+C as well: it is no more of our session
-            with suppress(ProcessLookupError, PermissionError):  # nobody is left of it
+        finally:  # also on Ctrl+C, which doesn't reach another session
+            with suppress(ProcessLookupError, PermissionError):  # no processes remain
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
         printed.seek(0)
@@ -69,7 +69,7 @@ def run_apart(
 
 
 def limit(memory: int, computing: int | None = None) -> None:
-    """Limit this process: bytes of memory, bytes in a file, seconds of CPU time."""
+    """Limit this process's memory (in bytes), file size, and CPU time (in seconds)."""
     import resource
 
     limits = [(resource.RLIMIT_AS, memory), (resource.RLIMIT_FSIZE, MOST_WRITTEN)]
@@ -78,12 +78,12 @@ def limit(memory: int, computing: int | None = None) -> None:
     for what, most in limits:
         _, hard = resource.getrlimit(what)
         most = most if hard == resource.RLIM_INFINITY else min(most, hard)
-        with suppress(ValueError, OSError):  # a system without this limit
+        with suppress(ValueError, OSError):  # the platform doesn't support this limit
             resource.setrlimit(what, (most, hard))
 
 
 def left_behind() -> str:
-    """What this process would leave behind: "a thread", "a process" or ""."""
+    """Return what this process would leave running: "a thread", "a process" or ""."""
     if len(sys._current_frames()) > 1:
         return "a thread"
     try:
@@ -94,7 +94,7 @@ def left_behind() -> str:
 
 
 def leave() -> Never:
-    """End this process at once, even with running threads; its output is kept."""
-    with suppress(OSError, ValueError):  # printed too much, or closed
+    """Flush stdout and exit immediately, even if threads are still running."""
+    with suppress(OSError, ValueError):  # output limit exceeded, or stdout closed
         sys.stdout.flush()
     os._exit(0)

@@ -1,11 +1,12 @@
-"""Trials: your file in a process of its own, with limits on time and memory.
+"""Trials: run your file in a separate process, with time and memory limits.
 
-    us                            the process of the trial
-    tried(Path("mine.py"))   ->   load the file, look for the first divergence
-                             <-   a file of JSON, or a traceback in its last moment
+    parent process                trial process
+    tried(Path("mine.py"))   ->   load the file and look for the first divergence
+                             <-   a JSON file, or a traceback dumped just before exit
 
-A mistake in your file can harm this process only, and always comes back as a sentence. That holds
-for an endless step as well: when the time is up, a watchdog writes down the line that was running.
+A bug in your file can harm only the trial process, and is always reported as a sentence. This
+includes an operation that never finishes: when the time limit expires, a watchdog records the line
+that was running.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ from learnetcd.simulator.decisions import parse
 from learnetcd.simulator.setup import Setup
 
 SECONDS = 10
-"""The time limit of a trial, for a busy machine."""
+"""The time limit for a trial, generous enough for a busy machine."""
 
 BYTES = 2 << 30
 """The memory limit of a trial."""
@@ -51,11 +52,11 @@ def tried(
     seconds: float = SECONDS,
     alone: bool = False,
 ) -> Divergence | None:
-    """`first_divergence` of a file, in a process of its own; `UserError` if it can't be loaded.
+    """Run `first_divergence` in a subprocess; raise `UserError` if the file can't be loaded.
 
-    With `alone`, a thread or a process that it leaves behind is a `UserError`, too.
+    With `alone`, also raise `UserError` if the file leaves a thread or process running.
     """
-    if sys.platform == "emscripten":  # a web page has one process, and its reader can reload it
+    if sys.platform == "emscripten":  # a browser has no subprocesses; the user can reload the page
         return first_divergence(load(path), scenes, storms, cases=cases, without=without)
     order = {
         "path": str(path),
@@ -68,7 +69,7 @@ def tried(
     }
     with tempfile.TemporaryDirectory(prefix="learnetcd-own-") as folder:
         report = Path(folder) / "report.json"
-        # -P: a module of yours beside the file is not one of ours.
+        # -P prevents a module next to your file from shadowing one of ours.
         words = [sys.executable, "-P", "-c", CHILD, json.dumps(order), str(report)]
         ended = run_apart(words, seconds + SECONDS)
         if ended.code != 0 or not report.is_file():
@@ -77,9 +78,10 @@ def tried(
 
 
 def loaded_after_trial(path: Path, seconds: float = SECONDS) -> StudentCode:
-    """Load a file after a trial has shown that this process will survive it.
+    """Load a file once a trial has shown that doing so won't crash or hang this process.
 
-    The file must leave no thread behind either, which would keep this process from ending.
+    The file must not leave a thread running either, since that would prevent this process from
+    exiting.
     """
     if (endless := tried(path, [], 0, cases=False, seconds=seconds, alone=True)) is not None:
         raise UserError(endless.sentence)
@@ -87,7 +89,7 @@ def loaded_after_trial(path: Path, seconds: float = SECONDS) -> StudentCode:
 
 
 def understood(report: dict[str, Any]) -> Divergence | None:
-    """The divergence in the report of the process."""
+    """Parse the divergence from the subprocess's report."""
     if "refused" in report:
         raise UserError(report["refused"])
     if not report:
@@ -98,7 +100,7 @@ def understood(report: dict[str, Any]) -> Divergence | None:
 
 
 def cut_short(path: Path, printed: str, seconds: float) -> Divergence:
-    """The divergence of a process that reached its time limit, with the line that was running."""
+    """Build the divergence for a process that timed out, naming the line that was running."""
     standing = re.search(rf'File "{re.escape(str(path))}", line (\d+) in (\S+)', printed)
     if "Timeout" in printed and standing is not None:
         line, name = standing.groups()
@@ -109,7 +111,7 @@ def cut_short(path: Path, printed: str, seconds: float) -> Divergence:
 
 
 def child() -> None:
-    """The process of the trial."""
+    """The entry point of the trial process."""
     order = json.loads(sys.argv[1])
     limit(BYTES)
     faulthandler.dump_traceback_later(order["seconds"], exit=True)
@@ -132,7 +134,7 @@ def child() -> None:
 
 
 def ask_once(own: StudentCode) -> None:
-    """Call each function once, ignore its answer, and look at what is left behind."""
+    """Call each function once, ignoring its result, and check that nothing is left running."""
     for name in own.functions:
         with suppress(OwnFault):
             own.ask(name, *next(CASES[name]()))
@@ -144,7 +146,7 @@ def ask_once(own: StudentCode) -> None:
 
 
 def divergence_json(found: Divergence) -> dict[str, object]:
-    """A divergence as JSON has it."""
+    """Convert a divergence to JSON-compatible data."""
     return {
         "function": found.function,
         "sentence": found.sentence,

@@ -1,14 +1,14 @@
-"""Values: the immutable arguments and answers of your functions.
+"""Values: the immutable arguments and results of your functions.
 
     Voter(current_term=2, voted_for=0, last_index=3, last_term=1)
     VoteRequest(term=2, candidate=1, last_index=3, last_term=2)          -> True or False
 
-A part is a plain function of such values. It does not get the member itself and changes nothing: it
-returns what should happen, and the member carries it out. So the same function can be called in a
-test, in a running cluster, and with an invented state.
+A part is a pure function of these values. It has no access to the member and modifies nothing; it
+returns what should happen, and the member applies the result. The same function can therefore be
+called in a test, in a running cluster, or with a made-up state.
 
-Indexes count from 1, as in the paper; index 0 with term 0 stands for "before the log". So entry i
-of a log is `log[i - 1]`.
+Indexes start at 1, as in the paper, so entry i of a log is `log[i - 1]`. Index 0 with term 0
+denotes the position before the first entry.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Voter:
-    """A member that is asked for its vote."""
+    """A member that has received a vote request."""
 
     current_term: int
     """The latest term that it has seen; never below the term of the request."""
@@ -71,7 +71,7 @@ class Voter:
 
 @dataclass(frozen=True, slots=True)
 class VoteRequest:
-    """What the candidate says (Raft Figure 2, RequestVote)."""
+    """A candidate's request for a vote (Raft Figure 2, RequestVote)."""
 
     term: int
     candidate: int
@@ -86,7 +86,7 @@ class VoteRequest:
 
 @dataclass(frozen=True, slots=True)
 class Follower:
-    """A member that hears from the leader."""
+    """A member that has received a request from the leader."""
 
     current_term: int
     """The latest term that it has seen; never below the term of the request."""
@@ -100,7 +100,7 @@ class Follower:
 
 @dataclass(frozen=True, slots=True)
 class AppendRequest:
-    """What the leader says (Raft Figure 2, AppendEntries)."""
+    """The leader's request to append entries (Raft Figure 2, AppendEntries)."""
 
     term: int
     previous_index: int
@@ -115,7 +115,7 @@ class AppendRequest:
 
 @dataclass(frozen=True, slots=True)
 class AppendAnswer:
-    """What the follower does and says."""
+    """The follower's new state and its response."""
 
     success: bool
     log: tuple[Entry, ...]
@@ -128,7 +128,7 @@ class AppendAnswer:
 
 @dataclass(frozen=True, slots=True)
 class Leader:
-    """A leader that has just got an acknowledgement."""
+    """A leader that has just received an acknowledgment."""
 
     current_term: int
     """The term that it leads."""
@@ -144,7 +144,7 @@ class Leader:
 
 @dataclass(frozen=True, slots=True)
 class ShortLog:
-    """A log whose first entries are gone: a snapshot has their effect."""
+    """A compacted log, whose first entries have been replaced by a snapshot."""
 
     snapshot_index: int
     """The index of the last entry that is gone; 0 if none is."""
@@ -159,7 +159,7 @@ class ShortLog:
 
 @dataclass(frozen=True, slots=True)
 class ReadingLeader:
-    """A leader that was asked for a fresh read, and has sent a heartbeat to all after that."""
+    """A leader that has received a linearizable read and then broadcast a heartbeat."""
 
     current_term: int
     """The term that it leads, as far as it knows."""
@@ -176,7 +176,7 @@ class ReadingLeader:
 
 @dataclass(frozen=True, slots=True)
 class ChangingLeader:
-    """A leader that was asked to change the members of its cluster."""
+    """A leader that has received a membership change request."""
 
     last_change: int
     """The index of the last entry in its log that may be a change of members."""
@@ -196,7 +196,7 @@ class ChangingLeader:
 
 @dataclass(frozen=True, slots=True)
 class Key:
-    """A key that is there."""
+    """An existing key."""
 
     value: str
     modified_index: int
@@ -205,7 +205,7 @@ class Key:
 
 @dataclass(frozen=True, slots=True)
 class Command:
-    """A write of one key, when it is applied."""
+    """A write to one key, at the time it is applied."""
 
     action: str
     """set, create, update, compareAndSwap, delete or compareAndDelete."""
@@ -219,19 +219,19 @@ class Command:
 
 @dataclass(frozen=True, slots=True)
 class Write:
-    """From now on the key has this value."""
+    """Set the key to this value."""
 
     value: str
 
 
 @dataclass(frozen=True, slots=True)
 class Remove:
-    """From now on the key is not there."""
+    """Delete the key."""
 
 
 @dataclass(frozen=True, slots=True)
 class Refuse:
-    """Nothing changes, and the client is told why."""
+    """Change nothing, and return an error to the client."""
 
     code: int
     """KEY_NOT_FOUND (100), COMPARE_FAILED (101) or KEY_EXISTS (105)."""

@@ -1,5 +1,5 @@
-"""The acts: what a key means at the controller, one plain function each, `act(controller, words)`.
+"""The controller's actions, each a plain function of the form `act(controller, words)`.
 
-Pages, in reading order: `stepping`, `faults`, `changing_members`, `requests`, `predicting`,
+Modules, in reading order: `stepping`, `faults`, `changing_members`, `requests`, `predicting`,
 `setting`, `exporting`.
 """

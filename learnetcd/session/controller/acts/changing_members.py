@@ -1,7 +1,7 @@
-"""Changing the members: the safe changes, and first what two changes at once would break.
+"""Membership changes: the safe ones, and a demonstration of what concurrent changes break.
 
-two at once    the run of a scene, and beside it as a branch the same run, one at a time
-add 4          a change of the user's own cluster
+two at once    plays a scene, with a branch that makes the same changes one at a time
+add 4          changes the user's own cluster
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ def change_members(controller: Controller, words: str) -> None:
 
 
 def unsafe_beside_safe() -> Session:
-    """The scene with its run ahead; on a branch, the same acts without the rule switched off."""
+    """Prepare the scene's run, plus a branch with the same commands but the rule left enabled."""
     session = Session.open(SCENE)
     beginning, script = session.view(), session.script()
     place = script.index(RULE_OFF)
@@ -50,7 +50,7 @@ def unsafe_beside_safe() -> Session:
 
 
 def both_branches(controller: Controller) -> tuple[str, str]:
-    """The names of the unsafe branch, where the user is, and of the safe one."""
+    """Return the names of the unsafe branch (the current one) and the safe one."""
     here = controller.session.view().branch
     return here, next(one.name for one in controller.session.branches() if one.parent == here)
 

@@ -1,6 +1,6 @@
-"""Taking something along: a picture, a film, a log or a share code, in a file beside us.
+"""Exports a figure, screencast, log or share code to a file in the current directory.
 
-x, space-time.svg   ->   first-leader-25-space-time.svg: the last steps, up to where we stand
+x, space-time.svg   ->   first-leader-25-space-time.svg: recent steps, up to the current one
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
 
 LATEST = 60
-"""So many of the last steps are drawn in one picture."""
+"""How many recent steps a figure includes."""
 
 FILM, CODE = "run.cast", "share.code"
 
@@ -36,7 +36,7 @@ WISHES = {
     "quorums.svg": ("svg", "quorums"),
     "run.shiviz": ("shiviz", ""),
 }
-"""Form and picture of each name, but for film and code."""
+"""The format and figure for each name, except the screencast and the share code."""
 
 MEANINGS = {
     "space-time.svg": f"the messages of the last {LATEST} steps",
@@ -56,11 +56,11 @@ MEANINGS = {
     FILM: "the last 200 steps up to here as a film of the screen, for asciinema",
     CODE: "the whole run in one line, for another user of learnetcd",
 }
-"""What each name is, in a few words."""
+"""A short description of each export."""
 
 
 def export(controller: Controller, words: str) -> None:
-    """Write it to a file, and say to which."""
+    """Write an export to a file and report its name."""
     name, view = words.strip(), controller.session.view()
     if name not in names(controller):
         raise unknown_name("export", name, names(controller))
@@ -78,12 +78,12 @@ def export(controller: Controller, words: str) -> None:
 
 
 def names(controller: Controller) -> list[str]:
-    """What can be taken along from here: a film where there is a screen."""
+    """List the available exports; a screencast requires the TUI."""
     return [name for name in MEANINGS if name != FILM or controller.film is not None]
 
 
 def content_of(controller: Controller, name: str, step: int) -> str:
-    """What will stand in the file."""
+    """Return the contents of the exported file."""
     session = controller.session
     if name == CODE:
         return session.full().share_code() + "\n"
@@ -101,7 +101,7 @@ def content_of(controller: Controller, name: str, step: int) -> str:
 
 
 def free_path(controller: Controller, path: str) -> str:
-    """This name, or a similar one if a file that was not written here has it."""
+    """Return `path`, or a numbered variant if that would overwrite a file that isn't ours."""
     number, free = 1, path
     while free not in controller.own_files and Path(free).exists():
         number += 1

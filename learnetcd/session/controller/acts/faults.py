@@ -1,4 +1,4 @@
-"""Breaking and mending: what a person does to members, links and messages."""
+"""Actions that inject and repair faults in members, links and messages."""
 
 from __future__ import annotations
 
@@ -11,38 +11,38 @@ if TYPE_CHECKING:
 
 
 def time_out(controller: Controller, words: str) -> None:
-    """Let the timer of the chosen member run out now."""
+    """Fire the selected member's timer now."""
     controller.session.full().time_out(controller.member)
 
 
 def crash(controller: Controller, words: str) -> None:
-    """Kill the chosen member."""
+    """Kill the selected member."""
     controller.session.full().crash(controller.member)
 
 
 def restart(controller: Controller, words: str) -> None:
-    """Start it again."""
+    """Restart the selected member."""
     controller.session.full().restart(controller.member)
 
 
 def cut(controller: Controller, words: str) -> None:
-    """Cut links."""
+    """Partition the network."""
     controller.session.full().cut(words.strip())
 
 
 def heal(controller: Controller, words: str) -> None:
-    """Heal all cuts."""
+    """Heal all partitions."""
     controller.session.full().heal()
 
 
 def drop(controller: Controller, words: str) -> None:
-    """Lose the chosen message."""
+    """Drop the selected message."""
     packet = controller.packet()
     controller.session.full().drop(packet)
 
 
 def hold(controller: Controller, words: str) -> None:
-    """Hold the chosen message, or let it go on."""
+    """Hold or release the selected message."""
     packet = controller.packet()
     if packet.held:
         controller.session.full().release(packet)
@@ -51,47 +51,47 @@ def hold(controller: Controller, words: str) -> None:
 
 
 def duplicate(controller: Controller, words: str) -> None:
-    """Send a copy of the chosen message."""
+    """Duplicate the selected message."""
     packet = controller.packet()
     controller.session.full().duplicate(packet)
 
 
 def lose_next(controller: Controller, words: str) -> None:
-    """Lose the next messages of a kind or on a link: `3 votes`, `2 appends S1>S3`."""
+    """Drop the next messages of a kind or on a link: `3 votes`, `2 appends S1>S3`."""
     controller.session.full().act(f"lose next {words.strip()}")
 
 
 def fail_disk(controller: Controller, words: str) -> None:
-    """Let the disk of the chosen member fail, or work again."""
+    """Make the selected member's disk fail or recover."""
     controller.notice = controller.session.full().fail_disk(controller.member, words.strip())
 
 
 def align_timers(controller: Controller, words: str) -> None:
-    """Let all election timers fire at once."""
+    """Make all election timers fire at once."""
     controller.notice = controller.session.full().align_timers()
 
 
 def spread_timers(controller: Controller, words: str) -> None:
-    """Let the election timers fire far apart."""
+    """Make the election timers fire far apart."""
     controller.notice = controller.session.full().spread_timers()
 
 
 CLOCK_RATES = range(500, 1501, 100)
-"""The places of the slider, per mille of the true time."""
+"""The slider's positions, in thousandths of the true clock rate."""
 
 
 def slow_clock(controller: Controller, words: str) -> None:
-    """Let the clock of the chosen member run slower, by one place of the slider."""
+    """Slow the selected member's clock by one slider position."""
     slide_clock(controller, -1)
 
 
 def fast_clock(controller: Controller, words: str) -> None:
-    """Let it run faster."""
+    """Speed up the selected member's clock by one slider position."""
     slide_clock(controller, +1)
 
 
 def slide_clock(controller: Controller, by: int) -> None:
-    """Move the slider of the chosen member's clock, and show it: `slow ──●──┼───── fast`."""
+    """Move the selected member's clock slider and display it: `slow ──●──┼───── fast`."""
     session = controller.session.full()
     member = next(one for one in session.view().members if one.id == controller.member)
     now = min(CLOCK_RATES, key=lambda rate: abs(rate - member.clock_rate))
@@ -104,7 +104,7 @@ def slide_clock(controller: Controller, by: int) -> None:
 
 
 def more(controller: Controller, words: str) -> None:
-    """The acts that have no key of their own; any line of a scene is one, too."""
+    """Perform an action that has no dedicated key, or any scene line."""
     if is_line_of_scene(words):
         controller.session.full().act(words)
         return

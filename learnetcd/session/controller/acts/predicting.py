@@ -1,11 +1,12 @@
-"""Predicting: before something is decided the user is asked what will come, and the run judges it.
+"""Predictions: the user guesses what will happen next, and the run checks the guess.
 
-    A       questions from now on: There is no leader. Which member leads next?  A S1  B S2  C S3
-    b       the run goes on until that is decided.   Right: S2. S2 leads term 1.   1 of 1
+    A       enable questions: There is no leader. Which member leads next?  A S1  B S2  C S3
+    b       run until the outcome is known:   Right: S2. S2 leads term 1.   1 of 1
 
-If nothing is open when the user presses `A`, the question is what comes next at all.
+If no outcome is pending when the user presses `A`, the question is simply what happens next.
 
-A question is asked once. Going on without an answer skips it, and `A` again ends the questions.
+Each question is asked only once. Stepping without answering skips it, and pressing `A` again
+disables questions.
 """
 
 from __future__ import annotations
@@ -23,11 +24,11 @@ if TYPE_CHECKING:
 
 
 def predict(controller: Controller, words: str) -> None:
-    """Begin or end the questions; with a letter, answer the open one."""
+    """Toggle questions on or off or, given a letter, answer the open question."""
     if words.strip():
         answer(controller, words.strip().upper())
         return
-    controller.session.full()  # refuses where nothing can be predicted
+    controller.session.full()  # raises for sessions that don't support predictions
     controller.is_asking = not controller.is_asking
     controller.card = None
     if not controller.is_asking:
@@ -39,7 +40,7 @@ def predict(controller: Controller, words: str) -> None:
 
 
 def answer(controller: Controller, letter: str) -> None:
-    """Let the run go on until the question is decided, and compare."""
+    """Run until the outcome is known, and compare it with the user's answer."""
     card, question = controller.card, controller.question
     if card is None or question is None or card.verdict:
         raise UserError("There is no open question. A begins to ask you.")
@@ -58,13 +59,13 @@ def answer(controller: Controller, letter: str) -> None:
 
 
 def ask_next(controller: Controller) -> None:
-    """Ask about this moment, if anything is open that was not asked before."""
+    """Ask a question about the current state, if there is one that hasn't been asked yet."""
     session = controller.session
     ask(controller, session.prediction(controller.known) if isinstance(session, Session) else None)
 
 
 def ask(controller: Controller, question: Prediction | None) -> None:
-    """Put this question to the user, and stand still until it is answered or skipped."""
+    """Show a question, and pause until it is answered or skipped."""
     controller.question, controller.card = question, None
     if question is not None:
         controller.known.add(question.key)

@@ -1,4 +1,4 @@
-"""Talking to the cluster as a client, and asking why."""
+"""Actions that send client requests to the cluster or ask for explanations."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
 
 def choose_member(controller: Controller, words: str) -> None:
-    """The member on which the next keys act: by its number or name.
+    """Select a member by ID or name.
 
-    Real members have long numbers, so there a digit counts them in the order on the screen.
+    Real members have long IDs, so for them a digit selects by display position.
     """
     members = controller.session.view().members
     found = [member.id for member in members if words in (str(member.id), member.name)]
@@ -33,7 +33,7 @@ def choose_member(controller: Controller, words: str) -> None:
 
 
 def put(controller: Controller, words: str) -> None:
-    """Put a key, as a client of the chosen member."""
+    """Send a put request to the selected member."""
     session = controller.session.full()
     controller.last_key, value, options = key_and_value(words)
     if options:
@@ -41,23 +41,23 @@ def put(controller: Controller, words: str) -> None:
         number = session.view().clients[-1].id
     else:
         number = session.put(controller.member, controller.last_key, value)
-    controller.choose(Target("client", index=number))  # the next question is what came of it
+    controller.choose(Target("client", index=number))  # so that `?` explains its outcome
 
 
 def ask_v3(controller: Controller, words: str) -> None:
-    """Ask the v3 interface of the chosen member: `put x=1`, `txn if version(x)=0 then put x=1`."""
+    """Send a v3 request to the selected member: `put x=1`, `txn if version(x)=0 then put x=1`."""
     session = controller.session.full()
     verb, _, rest = words.strip().removeprefix("v3 ").partition(" ")
     if verb not in V3_VERBS:
         raise unknown_name("request of the v3 interface", verb, V3_VERBS)
-    if not re.match(r"[Ss]\d+ ", rest):  # else it is a line of a scene
+    if not re.match(r"[Ss]\d+ ", rest):  # otherwise it is already a scene line
         rest = f"{member_name(controller.member)} {rest}"
     session.act(f"v3 {verb} {rest}")
     controller.choose(Target("client", index=session.view().clients[-1].id))
 
 
 def get(controller: Controller, words: str) -> None:
-    """Get a key, as a client of the chosen member, or watch it."""
+    """Get or watch a key on the selected member."""
     controller.last_key, read = key_and_read(words, controller.last_key)
     if read in ("watch", "stream"):
         number = controller.session.full().watch(
@@ -69,26 +69,26 @@ def get(controller: Controller, words: str) -> None:
 
 
 def compare_reads(controller: Controller, words: str) -> None:
-    """Read a key in each of the three ways, and say what each costs."""
+    """Read a key in each of the three modes, and report the cost of each."""
     controller.last_key = words.strip() or controller.last_key
     found = controller.session.full().compare_reads(controller.member, controller.last_key)
     controller.answer, controller.asked = WhyAnswer(found.title, tuple(found.lines)), None
 
 
 def why(controller: Controller, words: str) -> None:
-    """Ask about the chosen thing."""
+    """Explain the selected target."""
     controller.ask(controller.chosen or Target("member", member=controller.member))
 
 
 def watch(controller: Controller, words: str) -> None:
-    """Show the value of an expression from now on; without words, show none."""
+    """Start showing an expression's value, or stop if `words` is empty."""
     if words.strip():
         controller.session.full().evaluate(words)
     controller.expression = words.strip()
 
 
 def glossary(controller: Controller, words: str) -> None:
-    """Say what a word of the field means."""
+    """Look up a term in the glossary."""
     found = search(words, ENTRIES, lambda entry: entry.meaning)
     if not found:
         raise unknown_name("glossary word", words, GLOSSARY)

@@ -1,4 +1,4 @@
-"""Scenes and their scripts, rules, profiles, branches, files."""
+"""Actions for scenes and their scripts, rules, profiles, branches and files."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ if TYPE_CHECKING:
 
 
 def scene(controller: Controller, words: str) -> None:
-    """Another scene, from its beginning; the run so far stays as a branch."""
+    """Open another scene at its start, keeping the current run as a branch."""
     controller.turn_to(Session.open(words))
 
 
 def play(controller: Controller, words: str) -> None:
-    """Play the script of a scene, and go to its beginning: the run lies ahead.
+    """Play a scene's script, then rewind to its start so that the user can step through it.
 
-    Without words it is the scene that is open. The user's own run stays as a branch.
+    If `words` is empty, the open scene is used. The user's own run is kept as a branch.
     """
     session = Session.open(words) if words else controller.session
     script = session.script()
@@ -37,7 +37,7 @@ def play(controller: Controller, words: str) -> None:
 
 
 def rule(controller: Controller, words: str) -> None:
-    """Switch a rule off if it is on, on if it is off."""
+    """Toggle a safety rule."""
     rules = {rule.name: rule for rule in controller.session.rules()}
     if words not in rules:
         raise unknown_name("rule", words, rules)
@@ -46,7 +46,7 @@ def rule(controller: Controller, words: str) -> None:
 
 
 def profile(controller: Controller, words: str) -> None:
-    """Another profile, or the scene that shows a difference; the run so far stays as a branch."""
+    """Switch profile, or open the scene for a difference; the current run is kept as a branch."""
     if words in DIFFERENCES:
         play(controller, DIFFERENCES[words].scene)
         return
@@ -55,13 +55,13 @@ def profile(controller: Controller, words: str) -> None:
 
 
 def branch(controller: Controller, words: str) -> None:
-    """Another branch."""
+    """Switch to another branch."""
     controller.stand_still()
     controller.session.full().switch(words)
 
 
 def save(controller: Controller, words: str) -> None:
-    """Save this branch as a recording; over another file only if the name ends with `!`."""
+    """Save this branch as a recording; overwrite another file only if the name ends with `!`."""
     words = words.strip() or "run.recording"
     path = words.removesuffix("!")
     try:
@@ -79,7 +79,7 @@ def save(controller: Controller, words: str) -> None:
 
 
 def load(controller: Controller, words: str) -> None:
-    """Open a recording, at its end; the run so far stays as a branch."""
+    """Open a recording at its last step, keeping the current run as a branch."""
     path = words.strip() or "run.recording"
     try:
         controller.turn_to(Session.load(path, is_patient=not controller.is_watched))
@@ -90,9 +90,9 @@ def load(controller: Controller, words: str) -> None:
 
 
 def past(controller: Controller, words: str) -> None:
-    """From real members to their past, and back to the present.
+    """Toggle between real members and their simulated past.
 
-    The branches that were tried in the past are there again the next time.
+    Branches created in the past are preserved for the next visit.
     """
     if controller.session.is_live or controller.present is None:
         past, tried = controller.session.past(), controller.tried

@@ -1,4 +1,4 @@
-"""Going on and back: steps of four grains, free running, marks on the timeline, undo."""
+"""Actions that move through a run: four step sizes, playback, timeline landmarks and undo."""
 
 from __future__ import annotations
 
@@ -12,32 +12,32 @@ if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
 
 LONGEST_MS = 60_000
-"""Of the cluster's time; what has not come true by then is not waited for."""
+"""The maximum cluster time to wait for a condition."""
 
 
 def go(controller: Controller, grain: Grain) -> None:
-    """Go on by one grain, as it comes."""
+    """Pause, and take one step of the given size."""
     controller.stand_still()
     controller.session.forward(grain)
 
 
 def step(controller: Controller, words: str) -> None:
-    """One message or timer, and what the member does then."""
+    """Step through one message or timer, and the member's reaction to it."""
     go(controller, Grain.MESSAGE)
 
 
 def effect(controller: Controller, words: str) -> None:
-    """The smallest step."""
+    """Take the smallest possible step."""
     go(controller, Grain.EFFECT)
 
 
 def turn(controller: Controller, words: str) -> None:
-    """All that is due at one member."""
+    """Step through everything that is due at one member."""
     go(controller, Grain.TURN)
 
 
 def next_change(controller: Controller, words: str) -> None:
-    """On to the next change of a role, term, vote, disk or commit; or say why there is none."""
+    """Run to the next change of role, term, vote, disk or commit index, or explain its absence."""
     controller.stand_still()
     reached = controller.session.next_change()
     if not reached.came_true:
@@ -45,18 +45,18 @@ def next_change(controller: Controller, words: str) -> None:
 
 
 def next_event(controller: Controller, words: str) -> None:
-    """On to the next event of the story: an election, a leader, a commit, a fault."""
+    """Run to the next major event: an election, a new leader, a commit or a fault."""
     go(controller, Grain.CHANGE)
 
 
 def back(controller: Controller, words: str) -> None:
-    """One step back."""
+    """Go back one step."""
     controller.stand_still()
     controller.session.back(Grain.MESSAGE)
 
 
 def take(controller: Controller, words: str) -> None:
-    """The chosen one of the things that can happen next."""
+    """Take the selected next step."""
     choices = controller.session.choices()
     if controller.cursor >= len(choices):
         raise UserError("Nothing can happen next.")
@@ -71,12 +71,12 @@ def run(controller: Controller, words: str) -> None:
 
 
 def faster(controller: Controller, words: str) -> None:
-    """One speed up."""
+    """Increase the speed by one level."""
     controller.pace.change(+1)
 
 
 def slower(controller: Controller, words: str) -> None:
-    """One speed down."""
+    """Decrease the speed by one level."""
     controller.pace.change(-1)
 
 
@@ -87,7 +87,7 @@ def until(controller: Controller, words: str) -> None:
     if not (controller.is_watched and session.is_live):
         controller.notice = session.run_until(words).sentence
         return
-    reached = session.run_until(words, 0)  # is it a condition, and does it hold already?
+    reached = session.run_until(words, 0)  # validate it, and check whether it already holds
     if reached.came_true:
         controller.notice = reached.sentence
         return
@@ -96,19 +96,19 @@ def until(controller: Controller, words: str) -> None:
 
 
 def undo(controller: Controller, words: str) -> None:
-    """Undo the last act of any kind."""
+    """Undo the last action of any kind."""
     controller.stand_still()
     controller.session.full().undo()
 
 
 def redo(controller: Controller, words: str) -> None:
-    """Do again what was undone."""
+    """Redo the last undone action."""
     controller.stand_still()
     controller.session.full().redo()
 
 
 def seek(controller: Controller, words: str) -> None:
-    """To a step of this branch."""
+    """Go to a step on the current branch."""
     controller.stand_still()
     session, there = controller.session, number(words, "A step")
     if controller.is_opening and session.full().played_to < there <= session.view().length:
@@ -118,7 +118,7 @@ def seek(controller: Controller, words: str) -> None:
 
 
 def wait_for(controller: Controller, there: int) -> None:
-    """Stay here until a long recording is played as far as that step."""
+    """Stay at the current step until a long recording has loaded as far as `there`."""
     controller.bound_for = there
     controller.notice = (
         f"Step {there:,} opens in a while. Look around, or stay: any act keeps you here."
@@ -126,24 +126,24 @@ def wait_for(controller: Controller, there: int) -> None:
 
 
 def first(controller: Controller, words: str) -> None:
-    """To the first step."""
+    """Go to the first step."""
     seek(controller, "0")
 
 
 def last(controller: Controller, words: str) -> None:
-    """To the last step."""
+    """Go to the last step."""
     seek(controller, str(controller.session.view().length))
 
 
 def landmark_before(controller: Controller, words: str) -> None:
-    """To the mark before this step."""
+    """Go to the previous landmark."""
     here = controller.session.view().step
     before = (mark.step for mark in controller.session.landmarks() if mark.step < here)
     seek(controller, str(max(before, default=0)))
 
 
 def landmark_after(controller: Controller, words: str) -> None:
-    """To the mark after this step."""
+    """Go to the next landmark."""
     view = controller.session.view()
     after = (mark.step for mark in controller.session.landmarks() if mark.step > view.step)
     seek(controller, str(min(after, default=view.length)))
