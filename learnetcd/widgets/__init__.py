@@ -1,4 +1,4 @@
-"""A cluster in a notebook: the same controller as in the terminal, in a browser.
+"""A cluster in a notebook: the TUI's controller, driven from a browser.
 
     from learnetcd.widgets import Cluster, LiveCluster
 
@@ -8,12 +8,13 @@
 
     live = LiveCluster(3)                        # real members; curl from a cell waits for a step
 
-The widget has two views of one run. The *stage* animates it beat by beat: Python sends the beats
-(`stage_script`), and the ES modules in `stage/` draw them. *Inspect* shows every detail: Python
-draws its panes as SVG and HTML (`panes`), and `cluster.js` swaps them in. A step is one message to
-the browser. Without a kernel, for example in a notebook viewer, a still picture remains.
+The widget offers two views of the same run. The *stage* animates it beat by beat: Python sends the
+beats (`stage_script`), and the ES modules in `stage/` draw them. *Inspect* shows every detail:
+Python renders its panes as SVG and HTML (`panes`), and `cluster.js` swaps them in. Each step sends
+one message to the browser. Without a kernel, for example in a notebook viewer, a static image is
+shown instead.
 
-Pages, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `scripts`, `looks`,
+Modules, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `scripts`, `looks`,
 `stage_script`, `stage_page`, `stage_still`, `stage_bridge`, `browser_bridge`, `results`, `tables`,
 `cluster_methods`, `cluster`, `live`.
 """
@@ -28,7 +29,7 @@ __all__ = ["Cluster", "LiveCluster"]
 
 
 def __getattr__(name: str) -> object:
-    """Import a widget when it is first used: a page without a notebook needs only the bridge."""
+    """Import widgets lazily, because a web page outside a notebook needs only the bridge."""
     if name not in __all__:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
     try:

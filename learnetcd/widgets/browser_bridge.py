@@ -1,12 +1,12 @@
-"""The browser bridge: turns the messages of a browser into acts, and the cluster into a page.
+"""The browser bridge: turns browser messages into actions, and renders the cluster as a page.
 
-    bridge.press("n")                     the user pressed a key, or the button of that key
-    bridge.point("entry 1 3")             the user clicked an entry: why is it there?
-    bridge.submit("cut", "1|23")          the user typed words, or picked them from a list
+    bridge.press("n")                     the user pressed a key or its button
+    bridge.point("entry 1 3")             the user clicked an entry, asking why it is there
+    bridge.submit("cut", "1|23")          the user typed an argument or picked it from a list
     bridge.shown()["panes"]               the page, pane by pane
 
-A key does what it does in the terminal: both read the same table. The browser keeps Tab, Ctrl-P,
-quitting, and the switch between light and dark.
+Keys behave as they do in the TUI, because both use the same key table. Tab, Ctrl-P, quitting and
+the light/dark switch are left to the browser.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ BROWSER_NAMES = {
     "home": "Home", "end": "End", "up": "ArrowUp", "down": "ArrowDown", "enter": "Enter",
     "escape": "Escape", "f1": "F1", "less_than_sign": "<", "greater_than_sign": ">",
 }  # fmt: skip
-"""The browser's names of the keys that are no letters."""
+"""The browser's names for keys other than letters."""
 
 LEFT_TO_THE_BROWSER = ("pane_after", "pane_before", "jump", "light", "command_palette", "quit")
 
@@ -41,7 +41,7 @@ KEYS_HERE = tuple(key for key in KEYS if key.act not in LEFT_TO_THE_BROWSER)
 
 
 def by_name() -> dict[str, Key]:
-    """Each key by its name in the browser, and by the label of its button."""
+    """Index the keys by their browser names and their button labels."""
     named = {key.label: key for key in KEYS_HERE}
     for key in KEYS_HERE:
         for name in key.keys.split(","):
@@ -54,31 +54,31 @@ def by_name() -> dict[str, Key]:
 NAMED = by_name()
 
 LONGEST_PULSE_S = 0.5
-"""The most time that passes at once: after a browser has slept, the cluster does not catch up."""
+"""The most time that one pulse covers, so the cluster doesn't catch up after a browser sleeps."""
 
 LONGEST_OPENING_S = 0.2
-"""How long a pulse plays a long recording."""
+"""How long each pulse spends loading a long recording."""
 
 
 class BrowserBridge:
-    """A controller that a browser uses."""
+    """Connects a browser to a controller."""
 
     def __init__(self, session: Session, opening: int = 0) -> None:
-        """Make a controller for a session, whose stage opens at the step `opening`."""
+        """Create a controller for a session, opening its stage at step `opening`."""
         self.controller = Controller(session)
         self.open: Key | Choosable | None = None
-        """What the user is asked for: the words after a key, or one row of a list; or the help."""
+        """The open prompt, list or help text, if any."""
         self.opened = ""
-        """The pane that the page unfolds."""
+        """The pane that the page should expand."""
         self.pulsed_at = monotonic()
         self.stage = StageBridge(self.controller, opening)
         self.responds_to = ""
-        """The id of the last message from the stage, which waits for its response."""
+        """The ID of the last message from the stage, which is waiting for a response."""
 
     # -- messages from the browser ---------------------------------------------------------------
 
     def hear(self, message: dict[str, Any]) -> bool:
-        """A key, a click, words, or that time has passed; returns whether there is news to show."""
+        """Handle a key, click, text or pulse; return whether the display needs updating."""
         self.responds_to = message.get("id", self.responds_to)
         match message:
             case {"stage": dict(command)}:
@@ -95,7 +95,7 @@ class BrowserBridge:
         return True
 
     def press(self, name: str) -> None:
-        """The user pressed a key."""
+        """Handle a key press."""
         if self.open is None and name.upper() in self.answers():
             self.controller.do("predict", name)
             return
@@ -122,7 +122,7 @@ class BrowserBridge:
             self.controller.do(key.act, key.words)
 
     def point(self, words: str) -> None:
-        """The user clicked a thing in a picture or in a list."""
+        """Handle a click on an object in a figure or list."""
         self.opened = ""
         target = target_of(words)
         match target.kind:
@@ -141,18 +141,18 @@ class BrowserBridge:
                 self.controller.do("why")
 
     def answers(self) -> tuple[str, ...]:
-        """The letters that answer the open question, in the place of other keys."""
+        """Return the letters that answer the open question, which override other keys."""
         card = self.controller.card
         return () if card is None else card.letters
 
     def submit(self, act: str, words: str) -> None:
-        """The user typed words after a key, or picked them from a list."""
+        """Handle an argument that the user typed or picked from a list."""
         self.open, self.opened = None, ""
         if act in ACTS:
             self.controller.do(act, words)
 
     def pulse(self) -> bool:
-        """Let time pass if the cluster runs; return whether there is anything new to show."""
+        """Advance time if the cluster is running; return whether the display needs updating."""
         now = monotonic()
         elapsed, self.pulsed_at = min(now - self.pulsed_at, LONGEST_PULSE_S), now
         is_opening = self.controller.is_opening
@@ -168,7 +168,7 @@ class BrowserBridge:
     # -- what the browser shows ------------------------------------------------------------------
 
     def shown(self) -> dict[str, object]:
-        """All that a browser needs for this step."""
+        """Return everything that the browser needs to display this step."""
         state = self.controller.view_state()
         bodies = panes.panes(state, self.asked())
         return {
@@ -181,7 +181,7 @@ class BrowserBridge:
             "running": state.running or bool(state.opening),
             "live": self.controller.session.is_live,
             "opened": self.opened,
-            "greyed": "",  # what cannot be pressed here; on a page of the book, most things
+            "greyed": "",  # the disabled controls; in the book, that is most of them
             "keys": [*NAMED, *map(str.lower, self.answers())],
             "panes": [
                 {"name": name, "title": title, "folded": name in panes.FOLDED, "body": bodies[name]}
@@ -190,7 +190,7 @@ class BrowserBridge:
         }
 
     def asked(self) -> Markup:
-        """The open question, list or help, as a part of the page."""
+        """Render the open question, list or help text."""
         match self.open:
             case None:
                 card = self.controller.card
@@ -206,17 +206,17 @@ class BrowserBridge:
 
 
 UNFOLDED = {"disk": "disk", "keys": "keyspace", "v3": "v3"}
-"""The panes of the terminal that are folds of the page."""
+"""Maps TUI panes to the page's collapsible sections."""
 
 
 def unfolded(names: list[str], last: str) -> str:
-    """The next pane that a key unfolds: the one after the last, or the first; empty if none."""
+    """Return the pane after `last` in a key's cycle, or the first one; empty if there are none."""
     panes = [UNFOLDED[name] for name in names if name in UNFOLDED]
     return "" if not panes else panes[(panes.index(last) + 1) % len(panes) if last in panes else 0]
 
 
 def target_of(words: str) -> Target:
-    """The thing that was clicked, from its name: `entry 1 3`, `message 1 2 7`, `branch main`."""
+    """Parse the name of a clicked object: `entry 1 3`, `message 1 2 7`, `branch main`."""
     kind, _, rest = words.partition(" ")
     if kind == "branch":
         return Target("branch", name=rest)

@@ -1,4 +1,4 @@
-"""The cluster: a widget with which a notebook steps, breaks and questions a cluster.
+"""The cluster widget, which lets a notebook step a cluster, inject faults and ask questions.
 
     c = Cluster(3, profile="paper", seed=7)     a new cluster
     Cluster(scene="cut-leader")                 a scene; r plays its script
@@ -7,8 +7,9 @@
     browser   key, click, pulse  ->  bridge  ->  controller  ->  session
     browser   <-  the page, in one message a step
 
-The notebook reports clicks in a thread of its own, also while a cell is running. One lock lets one
-act happen at a time. A cell that runs twice makes a second cluster; the first stays as it was.
+The notebook delivers clicks on a separate thread, even while a cell is running, so a lock
+serializes the actions. Running a cell again creates a second cluster and leaves the first
+unchanged.
 """
 
 from __future__ import annotations
@@ -29,14 +30,14 @@ from learnetcd.widgets.stage_still import strip
 
 
 class Cluster(Expressions, anywidget.AnyWidget):
-    """A cluster to step, break, rewind and question."""
+    """A cluster that you can step, break, rewind and inspect."""
 
     _esm = module("stage/widget.js")
     _css = style_sheet()
     shown = traitlets.Dict().tag(sync=True)
-    """What the browser shows; a new value is a message."""
+    """The state that the browser displays; assigning to it sends a message."""
     _comm_id = traitlets.Unicode().tag(sync=True)
-    """With it the browser finds Jupyter's model of this widget (`bypassLoadTimeout`)."""
+    """Lets the browser find Jupyter's model of this widget (`bypassLoadTimeout`)."""
 
     def __init__(
         self,
@@ -48,7 +49,7 @@ class Cluster(Expressions, anywidget.AnyWidget):
         seed: int | None = None,
         session: Session | None = None,
     ) -> None:
-        """Open a new cluster, a scene or a recording; or show a session."""
+        """Open a new cluster, a scene or a recording, or display an existing session."""
         if session is None:
             session = opened(members, scene, recording, profile, seed)
         Expressions.__init__(self, session)
@@ -60,12 +61,12 @@ class Cluster(Expressions, anywidget.AnyWidget):
         hear_while_a_cell_runs(self.comm)
 
     def show(self) -> None:
-        """Send the picture to the browser."""
+        """Send the current state to the browser."""
         with self.lock:
             self.shown = self.bridge.shown()
 
     def _hear(self, _widget: object, told: dict[str, Any], _buffers: object) -> None:
-        """Handle a message of the browser."""
+        """Handle a message from the browser."""
         with self.lock:
             if told.get("resend"):
                 self.send_state("shown")
@@ -73,7 +74,7 @@ class Cluster(Expressions, anywidget.AnyWidget):
                 self.show()
 
     def close(self) -> None:
-        """Take it off the page, if it ever got there."""
+        """Remove the widget from the page, if it was ever displayed."""
         if hasattr(self, "bridge"):
             self.session.close()
             super().close()
@@ -82,25 +83,25 @@ class Cluster(Expressions, anywidget.AnyWidget):
         self,
         **how: Any,  # noqa: ANN401  # as the base has it
     ) -> tuple[dict[str, object], dict[str, object]] | None:
-        """Add the picture and its text, which are shown where there is no kernel."""
+        """Add an image and its text as fallbacks for viewers without a kernel."""
         data, metadata = super()._repr_mimebundle_(**how) or ({}, {})
         with self.lock:
             figure = figure_of_now(self.session)
-            # With a run ahead, a reader without a kernel sees where it leads.
+            # If steps lie ahead, show readers without a kernel where they lead.
             svg = strip(self.bridge.stage.stage) if self.session.steps_ahead else figure.svg
         return {**data, "image/svg+xml": str(svg), "text/plain": figure.text}, metadata
 
     def __repr__(self) -> str:
-        """Its state in words."""
+        """Describe the cluster's state as text."""
         return figure_of_now(self.session).text
 
 
 def hear_while_a_cell_runs(comm: object) -> None:
-    """Handle clicks at once, while a cell runs: the cell may be waiting for a click.
+    """Handle clicks immediately while a cell runs, since the cell may be waiting for one.
 
-    The browser sends clicks to a thread of its own (a subshell). Since 7.4 ipykernel hands them to
-    the thread that wrote to the browser last, the one that runs the cells. It has no public setting
-    for that.
+    The browser sends clicks to a separate thread (a subshell). Since version 7.4, ipykernel
+    forwards them to the thread that last wrote to the browser, which is the one that runs cells.
+    There is no public setting to change this.
     """
     if hasattr(comm, "_reply_subshell_for"):
         comm._reply_subshell_for = lambda data, subshell: subshell
@@ -113,7 +114,7 @@ def opened(
     profile: str | None,
     seed: int | None,
 ) -> Session:
-    """Open a session. A recording fixes all settings; a scene, those that are not given here."""
+    """Open a session. Arguments can override a scene's settings, but not a recording's."""
     refuse_unless_whole(members, seed)
     if recording is None:
         return Session.open(scene, members=members, profile=profile, seed=seed)

@@ -1,4 +1,4 @@
-"""Expressions: what a user can do to a cluster, and ask about it, from a cell.
+"""The methods with which a notebook cell controls and inspects a cluster.
 
     c.forward()                 S2 votes for itself and stands in term 1 ...   [Raft §5.2]
     c.run_until("leader")       leader: true at 1422 ms, step 7.
@@ -6,11 +6,11 @@
     c.why("S2", 1)              x=1 is not committed. ...
     c.rows()                    [{"step": 1, "at_ms": 1400, "member": "S2", "sentence": ...
 
-The methods have the names of `Session`'s. Each does the same as the key of that name: the picture
-follows, and the result says in sentences what happened. A member can be given by its name or by its
-number. An impossible act raises an error with one sentence.
+The methods are named after those of `Session`. Each has the same effect as the corresponding key:
+the widget updates, and the result describes what happened. A member can be specified by name or by
+number. An impossible action raises an error with a one-sentence explanation.
 
-Not every act has a method; `act` takes any line of a scene.
+Not every action has a method, but `act` accepts any line of a scene.
 """
 
 from __future__ import annotations
@@ -35,19 +35,19 @@ from learnetcd.widgets.tables import TABLES, Row
 
 
 def member_of(name: int | str) -> int:
-    """`2` and `"S2"` are the same member."""
+    """Return the ID of a member given as `2` or `"S2"`."""
     return name if isinstance(name, int) else number(text(name, "A member"), "A member")
 
 
 def text(given: object, what: str) -> str:
-    """Return a text; refuse a number, because it can be written as a text in several ways."""
+    """Require a string; numbers are rejected because their string form is ambiguous."""
     if isinstance(given, str):
         return given
     raise UserError(f"{what} is a text, in quotes, and not {given!r}.")
 
 
 def whole(given: object, what: str) -> int:
-    """Return a whole number; refuse anything else."""
+    """Require an integer."""
     if isinstance(given, int):
         return given
     raise UserError(f"{what} is a whole number, and not {given!r}.")
@@ -61,34 +61,34 @@ def refuse_unless_whole(members: object, seed: object) -> None:
 
 
 class Expressions:
-    """A cluster with a method for each act and question."""
+    """A cluster with a method for each action and query."""
 
     def __init__(self, session: Session) -> None:
-        """Take over a session. Each act holds the lock, because acts come from several threads."""
+        """Take control of a session. Actions come from several threads, so each holds the lock."""
         self.bridge = BrowserBridge(session)
         self.lock = RLock()
 
     def show(self) -> None:
-        """Show the cluster as it is now, if there is a picture of it."""
+        """Update the display, if there is one."""
 
     @property
     def seat(self) -> BrowserBridge:
-        """The old name of `bridge`."""
+        """The former name of `bridge`."""
         return self.bridge
 
     @property
     def session(self) -> Session:
-        """The session that is shown; another one while the user is in the past of real members."""
+        """The displayed session, which changes while the user visits real members' past."""
         return self.bridge.controller.session.full()
 
     def view(self) -> ClusterView:
-        """The whole cluster, now, as values."""
+        """Return the current view of the whole cluster."""
         return self.session.view()
 
-    # -- going on and back ----------------------------------------------------------------------
+    # -- stepping -------------------------------------------------------------------------------
 
     def forward(self, grain: Grain | str = Grain.MESSAGE) -> ActResult:
-        """Take one step, as long as its grain: `"effect"`, `"message"`, `"turn"` or `"change"`."""
+        """Take one step of size `"effect"`, `"message"`, `"turn"` or `"change"`."""
         return self._do(self.session.forward, grain_of(grain))
 
     def back(self, grain: Grain | str = Grain.MESSAGE) -> ActResult:
@@ -100,26 +100,26 @@ class Expressions:
         return self._do(self.session.seek, whole(step, "A step"))
 
     def undo(self) -> ActResult:
-        """Undo the last act of any kind."""
+        """Undo the last action of any kind."""
         return self._do(self.session.undo)
 
     def redo(self) -> ActResult:
-        """Do again what was undone."""
+        """Redo the last undone action."""
         return self._do(self.session.redo)
 
     def run_until(self, condition: str, limit_ms: int = 60_000) -> RunResult:
-        """Go on until a condition holds: `"leader"`, `"S2 committed 3"`, `"quiet"`."""
+        """Run until a condition holds: `"leader"`, `"S2 committed 3"`, `"quiet"`."""
         before = self.view()
         reached = self.session.run_until(text(condition, "A condition"), limit_ms)
         self._after(before)
         return RunResult(reached.came_true, reached.sentence)
 
     def choices(self) -> list[str]:
-        """What can happen next, the earliest first."""
+        """List the possible next steps, earliest first."""
         return [one.text for one in self.session.choices()]
 
     def choose(self, place: int) -> ActResult:
-        """Let one of the `choices` happen, by its place in the list."""
+        """Take one of the `choices`, given its index in the list."""
         choices = self.session.choices()
         if not 0 <= whole(place, "The place of a choice") < len(choices):
             raise UserError(f"There is no choice {place}: there are 0 to {len(choices) - 1}.")
@@ -129,58 +129,58 @@ class Expressions:
         """Go to another branch."""
         return self._do(self.session.switch, branch)
 
-    # -- breaking and mending -------------------------------------------------------------------
+    # -- faults and recovery --------------------------------------------------------------------
 
     def crash(self, member: int | str) -> ActResult:
-        """Switch a member off: it loses its memory, and keeps its disk."""
+        """Crash a member, which loses its memory but keeps its disk."""
         return self._do(self.session.crash, member_of(member))
 
     def restart(self, member: int | str) -> ActResult:
-        """Start it again, from its disk."""
+        """Restart a member from its disk."""
         return self._do(self.session.restart, member_of(member))
 
     def pause(self, member: int | str) -> ActResult:
-        """Stop a member's process."""
+        """Pause a member's process."""
         return self._do(self.session.pause, member_of(member))
 
     def resume(self, member: int | str) -> ActResult:
-        """Let it go on."""
+        """Resume a paused member."""
         return self._do(self.session.resume, member_of(member))
 
     def time_out(self, member: int | str) -> ActResult:
-        """Let a member's election timer fire now."""
+        """Fire a member's election timer now."""
         return self._do(self.session.time_out, member_of(member))
 
     def cut(self, groups: str) -> ActResult:
-        """Cut links: groups `"1|23"`, or one way `"1>3"`."""
+        """Partition the network into groups (`"1|23"`) or in one direction (`"1>3"`)."""
         return self._do(self.session.cut, text(groups, "What is cut"))
 
     def heal(self) -> ActResult:
-        """Make all links whole."""
+        """Heal all partitions."""
         return self._do(self.session.heal)
 
     def fail_disk(self, member: int | str, fault: str) -> ActResult:
-        """Let a member's disk fail: `"full"`, `"torn"`, `"lying"`, `"flipped"`; or be `"sound"`."""
+        """Set a disk fault: `"full"`, `"torn"`, `"lying"` or `"flipped"`; `"sound"` clears it."""
         return self._do(self.session.fail_disk, member_of(member), text(fault, "A fault"))
 
     def lose_next(self, count: int, kind: str = "message") -> ActResult:
-        """Lose the next messages of a kind: `(3, "vote")`."""
+        """Drop the next messages of a kind: `(3, "vote")`."""
         return self._do(self.session.lose_next, whole(count, "How many"), text(kind, "A kind"))
 
     def align_timers(self) -> ActResult:
-        """Let all election timers fire at once, for a split vote."""
+        """Make all election timers fire at once, to cause a split vote."""
         return self._do(self.session.align_timers)
 
     def spread_timers(self) -> ActResult:
-        """Let the election timers fire far apart, against split votes."""
+        """Make the election timers fire far apart, to avoid split votes."""
         return self._do(self.session.spread_timers)
 
     def set_rule(self, name: str, on: bool) -> ActResult:
-        """Switch a safety rule off, or on again."""
+        """Enable or disable a safety rule."""
         return self._do(self.session.set_rule, name, on)
 
     def act(self, line: str) -> ActResult:
-        """Do what a line of a scene says: `"put S1 x=1"`, `"elect S2"`."""
+        """Execute a line of a scene: `"put S1 x=1"`, `"elect S2"`."""
         return self._do(self.session.act, text(line, "An act"))
 
     # -- as a client ----------------------------------------------------------------------------
@@ -188,31 +188,31 @@ class Expressions:
     def put(
         self, member: int | str, key: str, value: str = "", ttl: int | None = None
     ) -> ActResult:
-        """Set a key, as a client of a member."""
+        """Send a member a request to set a key."""
         key, value = text(key, "A key"), text(value, "A value")
         ttl = None if ttl is None else whole(ttl, "A time to live")
         return self._do(self.session.put, member_of(member), key, value, ttl)
 
     def get(self, member: int | str, key: str, read: str = "local") -> ActResult:
-        """Read a key, as a client of a member: `"local"`, `"quorum"` or `"index"`."""
+        """Send a member a `"local"`, `"quorum"` or `"index"` read request."""
         return self._do(self.session.get, member_of(member), text(key, "A key"), read)
 
     def ctl(self, member: int | str, line: str) -> ActResult:
-        """Ask a member what etcdctl would ask for a line: `c.ctl("S1", "mk /x 1")`."""
+        """Send a member the request for an etcdctl command: `c.ctl("S1", "mk /x 1")`."""
         return self._do(self.session.ctl, member_of(member), text(line, "A command"))
 
     def delete(self, member: int | str, key: str) -> ActResult:
-        """Delete a key, as a client of a member."""
+        """Send a member a request to delete a key."""
         return self._do(self.session.delete, member_of(member), text(key, "A key"))
 
     def watch(self, member: int | str, key: str) -> ActResult:
-        """Wait for the next event at a key or below it, as a client of a member."""
+        """Watch a member for the next event on a key or its descendants."""
         return self._do(self.session.watch, member_of(member), text(key, "A key"))
 
     # -- asking ---------------------------------------------------------------------------------
 
     def why(self, what: int | str, index: int | None = None) -> Reasons:
-        """Why (not)? Asks about `"S1"`, its entry `("S1", 5)`, a request `"c2"` or a `"term 3"`."""
+        """Explain a member `"S1"`, an entry `("S1", 5)`, a request `"c2"` or `"term 3"`."""
         with self.lock:
             self.bridge.controller.choose(asked_about(what, index))
             self.bridge.controller.do("why")
@@ -223,13 +223,13 @@ class Expressions:
         return reasons(answer)
 
     def compare_reads(self, member: int | str, key: str) -> Reasons:
-        """Read a key at a member in each of the three ways, and see what each costs."""
+        """Read a key from a member in each of the three modes, and compare their costs."""
         with self.lock:
             found = self.session.compare_reads(member_of(member), text(key, "A key"))
         return Reasons(found.title, tuple(found.lines))
 
     def evaluate(self, expression: str) -> str:
-        """The value of a Python expression over what is seen: `"S1.term > 3 and not leader"`."""
+        """Evaluate a Python expression over the cluster: `"S1.term > 3 and not leader"`."""
         return self.session.evaluate(text(expression, "An expression"))
 
     def draw(
@@ -240,7 +240,7 @@ class Expressions:
         of: str = "",
         axis: str = "logical",
     ) -> Figure:
-        """Draw one of `PICTURES`, of the steps first to last. It does not change afterwards.
+        """Draw one of `PICTURES` for steps `first` through `last`, as a static figure.
 
         `axis` is the time axis of `space-time`: `"logical"` or `"real"`.
         """
@@ -250,14 +250,14 @@ class Expressions:
         return figure_of(self.session, Wish("svg", picture, first, last, of, axis))
 
     def rows(self, of: str = "story") -> list[Row]:
-        """The story, the members, the entries ... as rows, for `pandas.DataFrame(c.rows())`."""
+        """Return the story, members, entries, etc. as rows, for `pandas.DataFrame(c.rows())`."""
         if of not in TABLES:
             raise unknown_name("table", text(of, "A table"), TABLES)
         with self.lock:
             return list(TABLES[of](self.session))
 
     def save(self, path: str | Path) -> None:
-        """Write this run to a file, to be opened anywhere else."""
+        """Save this run to a file that can be opened elsewhere."""
         self.session.save(path)
         if warning := self.session.sharing_warning():
             warnings.warn(f"Saved: {path}. {warning}", stacklevel=2)
@@ -265,7 +265,7 @@ class Expressions:
     # -- the common part ------------------------------------------------------------------------
 
     def _do(self, act: Callable[..., object], *arguments: object) -> ActResult:
-        """Carry out an act, show the cluster, and return what happened."""
+        """Perform an action, update the display, and return what happened."""
         with self.lock:
             before = self.view()
             result = act(*arguments)
@@ -277,7 +277,7 @@ class Expressions:
             return ActResult(sentences, where, result if isinstance(result, int) else 0)
 
     def _after(self, before: ClusterView) -> None:
-        """Update the controller after an act, and show the cluster."""
+        """Update the controller and the display after an action."""
         with self.lock:
             controller = self.bridge.controller
             controller.notice = ""
@@ -288,7 +288,7 @@ class Expressions:
 
 
 def grain_of(name: Grain | str) -> Grain:
-    """Find a grain by its name."""
+    """Look up a step size by name."""
     if isinstance(name, Grain):
         return name
     names = [grain.name.lower() for grain in Grain]
@@ -298,7 +298,7 @@ def grain_of(name: Grain | str) -> Grain:
 
 
 def asked_about(what: int | str, index: int | None) -> Target:
-    """The thing that a question is about."""
+    """Return the target that a question refers to."""
     words = str(what)
     if index is not None:
         return Target("entry", member=member_of(what), index=whole(index, "An index"))
@@ -310,12 +310,12 @@ def asked_about(what: int | str, index: int | None) -> Target:
 
 
 def reasons(answer: WhyAnswer) -> Reasons:
-    """The answer of the controller, as a cell shows it."""
+    """Convert the controller's explanation for display in a cell."""
     return Reasons(answer.title, answer.lines)
 
 
 def figure_of_now(session: Session) -> Figure:
-    """The cluster at this step, and what happened in it."""
+    """Draw the cluster at the current step, along with what happened in that step."""
     view = session.view()
     story = session.narration(view.step, view.step) if view.step else ()
     return cluster_map(view, [one.text for one in story if not one.aside])

@@ -1,4 +1,4 @@
-"""Elements: the small pieces from which the panes of a page are built.
+"""Elements: the small HTML fragments from which the page's panes are built.
 
 paragraph("no message is under way", "dim")        <p class="dim">no message ...
 """
@@ -21,17 +21,17 @@ def paragraph(said: str | Markup, look: str = "") -> Markup:
 
 
 def span(said: str, look: str) -> Markup:
-    """Words in a colour."""
+    """Colored text."""
     return element("span", said, class_=look)
 
 
 def star(said: str) -> Markup:
-    """A sign before a line; screen readers skip it."""
+    """A marker at the start of a line, hidden from screen readers."""
     return element("span", said, class_="star", aria_hidden="true")
 
 
 def joined(*parts: str) -> Markup:
-    """One after the other, with a space between them; what is no markup yet is escaped."""
+    """Join parts with spaces, escaping any that aren't already markup."""
     return Markup(" ".join(part if isinstance(part, Markup) else span(part, "") for part in parts))
 
 

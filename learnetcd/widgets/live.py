@@ -1,4 +1,4 @@
-"""The live cluster: the same widget over members with real sockets and real files.
+"""The live cluster: the same widget, backed by members with real sockets and files.
 
     live = LiveCluster(3)
     live.urls                                        ["http://127.0.0.1:41379", ...]
@@ -6,11 +6,11 @@
     ! curl {live.urls[0]}/v2/keys/msg -XPUT -d value=hello      this cell waits ...
                                                      ... until the picture above is stepped
 
-The members stand still until the user steps them, so their clients wait. Their past is a run like
-any other: the key v opens it, and there the user can go back.
+The members are paused until the user steps them, so their clients have to wait. Their history is an
+ordinary run: pressing v opens it, and the user can then step backward.
 
-A cell that runs again starts new members, and ends those of its last run, so that their ports are
-free. The end of the kernel ends all members.
+Running a cell again stops the members from its previous run, freeing their ports, and starts new
+ones. All members stop when the kernel exits.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class LiveCluster(Cluster):
         seed: int | None = None,
         profile: str = "etcd-3.3",
     ) -> None:
-        """Start members in a folder, or in one that goes away at the end; wait for a leader."""
+        """Start members in `folder` or a temporary directory, and wait for a leader."""
         refuse_unless_whole(members, seed)
         end_those_of_this_cell()
         if this_cell()[0] and freezes_while_a_cell_runs():
@@ -66,11 +66,11 @@ class LiveCluster(Cluster):
         return list(self._live.client_urls)
 
     def past(self) -> Session:
-        """What has happened so far, as a simulated run."""
+        """Return the history so far as a simulated run."""
         return self._live.past()
 
     def close(self) -> None:
-        """End the members and close their ports."""
+        """Stop the members and close their ports."""
         if hasattr(self, "_live"):
             self._live.close()
             super().close()
@@ -88,11 +88,11 @@ def freezes_while_a_cell_runs() -> bool:
 # --- the clusters of a cell -----------------------------------------------------------------------
 
 LIVE: dict[tuple[str, str], list[LiveCluster]] = {}
-"""The running clusters, by the cell that made them and the number of its run."""
+"""The running clusters, keyed by the cell and the execution that created them."""
 
 
 def this_cell() -> tuple[str, str]:
-    """The cell that runs now, and this run of it; outside of a notebook there is none."""
+    """Return the IDs of the running cell and its execution; both are empty outside a notebook."""
     try:
         from IPython import get_ipython
     except ImportError:
@@ -104,7 +104,7 @@ def this_cell() -> tuple[str, str]:
 
 
 def end_those_of_this_cell() -> None:
-    """End what an earlier run of this cell has made."""
+    """Close the clusters created by earlier executions of this cell."""
     cell, run = this_cell()
     for key in [key for key in LIVE if cell and key[0] == cell and key[1] != run]:
         for one in LIVE.pop(key):
@@ -113,7 +113,7 @@ def end_those_of_this_cell() -> None:
 
 @atexit.register
 def end_all() -> None:
-    """Free all ports when the kernel ends."""
+    """Free all ports when the kernel exits."""
     for made in LIVE.values():
         for one in made:
             one._live.close()

@@ -1,8 +1,8 @@
-"""The looks: the style sheet of the page, with the colours of all figures.
+"""The page's style sheet, including the colors used by all figures.
 
-The colours have the names and values that they have in a figure (`learnetcd.session.figures.svg`).
-A figure is light or dark as the browser is set. Notebooks and the book have a switch of their own,
-so their page says it by `data-ground`.
+The colors have the same names and values as in figures (`learnetcd.session.figures.svg`). A
+standalone figure follows the browser's light or dark setting, but notebooks and the book have their
+own theme switch, so their pages set the theme with `data-ground`.
 """
 
 from __future__ import annotations

@@ -1,10 +1,11 @@
-"""The panes: each is a plain function from the controller's view state to a part of the page.
+"""The panes, each a pure function from the controller's view state to a part of the page.
 
     panes(state, asked)["next"]    <ol><li><button data-target="choice 0">deliver append S1→S2 ...
 
-The terminal has panes of the same names, words and signs. An attribute says what a
-click means: `data-key` a key of the table, `data-target` a thing, `data-act` an act with its words.
-All that can be clicked is a `<button>`, so that the keyboard and screen readers can reach it.
+The TUI's panes use the same names, text and symbols. Attributes determine what a click does:
+`data-key` presses a key, `data-target` selects an object, and `data-act` performs an action with
+its argument. Everything clickable is a `<button>`, so it is accessible by keyboard and to screen
+readers.
 """
 
 from __future__ import annotations
@@ -45,10 +46,10 @@ TITLES = {
     "safety": "Invariants",
     "source": "Source",
 }
-"""Each pane and its title, in the order of the page."""
+"""Each pane and its title, in page order."""
 
 FOLDED = ("disk", "keyspace", "v3", "safety", "source")
-"""The user unfolds these."""
+"""The panes that stay collapsed until the user expands them."""
 
 STORY_LENGTH = 14
 CHOICES = 9
@@ -63,7 +64,7 @@ FIRST_WORDS = (
 
 
 def panes(state: ViewState, ask: Markup) -> dict[str, str]:
-    """The whole page; `ask` is the open question to the user, or empty."""
+    """Render the whole page; `ask` is the open prompt, or empty."""
     view = state.view
     member = next((one for one in view.members if one.id == state.member), view.members[0])
     return {
@@ -87,7 +88,7 @@ def panes(state: ViewState, ask: Markup) -> dict[str, str]:
 
 
 def sentence_of(state: ViewState) -> str:
-    """What a screen reader says: what the last act did or why it did nothing, else the place."""
+    """Return the screen reader's text: the last action's result, or else the current position."""
     new = [one for one in state.story if one.step > state.since]
     said = [one.text for one in new if not one.aside] or [one.text for one in new]
     heard = [*said[-SPOKEN:], *([state.notice] if state.notice else [])]
@@ -95,20 +96,20 @@ def sentence_of(state: ViewState) -> str:
 
 
 def where(state: ViewState) -> str:
-    """The place in the run, after a step back or a change of the branch."""
+    """Describe the position in the run, for use after stepping back or switching branches."""
     view = state.view
     return f"Step {view.step} of {view.length}, at {milliseconds(view.now_ms)}."
 
 
 SPOKEN = 4
-"""The most sentences that a screen reader reads after one act."""
+"""The maximum number of sentences that a screen reader announces per action."""
 
 
 # --- above the picture ----------------------------------------------------------------------------
 
 
 def head(state: ViewState) -> Markup:
-    """The scene, the place in the run, whether all invariants hold, and the last notice."""
+    """Render the scene, the position in the run, the invariants' status and the last notice."""
     view = state.view
     where = f"step {view.step}" + (f" of {view.length}" if view.length > view.step else "")
     parts = [
@@ -131,11 +132,11 @@ def head(state: ViewState) -> Markup:
 
 
 USEFUL = ("back", "step", "next_change", "run")
-"""The keys that are used most stand first, in this order."""
+"""The most frequently used keys, which are shown first, in this order."""
 
 
 def keys(state: ViewState) -> Markup:
-    """The keys that are most useful, as buttons, in groups."""
+    """Render the most useful keys as groups of buttons."""
     useful = {key.act: key for key in KEYS if key.short}
     first = [useful.pop(act) for act in USEFUL]
     groups = [first, *([key for key in useful.values() if key.group == name] for name in GROUPS)]
@@ -148,7 +149,7 @@ def keys(state: ViewState) -> Markup:
 
 
 def key_button(key: Key, is_running: bool, chosen: str) -> Markup:
-    """A key with its letter; a screen reader reads its help after its name."""
+    """Render a key's button; a screen reader announces its name and then its help text."""
     said = "pause" if key.act == "run" and is_running else key.short
     help_text = key.help.replace("the chosen member", chosen)
     return button(
@@ -160,11 +161,11 @@ def key_button(key: Key, is_running: bool, chosen: str) -> Markup:
     )
 
 
-# --- beside it ------------------------------------------------------------------------------------
+# --- next to the picture --------------------------------------------------------------------------
 
 
 def story(state: ViewState) -> Markup:
-    """One sentence for each thing that happened, the newest at the bottom, with a star."""
+    """Render one sentence per event, oldest first, marking new ones with a star."""
     if not state.story:
         return Markup("".join(map(paragraph, FIRST_WORDS)))
     client_answer = [one for one in state.story if is_worth_its_line(one, state.story)]
@@ -174,13 +175,13 @@ def story(state: ViewState) -> Markup:
 
 
 def is_worth_its_line(one: Narration, story: Sequence[Narration]) -> bool:
-    """Whether a sentence is shown: asides are, only if the last step has nothing else."""
+    """Whether to show a sentence; asides appear only if the last step has nothing else."""
     last = [other for other in story if other.step == story[-1].step]
     return not one.aside or (one in last and all(other.aside for other in last))
 
 
 def sentence(one: Narration, is_new: bool) -> Markup:
-    """A sentence, which the user can ask about, and its place in the paper."""
+    """Render a sentence, which the user can click for an explanation, and its citation."""
     look = "bad" if one.text.startswith("VIOLATED") else "strong" if one.landmark else ""
     number = " ".join(map(str, (*one.event_id, one.step)))
     said = button(
@@ -192,7 +193,7 @@ def sentence(one: Narration, is_new: bool) -> Markup:
 
 
 def choices(state: ViewState) -> Markup:
-    """What can happen next; a click lets it happen."""
+    """Render the possible next steps; clicking one takes it."""
     if not state.choices:
         return paragraph("nothing: no timer runs, nothing is in flight", "dim")
     items = []
@@ -233,7 +234,7 @@ OUTCOME_LOOKS = {"pending": "candidate", "done": "commit", "refused": "fault", "
 
 
 def clients(requests: Sequence[ClientView]) -> Markup:
-    """Each request, the answer that the client got, and what really became of the request."""
+    """Render each request, the response that its client received, and its actual outcome."""
     if not requests:
         return paragraph("no request yet: P puts a key, G gets one", "dim")
     items = []
@@ -253,7 +254,7 @@ HOW = (
 
 
 def why(answer: WhyAnswer | None) -> Markup:
-    """The answer, reason by reason: + holds, - is lacking, ~ is said, and not so."""
+    """Render an explanation: + marks a condition met, - one unmet, and ~ a misconception."""
     if answer is None:
         return paragraph(HOW, "dim")
     reasons, cited = [], ""
@@ -268,7 +269,7 @@ def why(answer: WhyAnswer | None) -> Markup:
 
 
 def disk(member: MemberView) -> Markup:
-    """What a crash now would leave, then the records, with the line that fsync has reached."""
+    """Render what would survive a crash now, followed by the records and the fsync line."""
     words = "a crash now would leave" if member.alive else "its disk keeps"
     lines = [paragraph(f"{member.name}: {words} {member.after_crash()}", "strong")]
     records = member.records(RECORDS)
@@ -294,7 +295,7 @@ def keyspace(member: MemberView) -> Markup:
 
 
 def invariants(all_of_them: Sequence[InvariantView]) -> Markup:
-    """The invariants, the broken ones first."""
+    """Render the invariants, with the violated ones first."""
     broken = [one for one in all_of_them if one.violation]
     lines = [
         element("p", joined(
@@ -313,7 +314,7 @@ def invariants(all_of_them: Sequence[InvariantView]) -> Markup:
 
 
 def source(shown: Source | None) -> Markup:
-    """The code of learnetcd in which the last event happened."""
+    """Render the source code that produced the most recent event."""
     if shown is None:
         return paragraph("follows the run through our code", "dim")
     code = "\n".join(f"{n:>4} {text}" for n, text in enumerate(shown.lines, start=shown.first_line))

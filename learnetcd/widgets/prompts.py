@@ -1,4 +1,4 @@
-"""Prompts: questions to the user, over the picture. Esc closes them.
+"""Prompts: questions shown above the figure. Esc closes them.
 
 question(P)         put at S2: x=1, or x=1 ttl:5   [          ] put
 prediction(A)       what comes next? A S1, B S2, ...
@@ -18,7 +18,7 @@ from learnetcd.widgets.elements import button, joined, listed, span
 
 
 def question(key: Key, chosen: str) -> Markup:
-    """The line for the words after a key: `C`, then `1|23`."""
+    """Render the input field for a key's argument: `C`, then `1|23`."""
     asks = key.asks.replace("the chosen member", chosen)
     field = element("input", name="words", type="text", autocomplete="off", spellcheck="false")
     label = element("label", joined(span(asks, ""), field))
@@ -27,7 +27,7 @@ def question(key: Key, chosen: str) -> Markup:
 
 
 def choosable(shown: Choosable, rows: Sequence[Row]) -> Markup:
-    """A list to pick from, with a line for other words where they are allowed."""
+    """Render a selection list, with an input field if free text is allowed."""
     line = Markup()
     if shown.is_free:
         field = element("input", name="words", type="text", autocomplete="off", spellcheck="false")
@@ -47,7 +47,7 @@ def choosable(shown: Choosable, rows: Sequence[Row]) -> Markup:
 
 
 def prediction(card: Card) -> Markup:
-    """A question about what comes next, with a button for each answer; then the verdict."""
+    """Render a prediction question with a button per option, or its verdict once answered."""
     question = element(
         "p", joined(element("strong", card.question), span(card.score, "dim"), closing_button())
     )
@@ -64,7 +64,7 @@ def prediction(card: Card) -> Markup:
 
 
 def button_of_form(said: str) -> Markup:
-    """The button that sends the typed words."""
+    """The button that submits the typed text."""
     return element("button", said, type="submit")
 
 
@@ -74,7 +74,7 @@ def closing_button() -> Markup:
 
 
 def all_keys(offered: Sequence[Key]) -> Markup:
-    """All keys, by groups."""
+    """Render all keys, by group."""
     parts = [element("p", joined(element("strong", "Keys"), closing_button()))]
     for group, title in GROUPS.items():
         rows = [

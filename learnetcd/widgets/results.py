@@ -1,6 +1,6 @@
-"""Results: what an act or a question returns to a cell.
+"""Results: the values that actions and queries return to a cell.
 
-A notebook shows the value of the last line below its cell, so each result prints as sentences.
+A notebook displays the value of a cell's last line, so each result prints as readable text.
 """
 
 from __future__ import annotations
@@ -13,13 +13,13 @@ from learnetcd.session.views import Narration
 
 @dataclass(frozen=True, slots=True)
 class ActResult:
-    """What happened in an act, in sentences."""
+    """The sentences that describe what an action did."""
 
     sentences: tuple[Narration, ...]
     where: str
-    """The step and the branch after the act."""
+    """The step and branch after the action."""
     request: int = 0
-    """The number of the request, if it was one: `answered 3` is a condition to run until."""
+    """The request ID, if the action sent one, for use in conditions such as `answered 3`."""
 
     def __str__(self) -> str:
         """A line for each sentence."""
@@ -34,7 +34,7 @@ class Reasons:
 
     title: str
     lines: tuple[tuple[str, str, str], ...]
-    """(sign, sentence, citation): + before what holds, - before what is lacking."""
+    """(sign, sentence, citation), where + marks a condition that is met and - one that isn't."""
 
     def __str__(self) -> str:
         """The answer, then a line for each reason."""
@@ -46,7 +46,7 @@ class Reasons:
 
 @dataclass(frozen=True, slots=True)
 class RunResult:
-    """How *run until* ended; true if the condition came true."""
+    """The result of `run_until`, which is truthy if the condition was met."""
 
     came_true: bool
     sentence: str

@@ -39,7 +39,7 @@ class StageBridge:
         self._has_answer = False
         session = controller.session
         self._greeting = "" if session.is_live or session.missing else controller.notice
-        """The first notice of a simulated run says what the title and the caption say."""
+        """A simulated run's first notice, hidden because it repeats the title and caption."""
 
     @property
     def stage(self) -> Stage:
@@ -49,7 +49,7 @@ class StageBridge:
         return self._stage
 
     def execute(self, command: dict[str, Any]) -> None:
-        """Execute a command, or leave the reason why it is impossible in the notice."""
+        """Execute a command, or explain in the notice why it can't be executed."""
         controller = self.controller
         controller.stand_still()
         controller.notice, self._has_answer = "", False

@@ -54,7 +54,7 @@ def stage_page(
 
 
 def page_of_beats(title: str, beats: list[Beat]) -> str:
-    """A run that has no session behind it, such as one of the tiny edition."""
+    """Build the page for a run that has no session, such as a run of the tiny edition."""
     script = {
         "title": title,
         "layers": ["timers", "votes", "logs", "disks"],

@@ -58,7 +58,7 @@ def ranked(stage: Stage) -> list[Beat]:
 
 
 def image(width: int, height: int, title: str, *parts: Markup) -> Markup:
-    """An SVG document with a ground of its own, so that it is readable on a dark page too."""
+    """An SVG document with its own background, so that it is also readable on a dark page."""
     ground = element("rect", width=width, height=height, rx=10, fill=GROUND)
     return element(
         "svg", element("title", title), ground, *parts, xmlns="http://www.w3.org/2000/svg",

@@ -1,4 +1,4 @@
-"""Tables: a run as rows, each a plain dictionary, as `pandas.DataFrame` takes them.
+"""Tables: a run as rows of plain dictionaries, suitable for `pandas.DataFrame`.
 
 c.rows()              [{"step": 1, "at_ms": 1400, "member": "S2", "sentence": ...
 c.rows("entries")     [{"member": "S2", "index": 1, "term": 1, "entry": "x=1", "mark": ...
@@ -14,7 +14,7 @@ Row = dict[str, object]
 
 
 def story_rows(session: Session) -> Iterable[Row]:
-    """A row for each sentence up to here."""
+    """Yield a row for each sentence up to the current step."""
     for one in session.narration(1, session.view().step) if session.view().step else ():
         yield {
             "step": one.step,
@@ -27,7 +27,7 @@ def story_rows(session: Session) -> Iterable[Row]:
 
 
 def member_rows(session: Session) -> Iterable[Row]:
-    """A row for each member, now."""
+    """Yield a row for each member at the current step."""
     for one in session.view().members:
         yield {
             "member": one.name,
@@ -43,7 +43,7 @@ def member_rows(session: Session) -> Iterable[Row]:
 
 
 def entry_rows(session: Session) -> Iterable[Row]:
-    """A row for each entry of each log, now."""
+    """Yield a row for each entry in each log at the current step."""
     for member in session.view().members:
         for one in member.entries(member.first_index, member.last_index):
             yield {
@@ -57,7 +57,7 @@ def entry_rows(session: Session) -> Iterable[Row]:
 
 
 def message_rows(session: Session) -> Iterable[Row]:
-    """A row for each message in flight, now."""
+    """Yield a row for each message currently in flight."""
     for one in session.view().packets:
         yield {
             "sender": f"S{one.link[0]}",
@@ -72,7 +72,7 @@ def message_rows(session: Session) -> Iterable[Row]:
 
 
 def client_rows(session: Session) -> Iterable[Row]:
-    """A row for each request, with what the client was told and what really holds."""
+    """Yield a row for each request, with the client's response and the actual outcome."""
     for one in session.view().clients:
         yield {
             "request": one.id,
@@ -90,4 +90,4 @@ TABLES: dict[str, Callable[[Session], Iterable[Row]]] = {
     "messages": message_rows,
     "clients": client_rows,
 }
-"""What there are rows of, by the name that is typed."""
+"""The available tables, by name."""

@@ -1,6 +1,7 @@
-"""The v3 store on the page: keys with their past, leases, watchers, the last transaction.
+"""The page's v3 store pane: key history, leases, watchers and the last transaction.
 
-A click on a revision opens the past of its keys, and says which reads see it.
+Clicking a revision expands the history of the keys that it changed, and explains which reads see
+it.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from learnetcd.text import id_text
 from learnetcd.widgets.elements import button, joined, listed, paragraph, span
 
 SHOWN = 12
-"""Keys, leases and watchers."""
+"""The maximum number of keys, leases and watchers shown."""
 
 
 def v3_store(member: MemberView, chosen: Target | None) -> Markup:
@@ -37,7 +38,7 @@ def v3_store(member: MemberView, chosen: Target | None) -> Markup:
 
 
 def versions(key: V3KeyView, member: int, is_open: bool) -> Iterator[Markup]:
-    """The key as it is now, and if it is open, as it was before."""
+    """Render a key's current version, followed by its earlier versions if it is expanded."""
     for version in key.versions if is_open else key.versions[:1]:
         what = f"{key.key} = {version.value}" if version.version else key.key
         if key.lease and version is key.versions[0]:
@@ -49,7 +50,7 @@ def versions(key: V3KeyView, member: int, is_open: bool) -> Iterator[Markup]:
 
 
 def leases(store: V3StoreView, member: int) -> Iterator[Markup]:
-    """Each lease with its clock and its keys."""
+    """Render each lease with its remaining TTL and its keys."""
     for lease in store.leases:
         keys = f": {', '.join(lease.keys)}" if lease.keys else ""
         said = joined(f"lease {id_text(lease.id)}{keys}", span(lease.clock, "when"))
@@ -57,13 +58,13 @@ def leases(store: V3StoreView, member: int) -> Iterator[Markup]:
 
 
 def watchers(store: V3StoreView) -> Iterator[Markup]:
-    """Each watcher with the last revision that it knows."""
+    """Render each watcher with the last revision that it has seen."""
     for watcher in store.watchers:
         yield choice(span(str(watcher), "candidate"), f"client {watcher.id}")
 
 
 def last_transaction(store: V3StoreView) -> Markup:
-    """Its branch, and the comparisons: + holds, - does not."""
+    """Render the branch taken and the comparisons, marked + if true and - if false."""
     if not store.branch:
         return Markup()
     found = [

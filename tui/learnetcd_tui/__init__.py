@@ -1,15 +1,15 @@
-"""The terminal application: a lecturer single-steps a cluster in front of a class.
+"""The terminal application (TUI), in which a lecturer can single-step a cluster for a class.
 
     keys, clicks  ->  controller  ->  session  ->  picture  ->  panes  ->  the rows that differ
 
-Three decisions shape these pages. One *controller* holds all that a person can do, and two faces
-share it: the screen, and `--narrate` for pipes and screen readers. Each pane is a plain
-function from a picture and a size to lines, so it can be tested as text and knows no widget. And no
-page here computes anything about Raft: what is seen comes out of `learnetcd.session` ready to be
-drawn.
+Three design decisions shape these modules. First, one *controller* implements every user action,
+and two front ends share it: the TUI, and `--narrate` for pipes and screen readers. Second, each
+pane is a pure function from a picture and a size to lines, so it is independent of widgets and can
+be tested as text. Third, no module here computes anything about Raft; `learnetcd.session` supplies
+everything ready to draw.
 
-Pages, in reading order: `canvas`, `theme`, `focus`, `picture`, `layout`, `contents`, `pane` (how a
-pane gets on the screen); `choosing`, `prompt`, `guide`, `shell`, `commands`, `stage_commands`,
-`app` (the application); `main`, `recovery`, `kept_score`, `preferences`, `narrate` (start and end,
-and the same without a screen); `dump`, `export`, `film`, `measure`; `line_editor`.
+Modules, in reading order: `canvas`, `theme`, `focus`, `picture`, `layout`, `contents`, `pane` (how
+a pane is displayed); `choosing`, `prompt`, `guide`, `shell`, `commands`, `stage_commands`, `app`
+(the application); `main`, `recovery`, `kept_score`, `preferences`, `narrate` (startup, shutdown and
+the text-only mode); `dump`, `export`, `film`, `measure`; `line_editor`.
 """

@@ -43,14 +43,14 @@ __all__ = [
 ]
 
 LEAVES = ("ctrl+c", "ctrl+q")
-"""These keys leave from every list and prompt."""
+"""These keys quit, even from within a list or prompt."""
 
 
 class Application(StageCommands):
     """The TUI."""
 
     async def on_event(self, event: events.Event) -> None:
-        """Keys are taken here, at once and in their order; the rest is Textual's."""
+        """Handle keys immediately and in order, and leave all other events to Textual."""
         if not isinstance(event, events.Key):
             await super().on_event(event)
         elif event.key == "ctrl+z":
@@ -74,9 +74,9 @@ class Application(StageCommands):
         self.draw()
 
     def take_key(self, pressed: str, character: str | None) -> None:
-        """Give a key to the open list, the prompt or the jump; otherwise it is an act."""
+        """Route a key to the open overlay, prompt or jump mode, or else treat it as an action."""
         if pressed in LEAVES:
-            if self.prompt.key is LEAVE:  # pressed again at the question whether to save
+            if self.prompt.key is LEAVE:  # pressed again at the save prompt
                 self.kept = keep(self.controller.session)
                 self.exit(0)
                 return
@@ -110,13 +110,13 @@ class Application(StageCommands):
         self.draw()
 
     def is_answer(self, pressed: str) -> bool:
-        """Whether a key answers the open question: its letters are in the place of other keys."""
+        """Whether a key answers the open question, whose letters override other keys."""
         assert self.picture is not None
         card = self.picture.card
         return card is not None and pressed.upper() in card.letters
 
     def on_paste(self, event: events.Paste) -> None:
-        """Pasted words go where words are typed."""
+        """Send pasted text to the open overlay or prompt."""
         words = " ".join(event.text.split())
         if self.overlay is not None:
             self.overlay.take("", words)
@@ -125,7 +125,7 @@ class Application(StageCommands):
         self.draw()
 
     def on_pane_clicked(self, event: Pane.Clicked) -> None:
-        """A row over the panes is picked; of the panes, something is chosen."""
+        """Pick the clicked row of an overlay, or select the clicked target in a pane."""
         target = event.target
         if event.pane.content.letter:
             self.gaze.focus = event.pane.content.name
@@ -139,7 +139,7 @@ class Application(StageCommands):
         self.draw()
 
     def click(self, target: Target) -> None:
-        """Choose it; a second click on a chosen thing does or opens it."""
+        """Select a target, or activate it if it is already selected."""
         assert self.picture is not None
         again = target in (self.picture.chosen, Target("choice", index=self.picture.cursor))
         self.choose(target)
@@ -147,7 +147,7 @@ class Application(StageCommands):
             self.do_enter()
 
     def on_pane_scrolled(self, event: Pane.Scrolled) -> None:
-        """The wheel was turned: over the panes it is an arrow key."""
+        """Handle the mouse wheel, which acts as an arrow key in an overlay."""
         if self.overlay is not None:
             self.overlay.take("down" if event.lines > 0 else "up", None)
         else:

@@ -1,12 +1,13 @@
-"""The canvas: a line of a pane, as words with a style and with the target of a click.
+"""The canvas: a pane's lines, made of text spans that each have a style and a click target.
 
     Line().add(" S1 ", "leader", Target("member", member=1)).to(12).add("term 2")
 
-A pane is a function from a picture and a size to such lines. A test can read them as text, and the
-widget (`pane`) compares them with the lines on the screen and redraws only those that changed.
+A pane is a function from a picture and a size to a list of lines. Tests can read the lines as text,
+and the widget (`pane`) compares them with those already displayed and redraws only the ones that
+changed.
 
-Left out: characters that join or take two cells inside our own words. Values typed by a user may
-hold them; `width_of` asks the terminal library how wide they are.
+Left out: combining and double-width characters in our own text. User-supplied values may contain
+them, so `width_of` gets their width from the terminal library.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Span:
-    """Some words in one style."""
+    """A run of text in a single style."""
 
     text: str
     style: str
@@ -44,57 +45,57 @@ class Span:
 
 
 class Line:
-    """One line. It grows to the right, and ends up exactly as wide as its pane."""
+    """A line that is built from left to right, and finally fitted to its pane's width."""
 
     __slots__ = ("spans", "width")
 
     def __init__(self, text: str = "", style: str = "", target: Target | None = None) -> None:
-        """Begin with some words, or with none."""
+        """Start a line, optionally with some text."""
         self.spans: list[Span] = []
         self.width = 0
         if text:
             self.add(text, style, target)
 
     def __eq__(self, other: object) -> bool:
-        """Two lines are the same if a reader and a click cannot tell them apart."""
+        """Lines are equal if they look the same and have the same click targets."""
         return isinstance(other, Line) and self.spans == other.spans
 
     __hash__ = None  # type: ignore[assignment]
 
     @property
     def text(self) -> str:
-        """The words alone."""
+        """The line's text, without styles."""
         return "".join(span.text for span in self.spans)
 
     def add(self, text: str, style: str = "", target: Target | None = None) -> Line:
-        """Write on."""
+        """Append text."""
         if text := printable(text):
             self.spans.append(Span(text, style, target))
             self.width += width_of(text)
         return self
 
     def cell(self, text: str, width: int, style: str = "", target: Target | None = None) -> Line:
-        """Write into a column of a fixed width: what is too long loses its end."""
+        """Append text in a fixed-width column, truncating it if necessary."""
         return self.add(fit(text, width), style, target)
 
     def to(self, column: int, style: str = "") -> Line:
-        """Go on at a column."""
+        """Pad with spaces up to a column."""
         return self.add(" " * (column - self.width), style)
 
     def right(self, text: str, width: int, style: str = "", target: Target | None = None) -> Line:
-        """Write so that it ends at a column, if there is room for it."""
+        """Append right-aligned text that ends at column `width`, if it fits."""
         if self.width + width_of(text) < width:
             self.to(width - width_of(text)).add(text, style, target)
         return self
 
     def append(self, other: Line) -> Line:
-        """Write another line after this one."""
+        """Append another line to this one."""
         self.spans += other.spans
         self.width += other.width
         return self
 
     def fit(self, width: int) -> Line:
-        """Make it exactly this wide."""
+        """Pad or truncate the line to exactly `width` columns."""
         if self.width <= width:
             return self.to(width)
         spans, self.spans, self.width = self.spans, [], 0
@@ -104,7 +105,7 @@ class Line:
         return self
 
     def target_at(self, column: int) -> Target | None:
-        """What a click at this column means."""
+        """Return the click target at a column."""
         start = 0
         for span in self.spans:
             start += width_of(span.text)
@@ -114,12 +115,12 @@ class Line:
 
 
 def width_of(text: str) -> int:
-    """How many columns a text takes."""
+    """Return the number of columns that a string occupies."""
     return len(text) if text.isascii() else cell_len(text)
 
 
 def fit(text: str, width: int) -> str:
-    """The text in exactly so many columns; what is cut off ends in an ellipsis."""
+    """Pad or truncate text to exactly `width` columns, marking truncation with an ellipsis."""
     if width <= 0:
         return ""
     text = printable(text)
@@ -130,7 +131,7 @@ def fit(text: str, width: int) -> str:
 
 
 def wrap(text: str, width: int) -> list[str]:
-    """The text in lines of at most this width; only a word that is longer is broken."""
+    """Wrap text to `width` columns, breaking a word only if it is longer than a line."""
     lines: list[str] = []
     for word in text.split():
         if lines and width_of(lines[-1]) + 1 + width_of(word) <= width:
@@ -141,16 +142,16 @@ def wrap(text: str, width: int) -> list[str]:
 
 
 def cut(text: str, width: int) -> list[str]:
-    """The text in pieces of at most this width."""
+    """Split text into pieces of at most `width` columns."""
     return chop_cells(text, width) if width_of(text) > width else [text]
 
 
 def last_lines(
     count: int, draw: Callable[[int], list[Line]], height: int, chosen: int | None = None
 ) -> list[Line]:
-    """The last lines of a long list; or the lines around its chosen item, if that is above them.
+    """Return the last lines of a long list, or those around the selected item if it is earlier.
 
-    `draw` gives the lines of one item. Only the items that are seen are drawn.
+    `draw` returns the lines for one item, and is called only for visible items.
     """
     lines: list[Line] = []
     place = count
@@ -162,7 +163,7 @@ def last_lines(
         return lines[-height:]
     below: list[Line] = []
     place = chosen
-    while place < count and len(below) <= height // 2:  # half of the room for what follows it
+    while place < count and len(below) <= height // 2:  # reserve half for what follows
         below += draw(place)
         place += 1
     above: list[Line] = []
@@ -175,7 +176,7 @@ def last_lines(
 
 
 def scrolled(lines: list[Line], skip: int, height: int) -> list[Line]:
-    """The lines that are seen after scrolling; the last one says how many are below."""
+    """Return the visible lines after scrolling; the last one says how many more follow."""
     skip = min(skip, max(0, len(lines) - height))
     seen, below = lines[skip : skip + height], len(lines) - skip - height
     if below > 0 and seen:

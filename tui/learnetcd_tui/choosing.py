@@ -1,6 +1,6 @@
-"""Arrow keys: what each of them chooses inside a pane.
+"""Arrow keys: what they select within each pane.
 
-members    up, down: another member (of an entry: the same index there); left, right: an entry
+members    up, down: another member, or the same entry on it; left, right: another entry
 flight, next, clients, story    up, down: another line
 timeline   left, right: a step
 disk       up, down: another record
@@ -18,7 +18,7 @@ from learnetcd_tui.picture import Picture
 
 
 def moved(picture: Picture, direction: str) -> Target | None:
-    """What the arrow leads to from what is chosen; None where there is no list."""
+    """Return the target that an arrow key moves to, or None if there is nothing to select."""
     by = 1 if direction in ("down", "right") else -1
     view = picture.view
     if picture.focus == "timeline":
@@ -49,7 +49,7 @@ def moved(picture: Picture, direction: str) -> Target | None:
 
 
 def another(targets: Sequence[Target], picture: Picture, by: int) -> Target | None:
-    """The neighbour in a list; where none is chosen yet, the last one (the newest)."""
+    """Return the adjacent target; with no selection, up picks the last and down the first."""
     if not targets:
         return None
     if picture.chosen not in targets:
@@ -58,7 +58,7 @@ def another(targets: Sequence[Target], picture: Picture, by: int) -> Target | No
 
 
 def above_or_below(picture: Picture, by: int) -> Target:
-    """Another member, or the proxy below; if an entry is chosen, that at the same index there."""
+    """Return the adjacent member or the proxy; a selected entry keeps its index."""
     ids = [member.id for member in picture.view.members]
     place = ids.index(picture.member) if picture.member in ids else 0
     if picture.chosen == proxy.TARGET:
@@ -72,7 +72,7 @@ def above_or_below(picture: Picture, by: int) -> Target:
 
 
 def beside(picture: Picture, by: int) -> Target | None:
-    """The entry beside the chosen one; the last one, where none is chosen yet."""
+    """Return the entry next to the selected one, or the last entry if none is selected."""
     member = picture.chosen_member
     if member is None or not member.last_index:
         return None

@@ -26,7 +26,7 @@ class Commands(Shell):
     """The commands of the TUI."""
 
     def turn_page(self, key: Key) -> None:
-        """A key of the guide: the rest of this page, another page, or an answer to this one."""
+        """Handle a lesson key by scrolling, turning the page or prompting for an answer."""
         assert self.guide is not None
         if key is ANSWER:
             self.prompt.open(key)
@@ -42,12 +42,12 @@ class Commands(Shell):
             self.turn_to_session(self.guide.turn(+1 if key is AFTER else -1))
 
     def turn_to_session(self, session: Session | None) -> None:
-        """What the guide opens."""
+        """Switch to the session that the guide opened, if any."""
         if session is not None:
             self.controller.turn_to(session)
 
     def press_key(self, key: Key) -> None:
-        """Ask for the words that it needs, or act."""
+        """Prompt for a key's argument if it needs one; otherwise, perform its action."""
         if self.controller.warns(key.act):
             return
         if key.asks:
@@ -62,7 +62,7 @@ class Commands(Shell):
             self.controller.do(key.act, key.words)
 
     def answer_prompt(self) -> None:
-        """Words were typed and Enter pressed."""
+        """Submit the text in the prompt."""
         key, words = self.prompt.key, self.prompt.typed
         self.prompt.close()
         if key is LEAVE:
@@ -75,14 +75,14 @@ class Commands(Shell):
                 self.gaze.turn_to("explain")
 
     def close_overlay(self, ended: OverlayClosed) -> None:
-        """The panes are seen again; what was picked is done."""
+        """Close the overlay and act on its selection."""
         assert self.overlay is not None
         overlay, self.overlay = self.overlay, None
         if ended.picked is not None and (next_one := overlay.follow(ended.picked)):
             self.overlay = next_one
 
     def move(self, direction: str) -> None:
-        """An arrow key: choose another thing in this pane, or scroll it."""
+        """Handle an arrow key by moving the selection within this pane, or by scrolling it."""
         assert self.picture is not None
         target = choosing.moved(self.picture, direction)
         if target is not None:
@@ -91,7 +91,7 @@ class Commands(Shell):
             self.gaze.turn_wheel(self.gaze.focus, 1 if direction in ("down", "right") else -1)
 
     def choose(self, target: Target) -> None:
-        """Choose it; a step is gone to, a tab is shown."""
+        """Select a target; selecting a step seeks to it, and selecting a tab shows it."""
         match target.kind:
             case "choice":
                 self.controller.cursor = target.index
@@ -110,7 +110,7 @@ class Commands(Shell):
                 self.gaze.look_at_the_chosen()
 
     def do_enter(self) -> None:
-        """Do or open what is chosen in this pane."""
+        """Activate the selection in the focused pane."""
         if self.gaze.focus == "next":
             self.controller.do("take")
         elif self.gaze.focus == "start":
@@ -119,7 +119,7 @@ class Commands(Shell):
             self.do_why()
 
     def begin_at(self, name: str) -> None:
-        """What the way in offers: a scene with its run ahead, a lesson, or a cluster."""
+        """Open an item from the start pane: a scene ready to play, a lesson or a new cluster."""
         if name == start.LESSONS:
             self.overlay = opening.lessons(self.lessons(), self.open_lesson)
         elif name == start.OWN:
@@ -129,27 +129,27 @@ class Commands(Shell):
             self.gaze.turn_to("")
         else:
             self.controller.do("play", name)
-            self.gaze.turn_wheel("start", +1)  # the next one, when the user comes back
+            self.gaze.turn_wheel("start", +1)  # select the next item for when the user returns
             self.gaze.turn_to("")
 
     def open_lesson(self, lesson: Lesson) -> None:
-        """Read a lesson beside its cluster; the run so far stays as a branch."""
+        """Open a lesson next to its cluster, keeping the current run as a branch."""
         session, self.guide = lesson.opens()
         self.controller.turn_to(session)
         self.gaze.turn_to("guide")
 
     def do_why(self) -> None:
-        """Ask about the chosen thing, and show the answer."""
+        """Explain the selected target."""
         self.controller.do("why")
         self.gaze.turn_to("explain")
 
     def do_glossary(self) -> None:
-        """Show the words of the field, and where each can be seen now."""
+        """Show the glossary, including where each term is currently visible."""
         assert self.picture is not None
         self.overlay = glossary.glossary(self.picture, self.go_to)
 
     def go_to(self, place: glossary.Place) -> None:
-        """Turn to the pane in which a word of the glossary is seen."""
+        """Focus the pane that shows an example of a glossary term."""
         if place.target is not None:
             self.choose(place.target)
         self.gaze.turn_to(place.pane)
@@ -159,7 +159,7 @@ class Commands(Shell):
         self.show("space")
 
     def do_start(self) -> None:
-        """Show where to begin."""
+        """Show the start pane."""
         self.show("start")
 
     def do_safety(self) -> None:
@@ -167,31 +167,31 @@ class Commands(Shell):
         self.show("safety")
 
     def show(self, names: str) -> None:
-        """Bring a pane to the front; the same key leads on to the next of them, and then back."""
+        """Bring a pane to the front; repeating the key cycles through `names` and then back."""
         panes = ["", *names.split(), ""]
         focus = self.gaze.focus
         self.gaze.turn_to(panes[panes.index(focus) + 1] if focus in panes else panes[1])
         self.is_peeking &= self.gaze.focus in panes
 
     def do_escape(self) -> None:
-        """Close what is open: a question, a tab."""
+        """Close the open question or tab."""
         self.controller.card = None
         self.is_peeking = False
         self.gaze.turn_to("")
 
     def do_light(self) -> None:
-        """Light or dark."""
+        """Toggle between the light and dark themes."""
         self.light = not self.light
 
     def do_help(self) -> None:
-        """All keys."""
+        """Show the key help."""
         text = partial(help_text, lessons=self.lessons(), on_stage=True)
         self.overlay = (
             Reading("Keys", text) if self.is_on_stage else opening.all_keys(self.lessons())
         )
 
     def do_command_palette(self) -> None:
-        """Everything by its name."""
+        """Open the command palette."""
         self.overlay = opening.palette(self.press_key)
 
     def do_jump(self) -> None:
@@ -199,22 +199,22 @@ class Commands(Shell):
         self.gaze.jumping = True
 
     def do_pane_after(self) -> None:
-        """The next pane."""
+        """Focus the next pane."""
         self.gaze.turn(+1)
 
     def do_pane_before(self) -> None:
-        """The pane before."""
+        """Focus the previous pane."""
         self.gaze.turn(-1)
 
     def do_quit(self) -> None:
-        """Leave; an unsaved run is offered to be saved."""
+        """Quit, first offering to save an unsaved run."""
         if self.controller.session.unsaved:
             self.prompt.open(LEAVE)
         else:
             self.exit(0)
 
     def leave(self, words: str) -> None:
-        """Leave, after saving the run if a name was given."""
+        """Quit, first saving the run if a name was given."""
         if words and words != "q":
             self.controller.do("save", words)
             if self.controller.session.unsaved:

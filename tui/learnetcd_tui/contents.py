@@ -1,4 +1,4 @@
-"""Which panes there are: name, title, the letter that jumps there, and the page that draws it."""
+"""The table of panes: each one's name, title, jump letter and drawing function."""
 
 from __future__ import annotations
 
@@ -60,4 +60,4 @@ CONTENTS = {
         Content("over", "", "", over.draw),
     )
 }
-"""From top to bottom and left to right: the order in which Tab goes through them."""
+"""Ordered from top to bottom and left to right, which is also the Tab order."""

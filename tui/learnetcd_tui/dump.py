@@ -1,4 +1,4 @@
-"""A dump: bytes in hexadecimal, and beside them which field they are and what it holds.
+"""A hex dump, annotated with the name and value of each field.
 
     1a 2f                     data          47 bytes: the fields that follow
     10 01                       term        1
@@ -7,8 +7,8 @@
     12 03 50 55 54                method    PUT
     28 00 32 00 38 00 48 00       dir ...   0, no or empty: dir, prev_value, prev_index, expiration
 
-A field inside another one stands further to the right. etcd writes also what says nothing, and such
-fields share a line.
+Nested fields are indented. etcd also encodes fields that have their default value; runs of such
+fields share one line.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ from learnetcd.session.views import PieceView
 from learnetcd_tui.canvas import Line, Target, fit
 
 MOST_ROWS = 3
-"""Of one field. What is longer is a value, and is read beside it."""
+"""The maximum rows per field; a longer field is a value, which its annotation shows."""
 FEW = 2
-"""So many fields that say nothing have a line each."""
+"""Up to this many consecutive default-valued fields each get their own line."""
 
 
 def dump(pieces: Sequence[PieceView], width: int, target: Target | None = None) -> list[Line]:
-    """A line for each piece, more for a long one."""
+    """Draw one line per piece, or several for a long piece."""
     in_a_row = 16 if width >= 130 else 8
     lines = []
     for data, name, text, says_nothing in rows_of(pieces):
@@ -46,7 +46,7 @@ def dump(pieces: Sequence[PieceView], width: int, target: Target | None = None) 
 
 
 def rows_of(pieces: Sequence[PieceView]) -> Iterator[tuple[bytes, str, str, bool]]:
-    """Bytes, name, words; fields of one message that say nothing together, if they are many."""
+    """Yield each row's bytes, name and text, merging long runs of default-valued fields."""
 
     def kind(piece: PieceView) -> tuple[bool, str]:
         return piece.says_nothing, piece.name.rpartition(".")[0] if piece.says_nothing else ""
@@ -62,5 +62,5 @@ def rows_of(pieces: Sequence[PieceView]) -> Iterator[tuple[bytes, str, str, bool
 
 
 def indented(name: str) -> str:
-    """The last part of a name, as far to the right as it has parts before."""
+    """Return the last component of a dotted name, indented by its depth."""
     return "  " * name.count(".") + name.rpartition(".")[2]

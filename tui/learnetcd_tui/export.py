@@ -1,9 +1,9 @@
-"""`learnetcd export`: write a picture, a film or a log of a recorded run.
+"""`learnetcd export`: write a figure, screencast or log of a recorded run.
 
     learnetcd export run.recording --as svg --from 1 --to 40 -o election.svg
 
-`learnetcd/session/figures/exports.py` makes the still pictures and the logs. The film (`cast`)
-needs the terminal application, and the animated page (`html`) needs the browser's stage.
+`learnetcd/session/figures/exports.py` produces the static figures and the logs. The screencast
+(`cast`) requires the TUI, and the animated page (`html`) requires the browser's stage.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ def run(args: argparse.Namespace) -> int:
 
 
 def show(made: str, form: str) -> None:
-    """Print it; formats for programs are UTF-8 on every terminal."""
+    """Print an export; machine-readable formats use UTF-8 regardless of the terminal."""
     if form == "text":
         print(made, end="")
     else:
@@ -57,7 +57,7 @@ def made_of(session: Session, wish: Wish, *, light: bool = False) -> str:
         return stage_page(session, wish.first, wish.last, light=light)
     if wish.form != CAST:
         return export(session, wish)
-    from learnetcd_tui.film import film  # the screen takes a fifth of a second to import
+    from learnetcd_tui.film import film  # importing the TUI takes 0.2 seconds
 
     if wish.picture:
         raise UserError("A cast is a film of the screen: it takes no --picture.")

@@ -1,12 +1,12 @@
-"""The film of a run: the screen after each message, as an asciicast for terminal players.
+"""Records a run as an asciicast for terminal players, with one frame per message.
 
     {"version": 2, "width": 120, "height": 40, "title": "cut-leader"}
     [0.0, "o", "...the whole screen..."]
     [1.5, "o", "...the rows that differ..."]
 
-No terminal is recorded and no clock is read. The panes draw their lines as usual, and each frame
-stays long enough to see what is new: longer where the run passed a mark of the timeline. So the
-same run gives the same film, byte for byte.
+No terminal is recorded and no clock is read, so the same run always produces the same bytes. The
+panes draw their lines as usual, and each frame is shown long enough to see what changed, or longer
+if the run passed a landmark.
 
 Source: asciinema, asciicast v2.
 """
@@ -31,17 +31,17 @@ from learnetcd_tui.picture import Picture
 from learnetcd_tui.theme import style_of
 
 SIZE = (120, 40)
-"""Columns and rows: the smallest at which all that matters is seen at once."""
+"""The smallest size, in columns and rows, at which everything important is visible."""
 
 FIRST_S, NEXT_S, LANDMARK_S = 2.0, 0.8, 2.0
-"""How long a frame stands: the first, any other, and one in which a mark was passed."""
+"""How long a frame is shown: the first frame, an ordinary one, and one that passes a landmark."""
 
 MOST_STEPS = 1000
-"""A longer film is too long to watch."""
+"""The maximum length of a screencast; anything longer is too long to watch."""
 
 
 def film(session: Session, first: int, last: int, *, light: bool = False) -> str:
-    """Film a session from before its step `first` to its step `last`; it ends up there."""
+    """Record steps `first` through `last` of a session, leaving it at `last`."""
     if last - first >= MOST_STEPS:
         raise UserError(
             f"A film of {last - first + 1} steps is too long to watch: choose {MOST_STEPS} at most."
@@ -62,11 +62,11 @@ def film(session: Session, first: int, last: int, *, light: bool = False) -> str
 
 CLEAR = "\x1b[?25l\x1b[2J"
 LAST_WORDS = "\x1b[0m\x1b[?25h"
-"""The cursor is away while the film runs, and back at its end."""
+"""The cursor is hidden during playback and restored at the end."""
 
 
 def changes(shown: list[str], drawn: list[str]) -> str:
-    """The bytes for the terminal: the rows that differ, each at its place."""
+    """Return the terminal output that redraws the changed rows."""
     told = [
         f"\x1b[{y};1H{row}"
         for y, (old, row) in enumerate(zip(shown, drawn, strict=True), start=1)
@@ -76,7 +76,7 @@ def changes(shown: list[str], drawn: list[str]) -> str:
 
 
 def frames(session: Session, first: int, last: int) -> Iterator[tuple[list[Line], float]]:
-    """Each screen, and how long it stands."""
+    """Yield each frame and its duration."""
     session.seek(max(0, first - 1))
     controller = Controller(session)
     yield screen(controller), FIRST_S
@@ -91,7 +91,7 @@ def frames(session: Session, first: int, last: int) -> Iterator[tuple[list[Line]
 
 
 def screen(controller: Controller) -> list[Line]:
-    """All panes, as the application places them, in one line for each row."""
+    """Lay out all panes as the application would, and return one line per row."""
     width, height = SIZE
     picture = Picture.of(
         controller.view_state(),
@@ -113,7 +113,7 @@ def screen(controller: Controller) -> list[Line]:
 
 
 def ansi(line: Line, light: bool) -> str:
-    """A line as a terminal takes it."""
+    """Render a line with ANSI escape sequences."""
     return "".join(
         style_of(style, light).render(
             "".join(span.text for span in spans), color_system=ColorSystem.TRUECOLOR

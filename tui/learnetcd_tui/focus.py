@@ -1,4 +1,4 @@
-"""The focus: the pane that takes arrow keys, the tabs in front, and how far panes are scrolled."""
+"""Focus: which pane receives the arrow keys, which tabs are in front, and scroll positions."""
 
 from __future__ import annotations
 
@@ -7,32 +7,32 @@ from learnetcd_tui.layout import Plan
 from learnetcd_tui.panes import start
 
 FOLLOWING = ("disk", "wire", "http", "v3", "story", "clients", "members")
-"""Panes that show what is chosen, wherever they were scrolled before."""
+"""The panes that scroll to the selection, regardless of their previous position."""
 
 FROM_THEIR_END = ("story", "clients", "members", "space")
-"""Panes that show their end, and are scrolled back from there."""
+"""The panes that are anchored at their end and scroll backward from there."""
 
 
 VERY_LONG = 1_000_000
-"""Lines: each pane knows where its text ends."""
+"""An effectively unlimited scroll range; each pane clamps it to its own length."""
 
 
 class Gaze:
-    """The focus, the tabs in front, the scrolling, the letters of a jump."""
+    """The focus, the front tabs, the scroll positions and the state of jump mode."""
 
     def __init__(self) -> None:
-        """Begin at what can happen next."""
+        """Start with the focus on the list of next steps."""
         self.recent: tuple[str, ...] = ()
-        """Panes that were brought to the front of others, the last one first."""
+        """The panes that have been brought to the front, most recent first."""
         self.focus = "next"
         self.jumping = False
-        """Each pane shows its letter, and the next key is one of them."""
+        """Whether each pane is showing its letter, so that the next key selects a pane."""
         self.scroll: dict[str, int] = {}
         self.plan = Plan({}, ((),))
-        """What is on the screen now."""
+        """The current layout."""
 
     def turn_to(self, name: str) -> None:
-        """Bring a pane to the front and look at it; no name leads back to how it was at first."""
+        """Bring a pane to the front and focus it; an empty name restores the initial layout."""
         name_of_tab = "next" if name == "story" and "story" not in self.groups() else name
         others = tuple(one for one in self.recent if one != name_of_tab)
         self.recent = (name_of_tab, *others) if name else ()
@@ -45,18 +45,18 @@ class Gaze:
             self.focus = "next"
 
     def groups(self) -> tuple[str, ...]:
-        """All panes that share their places."""
+        """Return all the panes that share their position as tabs."""
         return tuple(name for group in self.plan.groups for name in group)
 
     def jump(self, letter: str) -> None:
-        """To the pane with this letter; any other key only ends the jump."""
+        """Focus the pane with this letter; any other key just leaves jump mode."""
         self.jumping = False
         for content in CONTENTS.values():
             if content.letter == letter:
                 self.turn_to(content.name)
 
     def turn(self, by: int) -> None:
-        """To the next pane that is seen, or to the one before."""
+        """Focus the next or previous visible pane."""
         seen = [
             name
             for name, content in CONTENTS.items()
@@ -66,7 +66,7 @@ class Gaze:
         self.focus = seen[(place + by) % len(seen)]
 
     def look_at_the_chosen(self) -> None:
-        """Another thing is chosen: forget how far its panes were scrolled."""
+        """Reset the scroll positions of the panes that follow the selection."""
         for name in FOLLOWING:
             self.scroll[name] = 0
 

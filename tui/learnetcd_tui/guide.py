@@ -1,11 +1,11 @@
-"""The guide: the pages of a lesson beside the cluster; a page may open a cluster of its own.
+"""The guide: a lesson's pages, shown next to the cluster. A page may open its own cluster.
 
     guide = Guide([Page("When votes split", "All three may wake ...", opens=scene("split"))])
     Application(Controller(guide.page.opens()), guide=guide)
 
-A page may judge the run after each act (`looks`: is the goal reached?) and may ask a question
-(`asks`: which option?). The lessons write the pages and know the right answers; the screen does
-not.
+A page may check the run after each action (`looks`: has the goal been reached?) and may ask a
+multiple-choice question (`asks`). The lessons supply the pages and the correct answers; the TUI
+knows neither.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ AFTER = Key(
 BEFORE = Key("left_parenthesis", "(", "page_before", "open", "the page before")
 ANSWER = Key("a", "a", "answer", "open", "answer the question of this page", "", "your answer: A")
 GUIDE_KEYS = {key.keys: key for key in (AFTER, BEFORE, ANSWER)}
-"""The keys that a lesson adds; its last line names them."""
+"""The keys that a lesson adds, which its last line lists."""
 
 
 def looks_at_nothing(session: Session) -> str:
-    """The default: most pages judge nothing."""
+    """The default check, since most pages check nothing."""
     return ""
 
 
@@ -43,18 +43,18 @@ class Page:
 
     title: str
     text: str
-    """Paragraphs, with empty lines between them; lines that begin with blanks stay as they are."""
+    """Paragraphs separated by blank lines; indented lines are shown verbatim."""
     opens: Callable[[], Session] | None = None
-    """The cluster for this page; without one, the last one stays."""
+    """Opens this page's cluster; if None, the previous cluster remains."""
     looks: Callable[[Session], str] = looks_at_nothing
-    """After each act: the verdict on the run so far."""
+    """Called after each action; returns a verdict on the run so far."""
     asks: Callable[[str], Answered] | None = None
-    """The verdict on an answer."""
+    """Returns the verdict on an answer."""
 
 
 @dataclass(frozen=True, slots=True)
 class Lesson:
-    """A lesson that the screen offers and that is not open yet."""
+    """A lesson that the TUI offers but hasn't opened yet."""
 
     number: str
     title: str
@@ -65,15 +65,15 @@ class Lesson:
 
 
 def no_lessons() -> Sequence[Lesson]:
-    """Where the lessons are not at hand."""
+    """The default when no lessons are available."""
     return ()
 
 
 class Guide:
-    """Some pages, and the place of the reader in them."""
+    """A sequence of pages and the reader's position in it."""
 
     def __init__(self, pages: Sequence[Page], place: int = 0) -> None:
-        """Open it at a page."""
+        """Open the guide at a page."""
         self.pages = tuple(pages)
         self.place = place
         self.said = ""
@@ -93,12 +93,12 @@ class Guide:
         return self.page.opens() if self.page.opens else None
 
     def look(self, session: Session) -> None:
-        """Look at the run after an act."""
+        """Check the run after an action."""
         if said := self.page.looks(session):
             self.said = said
 
     def answer(self, words: str) -> Session | None:
-        """Judge an answer; returns the run that shows why, if there is one."""
+        """Check an answer, and return the run that demonstrates it, if there is one."""
         if self.page.asks is None:
             self.said = "This page has no question."
             return None

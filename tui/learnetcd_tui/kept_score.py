@@ -1,10 +1,10 @@
-"""The score of predictions in a file, so that it goes on at the next start.
+"""Stores the prediction score in a file, so that it carries over between runs.
 
     KeptScore(path)                     2 of 3 right: from the last time
 
-Two screens may be open at once. So each answer is added to what the file says then.
+Because two TUIs may be open at once, the file is read again before each answer is added.
 
-Left out: a way to begin at nothing again. For that, remove the file.
+Left out: a command to reset the score. Delete the file instead.
 """
 
 from __future__ import annotations
@@ -21,19 +21,19 @@ class KeptScore(Score):
     """A score that is read from its file, and written after each answer."""
 
     def __init__(self, path: Path) -> None:
-        """Go on with the score in this file, if there is one."""
+        """Continue with the score in this file, if it exists."""
         super().__init__()
         self.path = path
         self.read()
 
     def count(self, is_right: bool) -> None:
-        """Add an answer, here and in the file."""
+        """Record an answer in memory and in the file."""
         self.read()
         super().count(is_right)
         self.write()
 
     def read(self) -> None:
-        """Take the numbers in the file; a missing or damaged file changes nothing."""
+        """Load the score, ignoring a missing or corrupt file."""
         with suppress(OSError, ValueError, TypeError, KeyError):
             kept = json.loads(self.path.read_text("utf-8"))
             right, answered = int(kept["right"]), int(kept["answered"])
@@ -41,7 +41,7 @@ class KeptScore(Score):
                 self.right, self.answered = right, answered
 
     def write(self) -> None:
-        """Write the file whole or not at all; where no file can be written, nothing is kept."""
+        """Write the file atomically; if it can't be written, the score isn't saved."""
         numbers = {"right": self.right, "answered": self.answered}
         new = self.path.with_name(f"{self.path.name}.{os.getpid()}")
         with suppress(OSError):

@@ -1,4 +1,4 @@
-"""Where each pane stands, at each size of the terminal.
+"""Layout: the position of each pane for each terminal size.
 
     120 columns                                80 columns
     header                                     header
@@ -7,9 +7,8 @@
     tabs: story disk ...  | tabs: why keys     (one of them)
     timeline, status, keys                     timeline, status, keys
 
-Where a lesson is read, it stands on the left from 110 columns on; else it is one more tab.
-
-From 170 columns on, the source and the disk get a column of their own.
+An open lesson is shown on the left if there are at least 110 columns, and as another tab otherwise.
+With at least 170 columns, the source and disk panes get their own column.
 """
 
 from __future__ import annotations
@@ -17,7 +16,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 Heights = tuple[int, int, int]
-"""How many lines the members want: at best, without gaps between them, at least."""
+"""The members pane's ideal height, its height without gaps, and its minimum height."""
 
 SMALLEST = (60, 16)
 BELOW = (
@@ -31,16 +30,16 @@ BESIDE = (
     ("explain", "keys", "v3", "safety"),
 )
 WIDE = (("story", "wire", "http", "tasks", "quiz", "space", "start"), BESIDE[1])
-"""For each layout, the groups of panes that share one place as tabs."""
+"""For each layout, the groups of panes that share one position as tabs."""
 
 
 LEAST_BELOW = {"guide": 12, "quiz": 9, "start": 9, "space": 12}
-"""Lines that a tab needs below the members, where it is more than a few."""
+"""The minimum height below the members for tabs that need more than a few lines."""
 
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """A rectangle of the screen."""
+    """A rectangle in the terminal."""
 
     x: int
     y: int
@@ -50,7 +49,7 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The places of all panes that are seen, and which of them share one place as tabs."""
+    """The positions of the visible panes, and the groups of panes that are shown as tabs."""
 
     places: dict[str, Place]
     groups: tuple[tuple[str, ...], ...]
@@ -59,7 +58,7 @@ class Plan:
 def plan(
     width: int, height: int, members: Heights, recent: tuple[str, ...], guided: bool = False
 ) -> Plan:
-    """Place everything; of panes that share a place, the one looked at most recently is seen."""
+    """Lay out all panes; in each group of tabs, the most recently viewed pane is visible."""
     if is_too_small(width, height):
         return Plan({"over": Place(0, 0, width, height)}, ((),))
     if guided and width >= 110:
@@ -89,7 +88,7 @@ def plan(
 
 
 def stage_plan(width: int, height: int, side: str = "") -> Plan:
-    """The stage, and the pane that shares the screen: on its left if there is room, else below."""
+    """Lay out the stage and its side pane, which goes on the left if it fits, or else below."""
     if is_too_small(width, height):
         return Plan({"over": Place(0, 0, width, height)}, ((),))
     if not side:
@@ -106,7 +105,7 @@ def stage_plan(width: int, height: int, side: str = "") -> Plan:
 def beside_guide(
     left: int, width: int, height: int, members: Heights, recent: tuple[str, ...]
 ) -> Plan:
-    """The guide on the left, and all else as if there were only the rest of the screen."""
+    """Put the guide on the left, and lay out everything else in the remaining space."""
     rest = plan(width - left, height, members, recent)
     places = {
         name: Place(place.x + left, place.y, place.width, place.height)
@@ -116,25 +115,25 @@ def beside_guide(
 
 
 def is_too_small(width: int, height: int) -> bool:
-    """Is there no room for the panes?"""
+    """Whether the terminal is too small for the panes."""
     return width < SMALLEST[0] or height < SMALLEST[1]
 
 
 def front(group: tuple[str, ...], recent: tuple[str, ...]) -> str:
-    """The pane of the group that was looked at last; at first the first one."""
+    """Return the group's most recently viewed pane, or its first pane by default."""
     return next((name for name in recent if name in group), group[0])
 
 
 def swap(
     places: dict[str, Place], groups: tuple[tuple[str, ...], ...], recent: tuple[str, ...]
 ) -> None:
-    """Give the place of the first of each group to the one in front."""
+    """Reassign the position of each group's first pane to the pane that is in front."""
     for group in groups:
         places[front(group, recent)] = places.pop(group[0])
 
 
 def narrow(body: Place, members: Heights, tab: str) -> dict[str, Place]:
-    """Members above; below them one tab, of which the first holds two panes side by side."""
+    """Put the members above a single tab; the first tab holds two panes side by side."""
     above = members_height(body, members, least_below=LEAST_BELOW.get(tab, 6))
     y, rest = body.y + above, body.height - above
     places = {"members": Place(0, body.y, body.width, above)}
@@ -168,7 +167,7 @@ def columns(body: Place, members: Heights, side: int) -> dict[str, Place]:
 
 
 def members_height(body: Place, members: Heights, least_below: int) -> int:
-    """All that the members want if the panes below keep their least; else less."""
+    """Return the members pane's largest height that leaves enough room for the panes below."""
     for wanted in members:
         if body.height - wanted >= least_below:
             return wanted

@@ -1,7 +1,7 @@
-"""`learnetcd tui`: open a session, show it on the screen or in sentences, and restore the terminal.
+"""`learnetcd tui`: open a session, display or narrate it, and restore the terminal.
 
-The same controller has two views: the screen (`app`) for a terminal, and sentences (`narrate`) for
-pipes and screen readers. Without a terminal there can be no screen, and one sentence says so.
+The controller has two front ends: the TUI (`app`) for terminals, and plain text (`narrate`) for
+pipes and screen readers. If there is no terminal, the TUI exits with a one-line explanation.
 """
 
 from __future__ import annotations
@@ -40,11 +40,11 @@ NO_TERMINAL = (
 )
 
 LARGE = 2_000_000
-"""Bytes of a recording that take a second to read, or longer."""
+"""The size at which a recording takes about a second to read."""
 
 
 def run(args: argparse.Namespace) -> int:
-    """Open what was asked for; the number is the exit code."""
+    """Open the requested session, and return the exit code."""
     if not args.narrate and not has_screen():
         print(NO_TERMINAL, file=sys.stderr)
         return 2
@@ -65,29 +65,29 @@ def run(args: argparse.Namespace) -> int:
 
 
 def has_screen() -> bool:
-    """Whether there is a terminal, or a program that shows the screen elsewhere.
+    """Whether there is a terminal, or a program that displays the TUI elsewhere.
 
-    `textual-serve` shows it in a browser, and names the driver for that in the environment.
+    `textual-serve` displays it in a browser, and names its driver in an environment variable.
     """
-    # The screen is drawn through the error stream, so that stands for the terminal, too.
+    # The TUI draws on stderr, so that must be a terminal too.
     is_terminal = all(stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr))
     can_draw = os.environ.get("TERM") not in ("dumb", "unknown")  # these cannot move the cursor
     return (is_terminal and can_draw) or "TEXTUAL_DRIVER" in os.environ
 
 
 def lessons_named(name: str) -> Sequence[Lesson]:
-    """The lessons, which are written on top of the screen: the command line names them."""
+    """Load the lessons by name; they depend on the TUI, so it can't import them directly."""
     offered: Sequence[Lesson] = resolve_name(name)()
     return offered
 
 
 def asks_for_nothing(args: argparse.Namespace) -> bool:
-    """Whether the user typed `learnetcd tui` and no more: a newcomer does."""
+    """Whether the user typed just `learnetcd tui`, as a newcomer would."""
     return not (args.scene or args.recording or args.live or args.attach or args.own)
 
 
 def open_session(args: argparse.Namespace) -> ReadableSession:
-    """Real members, a recording, a scene, or a plain cluster."""
+    """Open real members, a recording, a scene or a plain cluster."""
     refuse_what_does_not_go_together(args)
     if args.live:
         return open_live(args)
@@ -118,8 +118,8 @@ def open_session(args: argparse.Namespace) -> ReadableSession:
 
 
 def announce(recording: str) -> None:
-    """Say that a large recording is being read: until that is done, there is no screen."""
-    with contextlib.suppress(OSError):  # a share code is no file
+    """Report that a large recording is being read, because the TUI can't start until it is."""
+    with contextlib.suppress(OSError):  # a share code isn't a file
         size = Path(recording).stat().st_size
         if size >= LARGE:
             words = f"Reading {printable(recording)} ({size / 1e6:.0f} MB) ..."
@@ -127,7 +127,7 @@ def announce(recording: str) -> None:
 
 
 def members_named(words: str | None) -> list[int]:
-    """The members in `S1,S3`."""
+    """Parse a list of members such as `S1,S3`."""
     found = [re.fullmatch(r"[Ss]?([1-7])", word) for word in (words or "").split(",") if word]
     if not all(found):
         raise UserError(f"--own-at names members, such as S1 or S1,S3; {words!r} does not.")
@@ -135,7 +135,7 @@ def members_named(words: str | None) -> list[int]:
 
 
 def refuse_what_does_not_go_together(args: argparse.Namespace) -> None:
-    """Refuse options that contradict each other, with a sentence that says what to do."""
+    """Reject conflicting options with a message that says what to do."""
     others = ["scene", "recording", "live", "members", "profile", "seed", "size", "data", "step"]
     others += ["own", "proxy"]
     if args.attach and (wrong := [name for name in others if getattr(args, name)]):
@@ -159,7 +159,7 @@ def refuse_what_does_not_go_together(args: argparse.Namespace) -> None:
 
 
 def open_live(args: argparse.Namespace) -> Session:
-    """Real members, in a folder of theirs."""
+    """Start real members in their data directory."""
     from learnetcd.session.real.live import (
         LiveSession,  # the simulator needs neither sockets nor trio
     )
@@ -190,7 +190,7 @@ def open_live(args: argparse.Namespace) -> Session:
 
 
 def open_attached(urls: list[str], typed: dict[str, str]) -> ReadableSession:
-    """Servers that run elsewhere, with these credentials or those of etcdctl's variables."""
+    """Attach to running servers, with the given credentials or etcdctl's environment variables."""
     from learnetcd.server.secure.credentials import credentials_in
     from learnetcd.session.real.attached import AttachedSession  # the simulator needs no sockets
 
@@ -210,7 +210,7 @@ def is_address_of_a_server(url: str) -> bool:
 
 
 def controller_of(session: ReadableSession) -> Controller:
-    """A controller that goes on with the score of earlier predictions."""
+    """Create a controller that continues the score from earlier predictions."""
     from platformdirs import user_state_path
 
     from learnetcd.session.controller.controller import Controller
@@ -220,7 +220,7 @@ def controller_of(session: ReadableSession) -> Controller:
 
 
 def run_narrated(session: ReadableSession) -> int:
-    """Lines in, sentences out."""
+    """Read commands from stdin and print the narration."""
     from learnetcd_tui.narrate import narrate
 
     try:
@@ -244,9 +244,9 @@ def run_on_screen(
     view: str | None = None,
     animates: bool = True,
 ) -> int:
-    """Show the screen; then name the file in which an unsaved run was kept.
+    """Run the TUI, and then print the name of the recovery file, if a run was saved to one.
 
-    `view` is "stage" or "inspect". By default it is the one that the user last switched to.
+    `view` is "stage" or "inspect", and defaults to the view that the user last switched to.
     """
     from learnetcd_tui.app import Application
     from learnetcd_tui.guide import no_lessons
@@ -270,7 +270,7 @@ def run_on_screen(
 
 
 def preferences() -> Preferences:
-    """What the user chose in earlier runs."""
+    """Load the preferences saved by earlier runs."""
     from platformdirs import user_state_path
 
     return Preferences(user_state_path("learnetcd") / "tui.json")
@@ -287,14 +287,14 @@ def is_animation_on() -> bool:
 
 
 def run_application(application: Application) -> int:
-    """Show it until the user leaves, or a signal ends it; an unsaved run is kept."""
+    """Run until the user quits or a signal arrives, preserving any unsaved run."""
     from learnetcd_tui.recovery import drop_lost_output, keep, watch
 
     first = application.controller.session
     watch(lambda: application.controller.session, application.end_soon, first.close)
     with drop_lost_output():
         code = application.run()
-    if code is None:  # its browser was closed, or a mistake of ours that Textual has shown
+    if code is None:  # the browser was closed, or Textual reported a bug
         application.kept = keep(application.controller.session)
         code = 70 if application.return_code else 0
     with contextlib.suppress(OSError):  # the terminal may be gone
@@ -304,7 +304,7 @@ def run_application(application: Application) -> int:
 
 
 def is_ascii_only() -> bool:
-    """Can this terminal show more than ASCII?"""
+    """Whether the terminal is limited to ASCII."""
     if os.environ.get("LEARNETCD_ASCII"):
         return True
     # Not the preferred encoding: with LC_ALL=C, Python switches that to UTF-8 (PEP 540).

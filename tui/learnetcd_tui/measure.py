@@ -1,13 +1,13 @@
-"""The delay that a user notices: from a key to the drawn screen, and from the start to the picture.
+"""Measures the latency that a user notices, both after a key press and at startup.
 
     figures()    five members, 1,000 entries in each log, 120x40    for `learnetcd bench`
 
-Each key of the table is pressed as a user would press it, with the letters typed into lists. The
-first time counts like any other. The wait ends when the last byte for the terminal is
-written: that is the act, the new picture, the drawing, and up to 17 ms until Textual draws the next
-frame. The CPU time holds nothing of what other programs did meanwhile.
+Every key in the key table is pressed as a user would press it, including letters typed into lists,
+and there is no warm-up. A measurement ends when the last byte is written to the terminal, so it
+covers the action, the new picture, the drawing, and up to 17 ms until Textual's next frame. The CPU
+time excludes whatever other programs did in the meantime.
 
-Left out: the terminal's own time, and the line to it. `q`, which leaves.
+Left out: the terminal's own rendering time, the connection to it, and `q`, which quits.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ from learnetcd_tui.app import Application
 SIZE = (120, 40)
 
 ENTRIES = 1_000
-"""In the log of each of five members."""
+"""The number of entries in each of the five members' logs."""
 
 SCRIPT = """
 n N , . . , , e m z y z down up 2 K . U z z 1 ? ? ! ! tab tab shift+tab j m left up right j n
@@ -46,21 +46,21 @@ d up down b down h down k i i p p V W E S 1 enter A escape A s down s g t e r m 
 R x enter M escape < >
 S c u t - l e a d enter r
 """
-"""A lecture in which each key is pressed. The last one plays a whole scene: it counts alone."""
+"""A lecture that uses every key. The last key plays a whole scene and is reported separately."""
 
 
 class Wait(NamedTuple):
-    """For one key."""
+    """The latency of one key."""
 
     key: str
     milliseconds: float
-    """From the key to the last byte for the terminal."""
+    """The time from the key press to the last byte written to the terminal."""
     cpu_milliseconds: float
-    """What this process did meanwhile, and until nothing was left to do."""
+    """The CPU time that this process used until it became idle."""
 
 
 class Time(NamedTuple):
-    """One line of the bench's table."""
+    """One row of the benchmark table."""
 
     name: str
     milliseconds: float
@@ -69,7 +69,7 @@ class Time(NamedTuple):
 
 
 def figures() -> Sequence[Time]:
-    """All delays."""
+    """Measure all latencies."""
     *waits, played = [Wait(*wait) for wait in json.loads(run_alone("keys"))]
     longest = max(waits, key=lambda wait: wait.milliseconds)
     middle = median(wait.milliseconds for wait in waits)
@@ -87,7 +87,7 @@ def figures() -> Sequence[Time]:
 
 
 def run_alone(what: str) -> str:
-    """Measure in a process of its own: nothing is imported or remembered yet."""
+    """Measure in a new process, where nothing has been imported or cached yet."""
     command = [sys.executable, "-m", __name__, what]
     return subprocess.run(command, check=True, capture_output=True, text=True).stdout
 
@@ -96,18 +96,18 @@ def run_alone(what: str) -> str:
 
 
 class Paper(HeadlessDriver):
-    """A terminal that takes everything, and knows when it got the last of it."""
+    """A fake terminal that discards its output and records the time of the last write."""
 
-    is_headless = False  # else Textual would leave out the last part: words and colours into bytes
+    is_headless = False  # otherwise Textual skips encoding text and colors as bytes
     drawn_at = 0.0
 
     def write(self, data: str) -> None:
-        """The bytes of one drawing."""
+        """Record the time of a write."""
         self.drawn_at = perf_counter()
 
 
 def long_run() -> Session:
-    """Five members with long logs, shortly before a frame: steps back are longest there."""
+    """Build five members with long logs, just before a checkpoint, where rewinding is slowest."""
     session = Session.open(members=5)
     session.time_out(1)
     session.run_until("S1 leads")
@@ -129,7 +129,7 @@ async def press_all(session: Session) -> list[Wait]:
 
 
 async def press(pilot: Pilot[int], key: str) -> Wait:
-    """Press a key, and wait until nothing is left to be done."""
+    """Press a key and wait until the application is idle."""
     terminal = pilot.app._driver
     assert isinstance(terminal, Paper)
     began, cpu_began = perf_counter(), process_time()
@@ -140,7 +140,7 @@ async def press(pilot: Pilot[int], key: str) -> Wait:
 
 
 def key_event(label: str) -> events.Key:
-    """As the terminal sends it: `.` is called `full_stop`."""
+    """Build the event that a terminal would send; for example, `.` is `full_stop`."""
     key = key_of_label(label)
     if len(label) > 1 or key is None:
         return events.Key(label, label if len(label) == 1 else None)
@@ -151,7 +151,7 @@ def key_event(label: str) -> events.Key:
 
 
 def first_picture() -> float:
-    """Start twice, and leave when the first picture is there; how long the second one took."""
+    """Start twice, exiting after the first frame, and return the CPU time of the second start."""
     milliseconds = 0.0
     for _ in range(2):
         before = os.times()
@@ -164,13 +164,13 @@ def first_picture() -> float:
 
 
 async def leave(pilot: Pilot[object]) -> None:
-    """Wait for the first picture, and leave."""
+    """Wait for the first frame, and then exit."""
     await pilot.pause()
     pilot.app.exit()
 
 
 def start() -> None:
-    """Sit down and leave again."""
+    """Start the TUI and exit immediately."""
     application = Application(Controller(Session.open()))
     application.driver_class = Paper
     application.run(size=SIZE, auto_pilot=leave)

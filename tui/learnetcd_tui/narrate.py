@@ -1,4 +1,4 @@
-r"""The same controller without a screen: lines with keys in, sentences and state lines out.
+r"""The controller without the TUI: reads lines of keys, and prints sentences and state lines.
 
     $ printf 'n\nP x=1\nn\n' | learnetcd tui --narrate
     S1 F t0 v. c0 []
@@ -8,8 +8,8 @@ r"""The same controller without a screen: lines with keys in, sentences and stat
     S2 stood for election in term 1: its timer ran out. [Raft §5.2]
     ...
 
-For screen readers, for pipes, and for tests: no boxes, no colour, one sentence for each event, and
-each answer ends where the next line is awaited.
+This mode is for screen readers, pipes and tests. It uses no boxes or color, prints one sentence per
+event, and finishes each response before reading the next line.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ from learnetcd.session.views import ClusterView
 HINT = "Type a key and Enter: n goes on until something changes, . is one step, F1 lists all keys."
 LEAVES = ("q", "quit")
 PANE = (100, 60)
-"""Columns and lines of a pane that is told."""
+"""The size, in columns and lines, at which panes are printed."""
 FRAMES = str.maketrans("", "", "─▓╌")
 RUN_MS = 1000
-"""How long `space` runs, in milliseconds of the cluster."""
+"""How long `space` runs, in milliseconds of cluster time."""
 
 
 def narrate(controller: Controller, lines: Iterable[str], say: Callable[[str], None]) -> None:
-    """Tell the start, then carry out line after line."""
+    """Print the initial state, and then execute each line."""
     view = controller.session.view()
     say(f"{view.scene or 'A cluster'}, profile {view.profile}, seed {view.seed}, paused at tick 0.")
     if controller.notice:
@@ -52,7 +52,7 @@ def narrate(controller: Controller, lines: Iterable[str], say: Callable[[str], N
 
 
 def carry_out(controller: Controller, line: str, say: Callable[[str], None]) -> None:
-    """One line: a key and its words, or several keys that need none."""
+    """Execute a line, which holds a key with its argument, or several keys without arguments."""
     try:
         for key, words in keys_in(line):
             tell(controller, key, words, say)
@@ -61,7 +61,7 @@ def carry_out(controller: Controller, line: str, say: Callable[[str], None]) -> 
 
 
 def keys_in(line: str) -> Iterator[tuple[Key, str]]:
-    """The keys of a line, each with its words: `P x=1` is one key, `2 K` are two."""
+    """Yield a line's keys with their arguments: `P x=1` is one key, and `2 K` is two."""
     while line:
         label, _, rest = line.partition(" ")
         key, rest = key_of_label(label), rest.strip()
@@ -76,7 +76,7 @@ def keys_in(line: str) -> Iterator[tuple[Key, str]]:
 
 
 def tell(controller: Controller, key: Key, words: str, say: Callable[[str], None]) -> None:
-    """Do what a key means, and tell what came of it."""
+    """Perform a key's action and print the result."""
     before = controller.session.view()
     if key.act == "help":
         say_keys(say)
@@ -107,7 +107,7 @@ def tell(controller: Controller, key: Key, words: str, say: Callable[[str], None
 
 
 def tell_changes(controller: Controller, before: ClusterView, say: Callable[[str], None]) -> None:
-    """The sentences of the new steps, then the state lines, then what the controller has to say."""
+    """Print the sentences for the new steps, the state lines, and the controller's notice."""
     view = controller.session.view()
     is_further = view.step > before.step and view.branch == before.branch
     if is_further:
@@ -124,7 +124,7 @@ def tell_changes(controller: Controller, before: ClusterView, say: Callable[[str
 
 
 def tell_card(card: Card, say: Callable[[str], None]) -> None:
-    """A question with its options, or the verdict on the answer."""
+    """Print a question with its options, or the verdict on the answer."""
     if card.verdict:
         say(f"{card.verdict} {card.score}.")
         return
@@ -135,7 +135,7 @@ def tell_card(card: Card, say: Callable[[str], None]) -> None:
 
 
 def tell_state(controller: Controller, say: Callable[[str], None]) -> None:
-    """A line for each member and for the proxy, and what broke."""
+    """Print a line for each member, the proxy and any violations."""
     view = controller.session.view()
     for line in controller.session.state_lines():
         say(line)
@@ -146,7 +146,7 @@ def tell_state(controller: Controller, say: Callable[[str], None]) -> None:
 
 
 def say_keys(say: Callable[[str], None]) -> None:
-    """All keys."""
+    """Print the key help."""
     for group, title in GROUPS.items():
         say(f"{title}:")
         for key in KEYS:
@@ -155,8 +155,8 @@ def say_keys(say: Callable[[str], None]) -> None:
 
 
 def say_pane(controller: Controller, name: str, say: Callable[[str], None]) -> None:
-    """What stands in a pane, line by line, without its frames."""
-    from learnetcd_tui.contents import CONTENTS  # who only listens need not wait for the screen
+    """Print a pane's contents line by line, without its borders."""
+    from learnetcd_tui.contents import CONTENTS  # a slow import that is rarely needed
     from learnetcd_tui.picture import Picture
 
     picture = Picture(
@@ -168,6 +168,6 @@ def say_pane(controller: Controller, name: str, say: Callable[[str], None]) -> N
 
 
 def say_invariants(controller: Controller, say: Callable[[str], None]) -> None:
-    """Each invariant: holds, or VIOLATED and what was found."""
+    """Print whether each invariant holds, with the details of any violation."""
     for one in controller.session.invariants():
         say(f"VIOLATED {one.name}: {one.violation}" if one.violation else f"holds: {one.name}")

@@ -1,9 +1,9 @@
-"""The widget of a pane: it keeps its lines and redraws only those that have changed.
+"""The pane widget, which caches its lines and redraws only those that have changed.
 
     pane.show(picture)   -> draw(picture, width, height) -> compare -> refresh the changed rows
 
-One widget with its own lines is five times as fast as a widget for each word. To handle a click, it
-looks up the target at that column of the line.
+A single widget that manages its own lines is five times as fast as one widget per word. It handles
+a click by looking up the target at that column of the line.
 """
 
 from __future__ import annotations
@@ -30,11 +30,11 @@ Draw = Callable[[Picture, int, int], list[Line]]
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """What a pane is: its name, its title and letter, and the function that draws it."""
+    """A pane's definition: its name, title, jump letter and drawing function."""
 
     name: str
     title: str
-    """Empty for panes that have no line for a title."""
+    """Empty for panes without a title line."""
     letter: str
     draw: Draw
     short: str = ""
@@ -45,22 +45,22 @@ class Pane(Widget):
     """One pane."""
 
     virtual_size = reactive(Size(0, 0), repaint=False)
-    """It does not scroll by itself: else all panes would be laid out and drawn twice."""
+    """The widget never scrolls itself; a repaint here would lay out and draw every pane twice."""
 
     class Clicked(Message):
         """The user clicked on something."""
 
         def __init__(self, pane: Pane, target: Target | None) -> None:
-            """Note the pane, and the target at that place."""
+            """Record the pane and the clicked target."""
             super().__init__()
             self.pane = pane
             self.target = target
 
     class Scrolled(Message):
-        """The user turned the wheel."""
+        """The user scrolled with the mouse wheel."""
 
         def __init__(self, pane: Pane, lines: int) -> None:
-            """Note the pane, and the number of lines (down is positive)."""
+            """Record the pane and the number of lines (positive is down)."""
             super().__init__()
             self.pane = pane
             self.lines = lines
@@ -76,7 +76,7 @@ class Pane(Widget):
         self.ascii = False
 
     def move(self, place: Place | None) -> None:
-        """Take a place on the screen, or leave it."""
+        """Move the pane to `place`, or hide it if `place` is None."""
         self.display = place is not None
         if place is not None and place != self.place:
             self.place = place
@@ -86,7 +86,7 @@ class Pane(Widget):
             self.lines = []
 
     def show(self, picture: Picture, plan: Plan, light: bool) -> None:
-        """Draw, and refresh the rows that differ from what stands there."""
+        """Draw the pane, and refresh the rows that have changed."""
         lines = self.drawn(picture, plan)
         if light != self.light or len(lines) != len(self.lines):
             self.light, self.lines = light, lines
@@ -98,7 +98,7 @@ class Pane(Widget):
             self.refresh(*(Region(0, y, self.place.width, 1) for y in changed))
 
     def drawn(self, picture: Picture, plan: Plan) -> list[Line]:
-        """All lines of the pane: border, title, content, each exactly as wide as the place."""
+        """Return the pane's border, title and content, as lines of exactly its width."""
         width, height = self.place.width, self.place.height
         border = Line("│", "rule") if self.place.x and self.content.title else Line()
         inner = width - border.width
@@ -111,7 +111,7 @@ class Pane(Widget):
         return [Line().append(border).append(row).fit(width) for row in rows]
 
     def render_line(self, y: int) -> Strip:
-        """One row, as the terminal wants it."""
+        """Render one row for Textual."""
         if y >= len(self.lines):
             return Strip.blank(self.place.width, style_of("", self.light))
         segments = []
@@ -122,25 +122,25 @@ class Pane(Widget):
         return Strip(segments, self.place.width)
 
     def on_click(self, event: events.Click) -> None:
-        """Tell the application what was clicked."""
+        """Notify the application of the clicked target."""
         target = self.lines[event.y].target_at(event.x) if event.y < len(self.lines) else None
         self.post_message(self.Clicked(self, target))
 
     def on_mouse_scroll_down(self) -> None:
-        """Turn the wheel down."""
+        """Scroll down."""
         self.post_message(self.Scrolled(self, 1))
 
     def on_mouse_scroll_up(self) -> None:
-        """Turn the wheel up."""
+        """Scroll up."""
         self.post_message(self.Scrolled(self, -1))
 
 
 def title_line(
     content: Content, contents: dict[str, Content], picture: Picture, plan: Plan, width: int
 ) -> Line:
-    """`── NEXT ──────`; panes that share one place show each other's names as tabs.
+    """Draw a title such as `── NEXT ──────`, with a tab for each pane in the same position.
 
-    Where there is no room for all names, the last ones are left out, but never that of this pane.
+    If the names don't all fit, the last ones are omitted, but this pane's name is always shown.
     """
     if picture.jumping:
         contents = {
@@ -159,10 +159,10 @@ def title_line(
 
 
 def names_in_title(name: str, contents: dict[str, Content], plan: Plan) -> tuple[str, ...]:
-    """The panes that share this place; two that stand side by side share the names, too."""
+    """Return the tabs in a pane's title; two side-by-side panes split their tabs between them."""
     if "next" not in plan.groups[0] or name not in ("story", *plan.groups[0]):
         return next((group for group in plan.groups if name in group), (name,))
-    others = plan.groups[0][1:]  # the first tab there is two panes: story and next
+    others = plan.groups[0][1:]  # the first tab holds two panes, story and next
     if name not in ("story", "next"):
         return ("story", *others)
     room = plan.places["story"].width - len(" story ─")
@@ -174,7 +174,7 @@ def names_in_title(name: str, contents: dict[str, Content], plan: Plan) -> tuple
 
 
 def add_title(line: Line, content: Content, is_shown: bool, picture: Picture) -> None:
-    """One name: in capitals if the pane is seen; in jump mode its letter alone is a capital."""
+    """Add a name, in capitals if the pane is visible; jump mode capitalizes only its letter."""
     target = Target("tab", name=content.name)
     words = content.title.upper() if is_shown else content.title
     if picture.jumping:

@@ -1,6 +1,7 @@
-"""The picture: the controller's view state with what the screen adds: focus, scrolling, overlay.
+"""The picture: the controller's view state plus the TUI's focus, scroll positions and overlay.
 
-A new picture is made after each act, and none ever changes. So each pane is a plain function of it.
+Pictures are immutable, and each action produces a new one, so every pane is a pure function of the
+picture.
 """
 
 from __future__ import annotations
@@ -16,19 +17,19 @@ from learnetcd_tui.stage.state import StageState
 
 @dataclass(frozen=True, slots=True)
 class Picture(ViewState):
-    """The contents of the screen, for any size of the terminal."""
+    """Everything that the TUI displays, independent of the terminal's size."""
 
     prompt: tuple[str, str, str] | None = None
-    """What is being typed: the key, the words so far, what to type."""
+    """The open prompt: its key, the text typed so far, and a hint."""
     overlay: Overlay | None = None
     """The open list or text over the panes."""
     focus: str = "next"
     jumping: bool = False
-    """Each pane shows the letter that leads to it."""
+    """Whether each pane shows its jump letter."""
     guide: Guide | None = None
-    """The lesson beside the cluster."""
+    """The lesson displayed next to the cluster."""
     scroll: Mapping[str, int] = field(default_factory=dict)
-    """How far each pane has been scrolled from where it would stand by itself."""
+    """How far each pane has been scrolled from its default position."""
     stage: StageState | None = None
     """The stage, unless Inspect is shown."""
 
@@ -44,7 +45,7 @@ class Picture(ViewState):
         guide: Guide | None,
         stage: StageState | None = None,
     ) -> Picture:
-        """Add the state of the screen to the view state."""
+        """Combine the view state with the TUI's own state."""
         seen = {one.name: getattr(state, one.name) for one in fields(ViewState)}
         return Picture(
             **seen,

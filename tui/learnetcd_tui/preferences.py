@@ -8,7 +8,7 @@ from pathlib import Path
 
 
 class Preferences:
-    """Flags in a JSON file. A missing, damaged or read-only file is not an error."""
+    """Flags in a JSON file. A missing, corrupt or read-only file is not an error."""
 
     def __init__(self, path: Path | None = None) -> None:
         """Read the flags from a file; without a path, nothing is stored."""

@@ -1,13 +1,13 @@
-"""The line in which words are typed after a key: `C`, then `1|23` and Enter. Esc closes it.
+"""The prompt for a key's argument: `C`, then `1|23` and Enter. Esc closes it.
 
     C → 1|23▏   cut into groups: 1|23, or one way: 1>3
 
-It takes the place of the keys at the bottom.
+While open, it replaces the keys in the footer.
 
-Textual's `Input` is fast enough, but mixes up keys that are typed ahead of the screen: it takes all
-letters first, and Backspace and Enter when they come back to it through two queues. So `a`, `b`,
-Backspace, `c`, Enter, `n` end as the words `abc`, and no `n` reaches the cluster. Here the
-application is done with each key before it looks at the next one.
+Textual's `Input` is fast enough, but it reorders keys that are typed ahead: it handles letters
+immediately, but handles Backspace and Enter only after they have passed through two queues. Typing
+`a`, `b`, Backspace, `c`, Enter, `n` therefore submits `abc`, and the `n` never reaches the cluster.
+Here, the application finishes handling each key before it reads the next.
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ from learnetcd_tui.line_editor import LineEditor
 
 
 class Prompt:
-    """The key that asks, and what was typed so far."""
+    """The key that opened the prompt, and the text typed so far."""
 
     def __init__(self) -> None:
-        """Begin closed."""
+        """Start with the prompt closed."""
         self.key: Key | None = None
         self.editor = LineEditor()
 
@@ -30,15 +30,15 @@ class Prompt:
         return self.editor.text
 
     def open(self, key: Key) -> None:
-        """Ask for what a key needs."""
+        """Prompt for a key's argument."""
         self.key, self.editor = key, LineEditor()
 
     def close(self) -> None:
-        """Ask no more."""
+        """Close the prompt."""
         self.key = None
 
     def take(self, pressed: str, character: str | None) -> bool:
-        """One more key; True when it was Enter, and the words are complete."""
+        """Handle a key; return True if it was Enter, which completes the input."""
         match pressed:
             case "enter":
                 return True

@@ -1,8 +1,8 @@
-"""Recovery: a signal or a closed terminal ends the program, and an unsaved run is kept in a file.
+"""Recovery: saves an unsaved run when a signal or a closed terminal ends the program.
 
     kill -TERM, Ctrl-C from outside, a closed window  ->  recovery-20260412-093000.recording
 
-Left out: old recovery files are never deleted. They are small, and may still be wanted.
+Left out: deleting old recovery files, which are small and may still be needed.
 """
 
 from __future__ import annotations
@@ -30,18 +30,18 @@ if TYPE_CHECKING:
 EXIT_CODES = {
     int(number): 128 + number for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT)
 }
-"""As shells define them."""
+"""The exit code for each signal, following the shell convention."""
 
 TIMEOUT_S = 30.0
-"""Seconds for an orderly end: a busy machine may need some, a terminal that is stuck needs all."""
+"""The time allowed for a clean shutdown; a busy machine needs some, a stuck terminal all of it."""
 
 
 def watch(
     session: Callable[[], ReadableSession], end: Callable[[int], None], let_go: Callable[[], None]
 ) -> None:
-    """Let these signals end the application; if it can't end in time, close everything and exit.
+    """End the application on these signals, forcing an exit if it doesn't finish in time.
 
-    A terminal that is stuck takes no output: a program that still writes to it would wait for ever.
+    A stuck terminal accepts no output, so a program that writes to it would block forever.
     """
 
     def last_resort(number: int) -> None:
@@ -52,7 +52,7 @@ def watch(
             os._exit(EXIT_CODES[number])
 
     def on_signal(number: int, _: object) -> None:
-        for other in EXIT_CODES:  # a closed window may cause several, and one end is enough
+        for other in EXIT_CODES:  # closing a window may send several signals
             signal.signal(other, signal.SIG_IGN)
         timer = threading.Timer(TIMEOUT_S, last_resort, (number,))
         timer.daemon = True
@@ -61,18 +61,18 @@ def watch(
 
     for number in EXIT_CODES:
         signal.signal(number, on_signal)
-    if "TEXTUAL_DRIVER" not in os.environ:  # `isatty` would deny a terminal that is gone already
+    if "TEXTUAL_DRIVER" not in os.environ:  # `isatty` is false if the terminal is already gone
         threading.Thread(target=wait_for_hang_up, args=(sys.stdin.fileno(),), daemon=True).start()
 
 
 def wait_for_hang_up(terminal: int) -> None:
-    """Wait until the terminal is gone, and send this program the signal for that.
+    """Wait for the terminal to close, and then send SIGHUP to this process.
 
-    The kernel signals the terminal's first program only. A shell passes the signal on to its
-    programs; `make`, which runs `make tui`, does not.
+    The kernel signals only the terminal's controlling process. A shell forwards the signal to its
+    children, but `make` (as in `make tui`) doesn't.
     """
     poll = select.poll()
-    poll.register(terminal, 0)  # a hang-up is reported without being asked for
+    poll.register(terminal, 0)  # hang-ups are reported regardless of the event mask
     while not (found := poll.poll(1_000)):
         pass
     # macOS may not be able to poll a terminal. Then it reports POLLNVAL, and no hang-up is noticed.
@@ -84,12 +84,12 @@ def wait_for_hang_up(terminal: int) -> None:
 
 @contextlib.contextmanager
 def drop_lost_output() -> Iterator[None]:
-    """Let Textual draw without an error after the terminal is closed.
+    """Prevent write errors when Textual draws after the terminal has closed.
 
-    The error would end its writing thread. Then the application would wait for that thread until
-    the last resort, and real members would keep their ports and files so long.
+    Such an error would kill Textual's writer thread. The application would then wait for that
+    thread until the shutdown timeout, and real members would hold their ports and files until then.
     """
-    plain = sys.__stderr__  # Textual draws on this very stream
+    plain = sys.__stderr__  # Textual draws on this stream
     assert plain is not None, "a screen has a terminal"
     terminal = io.BufferedWriter(Terminal(plain.fileno(), "w", closefd=False))
     with io.TextIOWrapper(terminal, plain.encoding, plain.errors, line_buffering=True) as stream:
@@ -101,10 +101,10 @@ def drop_lost_output() -> Iterator[None]:
 
 
 class Terminal(io.FileIO):
-    """A terminal that may be gone."""
+    """A terminal that may have been closed."""
 
     def write(self, data: ReadableBuffer) -> int:
-        """Write bytes, or drop them."""
+        """Write bytes, discarding them on error."""
         try:
             return super().write(data)
         except OSError:
@@ -112,7 +112,7 @@ class Terminal(io.FileIO):
 
 
 def keep(session: ReadableSession) -> Path | None:
-    """Save the run if it is not saved yet; None if there was nothing to save, or nowhere."""
+    """Save an unsaved run and return its path; None if it is already saved or can't be written."""
     if not session.unsaved:
         return None
     name = f"recovery-{datetime.now():%Y%m%d-%H%M%S-%f}.recording"

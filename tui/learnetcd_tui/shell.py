@@ -40,29 +40,30 @@ from learnetcd_tui.stage.player import Player
 PICTURES = "learnetcd.session.figures.exports"
 
 FRAMES_A_SECOND = 20
-"""How often the screen is drawn while the cluster runs by itself."""
+"""The frame rate while the cluster is running."""
 
 LONGEST_RUN = 0.03
-"""Seconds of a frame that go to the cluster when it runs as fast as possible."""
+"""The seconds per frame spent on the cluster when it runs as fast as possible."""
 
 LATEST_FILMED = 200
-"""So many steps a film by key goes back: it is made in two seconds. `learnetcd export` has time."""
+"""The steps in a screencast made by a key, which takes two seconds; `learnetcd export` allows more.
+"""
 
 TERMINAL, BROWSER = 2, 1
-"""The streams through which Textual draws: errors for a terminal, output for a browser."""
+"""The file descriptors that Textual draws on: stderr for a terminal, stdout for a browser."""
 
 STAGE_FOCUS = ("next", "guide", "quiz", "explain")
 """The stage shows these itself. Any other pane opens in Inspect."""
 
 TIDY_EVERY = 1.0
-"""Seconds from one look for garbage to the next."""
+"""The seconds between garbage collections."""
 
 
 class Board(Screen[None]):
-    """The screen of the panes."""
+    """The Textual screen that holds the panes."""
 
     def on_resize(self, event: events.Resize) -> None:
-        """Place everything anew."""
+        """Recompute the layout."""
         assert isinstance(self.app, Shell)
         self.app.draw()
 
@@ -91,10 +92,10 @@ class Shell(App[int]):
         animates: bool = True,
         preferences: Preferences | None = None,
     ) -> None:
-        """Show a controller, with the guide of a lesson beside it if there is one.
+        """Display a controller, with a lesson's guide next to it if there is one.
 
-        `is_new`: the user asked for no special cluster, so the first screen shows where to begin.
-        `stage`: start on the stage instead of in Inspect.
+        If `is_new`, the user didn't request a particular cluster, so the TUI shows where to begin.
+        If `stage`, it starts on the stage instead of in Inspect.
         """
         super().__init__()
         self.controller = controller
@@ -111,24 +112,24 @@ class Shell(App[int]):
         elif is_new and not stage:
             self.gaze.turn_to("start")
         if stage and not (controller.session.missing or controller.is_opening):
-            controller.notice = ""  # the stage has a title and a hint of its own
+            controller.notice = ""  # the stage has its own title and hint
         self.preferences = preferences or Preferences()
         self.prefers_stage = stage
         self.is_peeking = False
-        """Whether a key for one of Inspect's panes has left the stage, until Esc."""
+        """Whether a key for one of Inspect's panes has temporarily left the stage, until Esc."""
         self.player = Player(controller, animates=animates)
         self.player.is_touring = stage and is_new and not self.preferences.get("has_seen_tour")
         self.lessons = cache(lessons)
         self.prompt = Prompt()
         self.overlay: Overlay | None = None
-        """The open list or text over the panes; it takes the keys."""
+        """The open overlay, which receives all keys."""
         self.picture: Picture | None = None
         self.is_behind = False
-        """Whether the screen shows an older picture, because the terminal takes no more."""
+        """Whether the display is out of date because the terminal isn't accepting output."""
         self.last_frame = monotonic()
         self.loop: asyncio.AbstractEventLoop | None = None
         self.kept: Path | None = None
-        """The file with the unsaved run, after a signal or a second Ctrl+C."""
+        """The recovery file for an unsaved run, after a signal or a second Ctrl+C."""
 
     def compose(self) -> ComposeResult:
         """Every pane."""
@@ -139,17 +140,17 @@ class Shell(App[int]):
         return self.board
 
     def on_mount(self) -> None:
-        """Begin."""
+        """Start the timers and draw the first frame."""
         for pane in self.panes:
             pane.ascii = self.ascii_only
         self.set_interval(1 / FRAMES_A_SECOND, self.on_frame)
         self.set_interval(TIDY_EVERY, self.tidy)
         self.loop = asyncio.get_running_loop()
         self.draw()
-        self.call_after_refresh(self.lessons)  # F1 names them, and must not wait for them
-        self.call_after_refresh(Session.scenes)  # S lists them
-        self.call_after_refresh(import_module, PICTURES)  # p draws with them, and must not wait
-        self.call_after_refresh(gc.freeze)  # all that is there now is there to stay; see `tidy`
+        self.call_after_refresh(self.lessons)  # preload them for F1
+        self.call_after_refresh(Session.scenes)  # preload them for S
+        self.call_after_refresh(import_module, PICTURES)  # preload it for p
+        self.call_after_refresh(gc.freeze)  # everything so far is long-lived; see `tidy`
 
     @property
     def is_on_stage(self) -> bool:
@@ -158,16 +159,16 @@ class Shell(App[int]):
 
     @property
     def is_guided(self) -> bool:
-        """Whether a lesson or a lecture leads the user."""
+        """Whether a lesson or a lecture is guiding the user."""
         return self.guide is not None
 
     @property
     def side_pane(self) -> str:
-        """The name of the pane that shares the screen with the stage, if any."""
+        """The name of the pane displayed next to the stage, if any."""
         return "guide" if self.guide is not None else ""
 
     def draw(self) -> None:
-        """Make a picture and let every pane show it."""
+        """Build a new picture and show it in every pane."""
         gaze, asking = self.gaze, self.prompt
         typed = asking.editor.with_cursor
         if self.is_on_stage and (gaze.jumping or gaze.focus not in STAGE_FOCUS):
@@ -211,12 +212,12 @@ class Shell(App[int]):
                 pane.show(self.picture, gaze.plan, self.light)
 
     def on_frame(self) -> None:
-        """Let the cluster run on, if it runs."""
+        """Advance the cluster if it is running."""
         now = monotonic()
         seconds, self.last_frame = min(0.25, now - self.last_frame), now
         while self.controller.is_opening and monotonic() < now + LONGEST_RUN:
             self.controller.play_on()
-            self.is_behind = True  # the progress was not drawn yet
+            self.is_behind = True  # the progress hasn't been drawn yet
         if self.controller.running:
             self.controller.pass_time(seconds)
             while self.controller.pace.is_unbound and monotonic() < now + LONGEST_RUN:
@@ -228,7 +229,7 @@ class Shell(App[int]):
             self.animate_stage()
 
     def tick_stage(self, seconds: float) -> bool:
-        """Let the stage's time pass while it is visible; returns whether it played a beat."""
+        """Advance the stage's time while it is visible; return whether it played a beat."""
         is_visible = self.is_on_stage and (self.overlay is None or self.side_pane == "slide")
         has_moved = is_visible and self.player.tick(seconds)
         if has_moved and self.guide is not None:
@@ -246,34 +247,34 @@ class Shell(App[int]):
             pane.show(self.picture, self.gaze.plan, self.light)
 
     def terminal_is_slow(self) -> bool:
-        """Whether the terminal takes no output now.
+        """Whether the terminal is currently not accepting output.
 
-        Textual queues thirty drawings and then blocks, and the cluster would stop with it.
+        Textual blocks once thirty frames are queued, which would stall the cluster too.
         """
         return not select([], [BROWSER if self.is_web else TERMINAL], [], 0)[1]
 
     def tidy(self) -> None:
         """Collect garbage among new objects, and exempt the rest from later collections.
 
-        Otherwise the collector now and then goes through the whole past of the run, which is never
-        garbage. With a million objects, a key that is pressed then would wait 100 ms.
+        Otherwise, the collector would periodically scan the run's entire history, which is never
+        garbage. With a million objects, that would delay a key press by 100 ms.
         """
         gc.collect()
         gc.freeze()
 
     def filmed(self, session: Session, last: int) -> str:
-        """A film of the steps before one: of a copy, so that this reader stays where they are."""
-        from learnetcd_tui.film import film  # here: the screen must not wait for it
+        """Record the steps up to `last`, using a copy so that the session doesn't move."""
+        from learnetcd_tui.film import film  # imported lazily to keep startup fast
 
         copy = Session.load(session.share_code())
         return film(copy, max(1, last - LATEST_FILMED + 1), last, light=self.light)
 
     def end_by_signal(self, number: int) -> None:
-        """Keep what is not saved, give the terminal back, and end as a shell expects it."""
+        """Save any unsaved run, restore the terminal, and exit with the conventional code."""
         self.kept = keep(self.controller.session)
         self.exit(EXIT_CODES[number])
 
     def end_soon(self, number: int) -> None:
-        """The same, from a signal handler: not in the middle of something."""
+        """Schedule `end_by_signal` from a signal handler, so that it interrupts nothing."""
         if self.loop is not None:
             self.loop.call_soon_threadsafe(self.end_by_signal, number)

@@ -1,14 +1,14 @@
-"""The theme: the colours of all style names, and ASCII letters in place of the glyphs.
+"""The theme: the colors for each style name, and ASCII replacements for the glyphs.
 
-Panes draw with names ("leader", "conflict chosen"), never with colours, and with one set of glyphs.
-Here the names become styles, for a dark and for a light ground, and on a terminal that can show
-ASCII only each glyph becomes one letter of the same width, so nothing moves:
+Panes draw with style names ("leader", "conflict chosen") rather than colors, and use a single set
+of glyphs. This module maps the names to styles for dark and light backgrounds. On an ASCII-only
+terminal, each glyph is replaced by a character of the same width, so the layout doesn't change:
 
     x=1· stored    x=1▪ durable    x=1▣ committed    x=1█ applied
     x=1s           x=1d            x=1c              x=1a
 
-Colour is never the only sign: a role has a letter and a shape, a mark has a glyph, what changed has
-a star, what is broken has the word VIOLATED.
+Color is never the only cue: roles have a letter and a shape, marks have a glyph, changes have a
+star, and violated invariants are labeled VIOLATED.
 """
 
 from functools import cache
@@ -30,7 +30,7 @@ ASCII = str.maketrans(
         **{chr(braille): "." for braille in range(0x2800, 0x2900)},
     }
 )  # fmt: skip
-"""One letter for each glyph."""
+"""The ASCII replacement for each glyph."""
 
 FILLS = {
     "leader-fill": "bold #10151c on #f2b134",
@@ -113,7 +113,7 @@ LIGHT = {
 
 @cache
 def style_of(names: str, light: bool) -> Style:
-    """The style of one or more names, the later ones on top."""
+    """Combine the styles for one or more names, with later names taking precedence."""
     table = LIGHT if light else DARK
     style = Style.parse(table[""])
     for name in names.split():

@@ -1,5 +1,5 @@
-"""What comes over the panes: lists to pick from, texts to read.
+"""Overlays: selection lists and texts that are displayed over the panes.
 
-Pages, in reading order: `overlay`, `picking`, `reading`, `help`, `glossary`, `comparing`,
+Modules, in reading order: `overlay`, `picking`, `reading`, `help`, `glossary`, `comparing`,
 `opening`.
 """

@@ -1,6 +1,6 @@
-"""Two branches side by side: the same until one step, which is marked, and how both end.
+"""Compares two branches side by side, showing the step at which they diverge and how each ends.
 
-40 S2 is down.                     40 S2 is down.
+  40 S2 is down.                     40 S2 is down.
 ≠ 41 S2 starts again from its disk.  41 The rule vote-memory is off from now on.
 """
 
@@ -14,7 +14,7 @@ from learnetcd_tui.canvas import Line, wrap
 
 
 def comparison_text(comparison: Comparison, width: int) -> list[Line]:
-    """The steps around the first difference, then the state lines of both ends."""
+    """Draw the steps around the first difference, followed by each branch's final state."""
     column = (width - 3) // 2
     lines = [Line(verdict(comparison), "strong"), Line()]
     lines.append(pair(comparison.left, comparison.right, column, "title"))
@@ -29,7 +29,7 @@ def comparison_text(comparison: Comparison, width: int) -> list[Line]:
 
 
 def verdict(comparison: Comparison) -> str:
-    """The first difference in a sentence."""
+    """Describe the first difference in one sentence."""
     left, right = comparison.left, comparison.right
     if comparison.first_difference:
         return f"{left} and {right} differ first at step {comparison.first_difference}."
@@ -37,7 +37,7 @@ def verdict(comparison: Comparison) -> str:
 
 
 def step_lines(step: ComparedStep, is_first: bool, column: int) -> list[Line]:
-    """One step of both, in as many lines as its sentences need."""
+    """Draw one step of both branches, using as many lines as its sentences need."""
     style = "focus" if is_first else "dim" if step.same else ""
     number = f"{step.step:>4} "
     lines: list[Line] = []
@@ -51,11 +51,11 @@ def step_lines(step: ComparedStep, is_first: bool, column: int) -> list[Line]:
 
 
 def beside(left: str, right: str, room: int) -> Iterable[tuple[str, str]]:
-    """Two sentences in lines of this width."""
+    """Wrap two sentences to the same width and pair up their lines."""
     return zip_longest(wrap(left, room), wrap(right, room), fillvalue="")
 
 
 def pair(left: str, right: str, column: int, style: str, sign: str = " ") -> Line:
-    """Two words side by side."""
+    """Draw two strings side by side."""
     line = Line(f"{sign} ", "changed").cell(left, column - 2, style).add(" │ ", "rule")
     return line.cell(right, column - 2, style)

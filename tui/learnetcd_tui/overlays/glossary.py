@@ -1,4 +1,4 @@
-"""The glossary over the panes: each word of the field, and where it can be seen at this moment.
+"""The glossary overlay: each term, and where an example of it is currently visible.
 
     on the screen now
       next index     Where a leader will go on sending to a follower. ...
@@ -6,7 +6,7 @@
     all other words
       snapshot       The whole store at one index, in place of the log that led to it.
 
-Enter leads to that place. So a word is learned at the thing itself, in the run of the user.
+Enter jumps to that example, so users learn each term in the context of their own run.
 """
 
 from __future__ import annotations
@@ -26,16 +26,16 @@ HERE, ELSEWHERE = "on the screen now", "all other words"
 
 
 class Place(NamedTuple):
-    """Where a word can be seen."""
+    """Where an example of a term is visible."""
 
     pane: str
     target: Target | None
-    """What is chosen there."""
+    """The target to select there."""
     words: str
 
 
 def glossary(picture: Picture, go: Callable[[Place], None]) -> Picking:
-    """All words, those that can be seen now first."""
+    """List all terms, starting with those that are currently visible."""
     places = {word: place for word, place in places_of(picture) if word in GLOSSARY}
 
     def follow(word: str) -> None:
@@ -52,7 +52,7 @@ def glossary(picture: Picture, go: Callable[[Place], None]) -> Picking:
 
 
 def places_of(picture: Picture) -> Iterator[tuple[str, Place]]:
-    """Each word with a place where it can be seen; of several places the last one counts."""
+    """Yield each visible term with its location; for repeated terms, the last one wins."""
     view = picture.view
     for member in view.members:
         yield from of_member(picture, member)
@@ -77,7 +77,7 @@ def places_of(picture: Picture) -> Iterator[tuple[str, Place]]:
 
 
 def of_member(picture: Picture, member: MemberView) -> Iterator[tuple[str, Place]]:
-    """What the rows of a member show."""
+    """Yield the terms that a member's rows illustrate."""
     name = member.name
 
     def at(words: str, kind: str = "member", pane: str = "members", index: int = 0) -> Place:

@@ -1,4 +1,4 @@
-"""All keys, from the one table, in as many columns as fit."""
+"""The key help, generated from the key table in as many columns as fit."""
 
 from __future__ import annotations
 
@@ -39,20 +39,20 @@ TOGETHER = {
     "choose_member": ("1 to 7", "choose that member"),
     "show": ("d b h k i", "disk, bytes, HTTP, keys (k k: v3), tasks"),
 }
-"""Keys that share a line: by the act of the first one."""
+"""The keys that share a line, indexed by the first key's action."""
 
 NAMED_TOGETHER = (
     *("turn", "slower", "redo", "last", "landmark_after", "pane_before"),
     *("next_lost", "duplicate", "fast_clock", "spread_timers", "safety", "glossary"),
 )
-"""The acts of the other keys of those lines."""
+"""The actions of the remaining keys on those lines."""
 
 LABEL = 11
-"""Columns for the name of a key; the longest is `shift+tab`."""
+"""The width of the key column; the longest name is `shift+tab`."""
 
 
 def help_text(width: int, lessons: Sequence[Lesson] = (), *, on_stage: bool = False) -> list[Line]:
-    """The groups one under the other, inside a group one or two columns; legend and lessons.
+    """Draw each group of keys in one or two columns, followed by the legend and the lessons.
 
     On the stage, its essential keys come first.
     """
@@ -67,7 +67,7 @@ def help_text(width: int, lessons: Sequence[Lesson] = (), *, on_stage: bool = Fa
         cells = [cell for key in keys for cell in key_lines(key, width // columns)]
         height = -(-len(cells) // columns)
         while columns > 1 and cells[height].text.startswith(" " * LABEL):
-            height += 1  # a key is not torn apart
+            height += 1  # don't split a key's help across columns
         for y in range(height):
             lines.append(Line())
             for cell in cells[y::height]:
@@ -79,7 +79,7 @@ def help_text(width: int, lessons: Sequence[Lesson] = (), *, on_stage: bool = Fa
 
 
 def key_lines(key: Key, width: int) -> list[Line]:
-    """A key and what it does, in cells of one width; one line for keys that are alike."""
+    """Draw a key and its help as fixed-width cells; related keys share one entry."""
     alike = [one for one in KEYS if one.act == key.act]
     if key is not alike[0] or key.act in NAMED_TOGETHER:
         return []

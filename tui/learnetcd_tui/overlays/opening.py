@@ -1,6 +1,7 @@
-"""What each key opens over the panes: a list of the controller, all keys, everything by its name.
+"""The overlays that keys open: the controller's lists, the key help and the command palette.
 
-A branch and a text are looked at first: Enter goes to the one, and writes the other to a file.
+Branches and text exports are previewed first. Enter then switches to the branch or writes the
+export to a file.
 """
 
 from __future__ import annotations
@@ -24,21 +25,19 @@ from learnetcd_tui.overlays.reading import Reading
 
 
 def all_keys(lessons: Sequence[Lesson] = ()) -> Reading:
-    """F1: all keys, and the lessons that there are."""
+    """Build the F1 help, which lists all keys and the available lessons."""
     return Reading("Keys", partial(help_text, lessons=lessons))
 
 
 def lessons(offered: Sequence[Lesson], open_lesson: Callable[[Lesson], None]) -> Picking:
-    """The lessons, to be read beside the cluster."""
+    """Build the list of lessons, which open next to the cluster."""
     by_name = {f"{one.number} {one.title}": one for one in offered}
     rows = [Row(name, "", one.summary) for name, one in by_name.items()]
     return Picking("Lessons", rows, lambda picked: open_lesson(by_name[picked]))
 
 
 def list_of(choosable: Choosable, controller: Controller) -> Picking:
-    """What is picked from a list goes to the controller; a branch and a text are looked at
-    first.
-    """
+    """Build a list that passes its selection to the controller, previewing branches and texts."""
 
     def follow(picked: str) -> Overlay | None:
         if choosable is LISTS["exports"] and picked.endswith(".txt"):
@@ -59,7 +58,7 @@ def list_of(choosable: Choosable, controller: Controller) -> Picking:
 
 
 def text_of(name: str, controller: Controller) -> Overlay | None:
-    """An export that can be read here; Enter writes it to a file."""
+    """Preview a text export; Enter writes it to a file."""
     try:
         text = exporting.content_of(controller, name, controller.session.view().step)
     except UserError as error:
@@ -74,14 +73,14 @@ def text_of(name: str, controller: Controller) -> Overlay | None:
 
 
 def folded(text: str, width: int) -> Iterator[str]:
-    """Its lines; what is too long goes on below, a little further in."""
+    """Yield the lines of a text, wrapping long ones with a hanging indent."""
     for row in text.splitlines():
         inner = len(row) - len(row.lstrip()) + 4
         yield from textwrap.wrap(row, width, subsequent_indent=" " * inner) or [""]
 
 
 def comparison_with(branch: str, controller: Controller) -> Reading:
-    """Another branch beside the one where we are; Enter goes there."""
+    """Compare another branch with the current one; Enter switches to it."""
     comparison = controller.session.full().compare(controller.session.view().branch, branch)
     return Reading(
         "Side by side",
@@ -92,7 +91,7 @@ def comparison_with(branch: str, controller: Controller) -> Reading:
 
 
 def palette(press: Callable[[Key], None]) -> Picking:
-    """Each act of the table of keys, by any words of its help; picking it presses its key."""
+    """Build the command palette, which searches the key help and presses the selected key."""
     offered = {key.label: key for key in KEYS if key.act not in NOT_OFFERED}
     rows = [Row(key.label, "", key.help, GROUPS[key.group]) for key in offered.values()]
     rows.sort(key=lambda row: list(GROUPS.values()).index(row.group))
@@ -100,4 +99,4 @@ def palette(press: Callable[[Key], None]) -> Picking:
 
 
 NOT_OFFERED = ("", "command_palette", "escape", "enter")
-"""What only moves inside that which is open."""
+"""The actions that only navigate within whatever is open."""

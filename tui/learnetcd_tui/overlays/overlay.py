@@ -1,4 +1,4 @@
-"""Overlays: lists and texts in a frame over the panes, which take the keys while they are open.
+"""Overlays: framed lists and texts that cover the panes and receive all keys while open.
 
     ┌─ Whose Raft? (2 of 3) ──────────────────────────────────────────────┐
     │  › etcd▏                                                            │
@@ -7,9 +7,9 @@
     │         etcd-3.5  the same, with pre-vote                           │
     └─ ↑↓ move   Enter picks   Esc closes ────────────────────────────────┘
 
-Textual has widgets for this: `ModalScreen`, `OptionList`, a command palette. They are too slow
-here, for a key must be drawn within 50 ms. The same rows took so many milliseconds of CPU time, at
-120x40 on a busy machine, with Textual 8.2:
+Textual provides widgets for this (`ModalScreen`, `OptionList` and a command palette), but they are
+too slow for our goal of drawing the response to a key within 50 ms. These are the CPU times in
+milliseconds for the same rows, at 120x40 on a busy machine with Textual 8.2:
 
                                          Textual    here
     open the list of scenes                  100      17
@@ -17,8 +17,8 @@ here, for a key must be drawn within 50 ms. The same rows took so many milliseco
     open the command palette                 135      14
     open the text of all keys                 55      13
 
-They also mix up keys that are typed ahead (see `prompt`). So an overlay is drawn like a pane, as
-lines, and takes its keys from the application, one by one.
+Those widgets also reorder keys that are typed ahead (see `prompt`). An overlay is therefore drawn
+as lines, like a pane, and receives its keys from the application one at a time.
 """
 
 from __future__ import annotations
@@ -32,33 +32,33 @@ from learnetcd_tui.canvas import Line, Target, fit, width_of
 
 @dataclass(frozen=True, slots=True)
 class OverlayClosed:
-    """The overlay is closed."""
+    """Signals that an overlay has closed."""
 
     picked: str | None = None
-    """What was picked; None if it was only closed."""
+    """The selection, or None if the overlay was dismissed."""
 
 
 Ended = OverlayClosed
-"""Its old name, for programs that import it."""
+"""The former name, kept for programs that import it."""
 
 
 class Overlay(Protocol):
     """A list or a text over the panes."""
 
     def take(self, pressed: str, character: str | None) -> OverlayClosed | None:
-        """One more key, or pasted characters that are no key."""
+        """Handle a key or pasted text."""
 
     def follow(self, picked: str) -> Overlay | None:
-        """Do what was picked; what comes over the panes then."""
+        """Act on the selection, and return the next overlay to show, if any."""
 
     def draw(self, width: int, height: int) -> list[Line]:
-        """The whole screen."""
+        """Draw the overlay at the full size of the terminal."""
 
 
 def framed(
     title: str, hint: str, lines: Sequence[Line], below: int, inner: int, size: tuple[int, int]
 ) -> list[Line]:
-    """Lines of one width in a frame, in the middle of a screen; `below` more are not seen."""
+    """Center equal-width lines in a frame; `below` is the number of lines hidden below them."""
     width, height = size
     left, above = (width - inner - 4) // 2, (height - len(lines) - 2) // 2
     frame = [edge("┌", title, "title", "┐", inner)]
@@ -70,7 +70,7 @@ def framed(
 
 
 def edge(left: str, words: str, style: str, right: str, inner: int) -> Line:
-    """The upper or the lower edge, with some words in it; a click on the lower one closes."""
+    """Draw the top or bottom border with a label; clicking the bottom label closes the overlay."""
     target = Target("key", name="escape") if left == "└" else None
     words = fit(words, min(width_of(words), inner - 2))
     line = Line(f"{left}─ ", "rule").add(words, style, target).add(" ")

@@ -1,12 +1,12 @@
-"""Pick one of a list: scenes, rules, profiles, branches. Type a few letters, Enter; Esc closes.
+"""A filterable list of scenes, rules, profiles or branches. Enter selects, and Esc closes.
 
-A row is shown if each word that was typed stands somewhere in it: in its name, its sentence, its
-group or its keywords. Rows whose name begins with what was typed come first.
+A row is shown if every typed word appears in its name, description, group or keywords. Rows whose
+name starts with the typed text come first.
 
     › lead cut▏       cut-leader   A leader that is cut off goes on believing that it leads ...
 
-Textual's command palette finds letters in their order, not words in any order; `overlay` tells what
-else speaks against it.
+Textual's command palette matches letters in order, rather than words in any order. See `overlay`
+for the other reasons not to use it.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ from learnetcd_tui.line_editor import CURSOR, LineEditor
 from learnetcd_tui.overlays.overlay import Overlay, OverlayClosed, framed
 
 WIDEST = 96
-"""A longer line is hard to read."""
+"""The maximum width; longer lines are hard to read."""
 
 MOVES = {"up": -1, "down": 1, "pageup": -8, "pagedown": 8, "home": -1_000_000, "end": 1_000_000}
-"""By how many rows each key moves, while the letters stay as they are."""
+"""How many rows each navigation key moves; these keys leave the search text unchanged."""
 
 FREE = "Enter takes it as you type it."
 
@@ -40,15 +40,15 @@ class Picking:
         follow: Callable[[str], Overlay | None],
         is_free: bool = False,
     ) -> None:
-        """Show these rows; if it is free, what is typed counts as it stands."""
+        """Show these rows; if `is_free`, the typed text may also be submitted as is."""
         self.title = title
         self.rows = rows
         self.follow = follow
-        """What is done with the name that is picked."""
+        """The callback that receives the selected name."""
         self.is_free = is_free
         self.editor = LineEditor()
         self.place = 0
-        """The row that is lit, among those that are shown."""
+        """The index of the highlighted row among the matching rows."""
         self.has_moved = False
 
     @property
@@ -57,7 +57,7 @@ class Picking:
         return self.editor.text
 
     def take(self, pressed: str, character: str | None) -> OverlayClosed | None:
-        """One more key: pick, close, move, or type."""
+        """Handle a key by selecting, closing, moving or editing."""
         match pressed:
             case "enter":
                 return self.picked()
@@ -77,20 +77,20 @@ class Picking:
         return None
 
     def picked(self) -> OverlayClosed | None:
-        """Enter: the words that were typed, if anything may be typed; else the row that is lit."""
+        """Handle Enter: submit the typed text if free text is allowed, or the highlighted row."""
         if self.is_free and self.typed.strip() and not self.has_moved:
             return OverlayClosed(self.typed.strip())
         shown = self.shown()
         return OverlayClosed(shown[self.place].name) if shown else None
 
     def shown(self) -> list[Row]:
-        """The rows in which each word that was typed stands somewhere, the best ones first."""
+        """Return the rows that contain every typed word, best matches first."""
         return search(self.typed, self.rows, lambda row: f"{row.text} {row.group}")
 
     # --- drawing --------------------------------------------------------------------------------
 
     def draw(self, width: int, height: int) -> list[Line]:
-        """The frame: what was typed, and as many rows as fit, among them the one that is lit."""
+        """Draw the frame, the search field, and as many rows as fit around the highlighted one."""
         inner = min(WIDEST, width - 6)
         room = min(height - 6, len(self.row_lines(self.rows, inner)[0]))
         shown = self.shown()
@@ -98,21 +98,21 @@ class Picking:
         top = max(0, min(lit - room // 2, len(lines) - room))
         seen = lines[top : top + room]
         seen = seen or [Line(f"   {FREE if self.is_free else 'Nothing holds all of this.'}", "dim")]
-        seen += [Line()] * (room - len(seen))  # the frame stays as it is while letters are typed
+        seen += [Line()] * (room - len(seen))  # keep the frame's size constant while typing
         below = max(0, len(lines) - top - room)
         count = f"{len(shown)} of {len(self.rows)}" if self.typed else f"{len(self.rows)}"
         title = f"{self.title} ({count})"
         return framed(title, HINT, [self.field(), Line(), *seen], below, inner, (width, height))
 
     def field(self) -> Line:
-        """What was typed so far."""
+        """Draw the search field."""
         line = Line(" › ", "key").add(self.editor.before, "strong").add(CURSOR, "focus")
         line.add(self.editor.after, "strong")
         hint = " type it, or pick below" if self.is_free else " type to find"
         return line.add("" if self.typed else hint, "dim")
 
     def row_lines(self, rows: Sequence[Row], width: int) -> tuple[list[Line], int]:
-        """All rows, under the words of their groups; and where the one that is lit begins."""
+        """Return the rows under their group headings, and the highlighted row's first line."""
         signs = max((len(row.sign) for row in self.rows), default=0)
         names = max((len(row.name) for row in self.rows), default=0)
         lines: list[Line] = []
@@ -129,7 +129,7 @@ class Picking:
 
 
 def draw_row(row: Row, head: str, width: int, is_lit: bool) -> list[Line]:
-    """Sign, name, and the sentence, under itself where it needs more lines."""
+    """Draw a row's status, name and description, wrapping the description in its column."""
     target = Target("row", name=row.name)
     first, *others = wrap(row.text, max(20, width - len(head) - 1)) or [""]
     styles = ("focus", "focus") if is_lit else ("strong", "")

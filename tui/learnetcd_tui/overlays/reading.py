@@ -1,4 +1,4 @@
-"""A text to read over the panes: all keys, or two branches side by side."""
+"""A scrollable text overlay, such as the key help or a comparison of two branches."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from learnetcd_tui.canvas import Line
 from learnetcd_tui.overlays.overlay import Overlay, OverlayClosed, framed
 
 WIDEST = 132
-"""Two columns of sentences."""
+"""Wide enough for two columns of text."""
 
 CLOSES = ("escape", "q", "f1", "B")
 LINES = {"up": -1, "down": 1}
 PAGES = {"pageup": -1, "comma": -1, "pagedown": 1, "full_stop": 1, "space": 1}
-"""A clicker has the keys of a page."""
+"""The keys that scroll by a page, including those that a presentation clicker sends."""
 
 
 class Reading:
@@ -26,18 +26,18 @@ class Reading:
         hint: str = "Esc closes",
         enter: Callable[[], None] = lambda: None,
     ) -> None:
-        """Show what `text` makes of a width; say in the hint what Enter does."""
+        """Show the lines that `text` returns for a width; `hint` should say what Enter does."""
         self.title = title
         self.text = text
         self.hint = hint
         self.enter = enter
         self.top = 0
-        """The first line that is seen."""
+        """The first visible line."""
         self.page = 0
-        """How many lines were seen when it was drawn last."""
+        """The number of lines that were visible when last drawn."""
 
     def take(self, pressed: str, character: str | None) -> OverlayClosed | None:
-        """One more key: close, or scroll."""
+        """Handle a key by closing or scrolling."""
         if pressed == "enter":
             return OverlayClosed("")
         if pressed in CLOSES:
@@ -46,7 +46,7 @@ class Reading:
         return None
 
     def follow(self, picked: str) -> Overlay | None:
-        """Enter; nothing comes over the panes then."""
+        """Handle Enter, which never opens another overlay."""
         self.enter()
         return None
 
@@ -54,7 +54,7 @@ class Reading:
         """The frame, and as much of the text as fits."""
         inner = min(WIDEST, width - 4)
         lines = self.text(inner)
-        if not self.page:  # it opens where its highlighted line is seen, if it has one
+        if not self.page:  # open at the highlighted line, if there is one
             marked = next((y for y, line in enumerate(lines) if is_marked(line)), 0)
             self.top = marked - height // 3 if marked > height * 2 // 3 else 0
         self.page = min(len(lines), height - 2)
@@ -65,5 +65,5 @@ class Reading:
 
 
 def is_marked(line: Line) -> bool:
-    """Whether a line stands out: the first difference of two branches does."""
+    """Whether a line is highlighted, like the first difference between two branches."""
     return any(span.style == "focus" for span in line.spans)

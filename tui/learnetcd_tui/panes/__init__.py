@@ -1,6 +1,6 @@
-"""The panes: one page each, and each a function from a picture and a size to lines.
+"""The panes, one per module, each a function from a picture and a size to lines.
 
-Pages, in reading order: `header`, `members`, `logs`, `proxy`, `timeline`, `status`, `footer`
-(always there); `start`, `story`, `flight`, `clients`, `explain`, `source`, `disk`, `wire`, `http`,
-`keyspace`, `v3_store`, `safety`, `tasks`, `quiz`, `space` (tabs); `next`, `guide`, `over`.
+Modules, in reading order: `header`, `members`, `logs`, `proxy`, `timeline`, `status`, `footer`
+(always visible); `start`, `story`, `flight`, `clients`, `explain`, `source`, `disk`, `wire`,
+`http`, `keyspace`, `v3_store`, `safety`, `tasks`, `quiz`, `space` (tabs); `next`, `guide`, `over`.
 """

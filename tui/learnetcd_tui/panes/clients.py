@@ -1,10 +1,10 @@
-"""The clients: each request, the answer that the client got, and the truth in the cluster.
+"""The clients: each request, the response that its client received, and its actual outcome.
 
     c1 put z=4 → S1   … pending
                         stored on 1 of 3
 
-After a timeout the client can't know whether its write happened. So "unknown" is an outcome of its
-own. It stays, though the cluster's state, which stands beside it, decides the question.
+After a timeout, a client can't know whether its write took effect, so "unknown" is a distinct
+outcome. It remains "unknown" even when the cluster's state, shown next to it, settles the question.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ STYLES = {
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """The last requests, the newest at the bottom; or those around the chosen one."""
+    """Draw the most recent requests, oldest first, or those around the selected one."""
     if not picture.view.clients:
         return [
             Line(" no client has asked yet:", "dim"),
@@ -44,7 +44,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def draw_client(client: ClientView, width: int, chosen: Target | None) -> list[Line]:
-    """One line where it fits, else two."""
+    """Draw a request on one line if it fits, or on several otherwise."""
     target = Target("client", index=client.id)
     style = STYLES.get(client.outcome, "")
     asked = f" c{client.id} {client.text.replace('->', '→')}"

@@ -1,4 +1,4 @@
-"""The disk of the chosen member: its last records, their bytes, how far fsync has reached.
+"""The selected member's disk: its most recent records, their bytes, and the last fsync.
 
     S1: a crash now would leave term 2, vote S1, x=1 y=2 z=3
      term 2 vote S1 commit 2      10 00 00 00 00 00 00 00 08 03 10 c3 b4 …
@@ -7,7 +7,7 @@
      entry 4@2 w=4                39 00 00 00 00 00 00 87 08 02 10 93 d5 …
     wal/0000000000000000-0000000000000000.wal   records 1 to 12
 
-A record that is chosen (arrow keys, or a click) opens to its fields.
+Selecting a record, with the arrow keys or a click, expands it to show its fields.
 """
 
 from __future__ import annotations
@@ -18,13 +18,13 @@ from learnetcd_tui.dump import dump
 from learnetcd_tui.picture import Picture
 
 SHOWN = 100
-"""So many records can be scrolled and chosen."""
+"""The maximum number of records that can be scrolled through and selected."""
 TEXT = 30
-"""Columns for what a record says, where its bytes stand beside it."""
+"""The width of a record's description when its bytes are shown next to it."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """What a crash now would leave, the records down to the newest, the files."""
+    """Draw what would survive a crash now, the records from oldest to newest, and the files."""
     member = picture.chosen_member
     if member is None:
         return []
@@ -46,7 +46,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 def draw_records(
     member: MemberView, chosen: Target | None, width: int
 ) -> tuple[list[Line], int | None]:
-    """Every record, with the line of fsync; and which line is the chosen one."""
+    """Return the lines for the records and the fsync marker, and the selected line's index."""
     lines: list[Line] = []
     opened, is_below = None, False
     for record in member.records(SHOWN):
@@ -65,18 +65,18 @@ def draw_records(
 
 
 def target_of(member: MemberView, record: RecordView) -> Target:
-    """What a click on a record means."""
+    """Return a record's click target."""
     return Target("record", member.id, record.number)
 
 
 def targets(picture: Picture) -> list[Target]:
-    """The records that arrow keys lead to."""
+    """Return the records that the arrow keys can select."""
     member = picture.chosen_member
     return [target_of(member, record) for record in member.records(SHOWN)] if member else []
 
 
 def draw_record(record: RecordView, target: Target, is_chosen: bool, width: int) -> Line:
-    """What it says, and where there is room, its first bytes."""
+    """Draw a record's description and, if there is room, its first bytes."""
     style = "chosen" if is_chosen else "" if record.synced else "warn"
     line = Line("   " if record.offset is None else f" {record.offset:#06x} ", "dim", target)
     if width < 60 or is_chosen:
@@ -88,7 +88,7 @@ def draw_record(record: RecordView, target: Target, is_chosen: bool, width: int)
 
 
 def fsync_line(width: int) -> Line:
-    """The border between what survives and what does not."""
+    """Draw the boundary between the records that survive a crash and those that don't."""
     words = " fsync: below is lost in a crash "
     if width < len(words) + 6:
         words = " fsync "
@@ -96,6 +96,6 @@ def fsync_line(width: int) -> Line:
 
 
 def draw_files(member: MemberView, width: int, room: int) -> list[Line]:
-    """The newest files, a line each."""
+    """Draw the newest files, one per line."""
     files = member.files()[-room:] if room else ()
     return [Line(fit(f" {one.name}  {one.about}", width), "comment") for one in files]

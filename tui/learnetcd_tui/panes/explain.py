@@ -1,8 +1,8 @@
-"""Why, and why not: the answer about the chosen thing, clause by clause.
+"""Why, and why not: the explanation of the selected target, clause by clause.
 
 + its term is that of the leader                      a clause that holds
-- stored on 1 of 3, needed 2                          the clause that is lacking
-~ all members are consistent, so read from any        struck through: it is said, and not so
+- stored on 1 of 3, needed 2                          a clause that fails
+~ all members are consistent, so read from any        a misconception, struck through
 """
 
 from __future__ import annotations

@@ -1,9 +1,9 @@
-"""The messages in flight: a lane each, the arrow where the message is now, and what it says.
+"""The messages in flight, each in its own lane, with an arrow at its position and its contents.
 
      S1 ━━━━━━━▶╌╌╌╌ S2  append t2 after 3@2 [z=4] commit 2     in 12 ms
 
-A held message does not move; one that a cut stands in the way of will not arrive. Enter or a click
-opens a message to all its fields and to its cause.
+A held message doesn't move, and a message blocked by a partition will never arrive. Enter or a
+click shows all of a message's fields and its cause.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ LANE = 12
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """One line for each message, and a word about those that do not fit."""
+    """Draw one line per message, and a count of those that don't fit."""
     packets = picture.view.packets
     if not packets and picture.view.is_part:
         return [Line(" what members say to each other is not seen from here", "dim")]
@@ -35,12 +35,12 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def target_of(packet: PacketView) -> Target:
-    """What a click on a message means."""
+    """Return a message's click target."""
     return Target("message", link=packet.link, index=packet.number)
 
 
 def draw_lane(packet: PacketView, chosen: Target | None, width: int) -> Line:
-    """The lane, the words, the time."""
+    """Draw a message's lane, contents and arrival time."""
     target = target_of(packet)
     sender, receiver = packet.link
     style = "wall" if packet.blocked else "warn" if packet.held else ""

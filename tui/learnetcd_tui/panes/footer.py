@@ -1,6 +1,6 @@
-"""The last line: the keys that are most useful, as many as fit; or the words that are being typed.
+"""The footer: as many of the most useful keys as fit, or the open prompt.
 
-A notice that is too long for the line above ends here.
+A notice that is too long for the status line also ends here.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from learnetcd_tui.picture import Picture
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """One line; the last key, all keys, is always there."""
+    """Draw the line, always including the last key, which opens the key help."""
     if picture.prompt is not None:
         return [prompt_line(*picture.prompt, width)]
     if len(rows := notice_rows(picture, width)) > 1:

@@ -1,4 +1,4 @@
-"""The guide: the page of a lesson that is read beside the cluster."""
+"""The guide: the current page of a lesson, displayed next to the cluster."""
 
 from __future__ import annotations
 
@@ -9,22 +9,22 @@ from learnetcd_tui.guide import Page
 from learnetcd_tui.picture import Picture
 
 ITEM = re.compile(r"- |\d+\. |  [A-Z]  ")
-"""How an item of a list begins, or an option."""
+"""Matches the start of a list item or an answer option."""
 
 COMMAND_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+\s*""")
-"""A word of a command with the blanks behind it; blanks between quotes are part of the word."""
+"""Matches a word of a command and its trailing spaces; quoted spaces are part of the word."""
 
 CODE_WORD = re.compile(r"[^\s,]*,?\s*")
-"""The same of code or output, which may be cut after a comma, too: JSON has no blanks."""
+"""The same for code and output, which may also break after a comma, since JSON has no spaces."""
 
 LEAST_TEXT = 2
-"""Lines of the text that stay above a verdict; a longer verdict has the pane for itself."""
+"""The minimum lines of text above a verdict; a verdict that leaves fewer gets the whole pane."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """The text, the verdict on what the reader did last, and how to turn the page.
+    """Draw the text, the verdict on the reader's last action, and the page-turning keys.
 
-    The verdict always stands in full under the text; the text scrolls in the room above it.
+    The verdict is always shown in full below the text, which scrolls in the remaining space.
     """
     guide = picture.guide
     if guide is None:
@@ -44,7 +44,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def next_screen(picture: Picture, width: int, height: int) -> int:
-    """The lines by which the text has to scroll on; 0 if its end is seen."""
+    """Return how many lines to scroll for the next screenful, or 0 if the end is visible."""
     assert picture.guide is not None
     text = text_lines(picture.guide.page, width)
     verdict = verdict_lines(picture.guide.said, width)
@@ -64,18 +64,18 @@ def text_lines(page: Page, width: int) -> list[Line]:
 
 
 def verdict_lines(said: str, width: int) -> list[Line]:
-    """The verdict on what the reader did last."""
+    """Draw the verdict on the reader's last action."""
     rows = [row for paragraph in said.split("\n") for row in wrap(paragraph, room_in(width))]
     return [Line(f" {row}", "good") for row in rows]
 
 
 def room_in(width: int) -> int:
-    """Letters of a line of text."""
+    """Return the number of characters per line of text."""
     return max(10, width - 2)
 
 
 def paragraph_lines(paragraph: str, room: int) -> list[Line]:
-    """Wrapped; or as it is, if it is code or a list."""
+    """Wrap a paragraph, preserving the structure of code and lists."""
     rows = paragraph.split("\n")
     if all(row.startswith("    ") or not row for row in rows):
         return [Line(f" {line}", "comment") for row in rows for line in code_lines(row[4:], room)]
@@ -85,9 +85,9 @@ def paragraph_lines(paragraph: str, room: int) -> list[Line]:
 
 
 def code_lines(row: str, room: int) -> list[str]:
-    """A line of code or of a terminal; what does not fit stands below it, further in.
+    """Wrap a line of code or terminal output with a hanging indent.
 
-    A command goes on after a backslash, so it can be copied.
+    Commands are continued with a backslash, so that they can still be copied.
     """
     code, end = row.lstrip(), " \\" if row.startswith("$ ") else ""
     words = (COMMAND_WORD if end else CODE_WORD).findall(code) or [""]
@@ -103,7 +103,7 @@ def code_lines(row: str, room: int) -> list[str]:
 
 
 def items(rows: list[str]) -> list[str]:
-    """The items of a list: a row that begins none goes on with the one before."""
+    """Split a list into items, joining continuation rows to the preceding item."""
     found: list[str] = []
     for row in rows:
         if found and not ITEM.match(row):
@@ -114,11 +114,11 @@ def items(rows: list[str]) -> list[str]:
 
 
 def item_lines(item: str, room: int) -> list[Line]:
-    """An item; what does not fit on its first line stands below, a little further in."""
+    """Wrap a list item with a hanging indent."""
     first, *others = wrap(item, room - 2)
     return [Line(f" {first}"), *(Line(f"   {line}") for line in others)]
 
 
 def fill(lines: list[Line], height: int) -> list[Line]:
-    """As many lines as there is room for."""
+    """Pad or truncate to exactly `height` lines."""
     return [*lines[:height], *([Line()] * (height - len(lines)))]

@@ -9,11 +9,11 @@ from learnetcd_tui.canvas import Line, Target, milliseconds
 from learnetcd_tui.picture import Picture
 
 SAID_BY_THE_SIGN = ("live", "attached")
-"""Words in the title of a run of real members."""
+"""Title words that are omitted because the "real members" badge already conveys them."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """One line; a narrow terminal leaves out details, but never the verdict."""
+    """Draw the line; a narrow terminal omits details, but never the safety verdict."""
     view = picture.view
     clock = Line("  ").add(f"t = {milliseconds(view.now_ms)}", "strong")
     story = Line(" learnetcd", "title")
@@ -35,7 +35,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def safety(picture: Picture, room: int) -> Line:
-    """The rules that are switched off, and the invariants that hold or the ones that broke."""
+    """Draw the disabled rules, and either the count of invariants that hold or the violations."""
     view = picture.view
     off, broken = view.broken_rules, view.violated
     rules = (f"off: {', '.join(off)}", f"off: {len(off)} rule{'s'[: len(off) - 1]}", "")

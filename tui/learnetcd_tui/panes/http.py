@@ -1,4 +1,4 @@
-"""HTTP: the request and the response of one client, line by line, and the same for curl.
+"""HTTP: one client's request and response, line by line, with the equivalent curl command.
 
     c7 put msg=hello → S1   201 bytes asked, 310 told
     curl -X PUT http://127.0.0.1:2379/v2/keys/msg -d value=hello
@@ -7,7 +7,7 @@
     ...
     < HTTP/1.1 201 Created                done, and the key is new
 
-It is the chosen client, or else the one with the last request.
+The pane shows the selected client or, by default, the most recent request.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ from learnetcd_tui.picture import Picture
 
 SHELL_WORD = re.compile(r"(?:'[^']*'|[^\s'])+")
 LONGEST = 500
-"""So many bytes of a line are shown."""
+"""The maximum number of bytes shown per line."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """The commands for a shell, the request, the response."""
+    """Draw the shell commands, the request and the response."""
     client = client_of(picture)
     if client is None:
         return nobody_asked(picture, width)
@@ -48,7 +48,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def nobody_asked(picture: Picture, width: int) -> list[Line]:
-    """How one asks: from another terminal, if the members are real."""
+    """Explain how to send a request, from another terminal if the members are real."""
     if not picture.invitation:
         return [Line(" no client has asked yet: P puts a key, G gets one", "dim")]
     words = "No client has asked yet. Type one of these in another terminal:"
@@ -59,7 +59,7 @@ def nobody_asked(picture: Picture, width: int) -> list[Line]:
 
 
 def client_of(picture: Picture) -> ClientView | None:
-    """The chosen client, or the last one from outside: members write keys of their own, too."""
+    """Return the selected client, or the last external one (members also write their own keys)."""
     for client in picture.view.clients:
         if Target("client", index=client.id) == picture.chosen:
             return client
@@ -67,9 +67,9 @@ def client_of(picture: Picture) -> ClientView | None:
 
 
 def how_to_ask(lines: Sequence[str], width: int) -> list[Line]:
-    """Lines for a shell. One that is too long goes on in the next, and can be copied so.
+    """Draw shell commands, wrapping them with backslashes so that they can still be copied.
 
-    Only a word that is longer than a line can't: a line break would change it.
+    The exception is a word longer than a line, which a line break would alter.
     """
     drawn = []
     for line in filter(None, lines):
@@ -86,7 +86,7 @@ def how_to_ask(lines: Sequence[str], width: int) -> list[Line]:
 
 
 def draw_pieces(sign: str, pieces: Sequence[PieceView], width: int, target: Target) -> list[Line]:
-    """Each line with its meaning beside it, or below it if there is no room; fields in bytes."""
+    """Draw lines with annotations next to or below them, and binary fields as a hex dump."""
     lines: list[Line] = []
     for is_field, group in groupby(pieces, key=lambda piece: bool(piece.name)):
         draw_group = dump if is_field else partial(draw_text, sign)
@@ -120,11 +120,11 @@ def draw_text(sign: str, pieces: Sequence[PieceView], width: int, target: Target
 
 
 def visible(data: bytes) -> str:
-    r"""A line as text, with its end: `value=1`, `HTTP/1.1 200 OK\r\n`."""
+    r"""Format a line with its terminator visible: `value=1`, `HTTP/1.1 200 OK\r\n`."""
     text = printable(data[:LONGEST].decode("utf-8", "backslashreplace"))
     return text + (f" … {len(data)} bytes" if len(data) > LONGEST else "")
 
 
 def cut(text: str, width: int) -> list[str]:
-    """In rows of one width: nothing is left out, not even a space."""
+    """Split text into rows of equal width, preserving every character, including spaces."""
     return [text[at : at + width] for at in range(0, max(1, len(text)), width)]

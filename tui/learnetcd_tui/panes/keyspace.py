@@ -1,4 +1,4 @@
-"""The keys of the chosen member, its watchers and its last events.
+"""The selected member's keys, watchers and recent events.
 
     S2: etcd index 9
       msg = hello            7
@@ -8,9 +8,9 @@
     ▓╌╌╌╌╌ 9/1000 events from 1 on
     9 set jobs/1=a · 8 create jobs/1=b · 7 set msg=hello
 
-The number is the etcd index of the last change; `8→9`: created at 8, changed at 9. The ring keeps
-the last 1,000 events. A client that wants to watch from an older index gets an error, and must read
-anew.
+The number is the etcd index of the key's last change; `8→9` means created at 8 and modified at 9. A
+ring buffer holds the last 1,000 events. A client that tries to watch from an older index gets an
+error and must read the keys again.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ from learnetcd_tui.canvas import Line, Target, fit, scrolled
 from learnetcd_tui.picture import Picture
 
 RING = 6
-"""Columns for how full the ring of events is."""
+"""The width of the gauge that shows how full the event buffer is."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """Watchers and events get what the keys leave, and a line each at least."""
+    """Draw the keys in the space left by the watchers and events, using at least one line."""
     member = picture.chosen_member
     if member is None:
         return []
@@ -44,7 +44,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def draw_key(key: KeyView, width: int, target: Target) -> Line:
-    """The key and its value, and at the right when it was changed and how long it lives."""
+    """Draw a key and its value, with its indexes and TTL on the right."""
     lives = "" if key.seconds_left is None else f", lives {key.seconds_left} s"
     name = key.path.rpartition("/")[2]
     what = "  " * key.path.count("/") + (f"{name}/" if key.is_dir else f"{name} = {key.value}")
@@ -55,7 +55,7 @@ def draw_key(key: KeyView, width: int, target: Target) -> Line:
 
 
 def draw_events(shown: KeyspaceView, width: int, target: Target) -> list[Line]:
-    """How full the ring of events is, and the last of them."""
+    """Draw the event buffer's gauge and the most recent events."""
     oldest, count = shown.ring
     if not count or not shown.ring_size:
         return []

@@ -1,12 +1,13 @@
-"""The logs, aligned by index: the same column is the same place in every member's log.
+"""The logs, aligned so that each column shows the same index in every member's log.
 
     index 1      2      3      4
-          x=1█   y=2█   x=3▣   z=4·      the entry and how far it has got at this member
-          t1     t1     t2     t2        the term in which a leader made it
+          x=1█   y=2█   x=3▣   z=4·      the entry, and its state on this member
+          t1     t1     t2     t2        the term in which a leader created it
           ───────────────────┘ committed 3
 
-To compare two logs is to compare two lines, column by column; that is the whole of Raft §5.3. So
-the window is one for all members, and it moves by half its width: nothing slides at each step.
+Comparing two logs, which is the essence of Raft §5.3, means comparing two lines column by column.
+All members therefore share one window, which scrolls by half its width at a time so that the
+entries don't shift on every step.
 """
 
 from __future__ import annotations
@@ -17,14 +18,14 @@ from learnetcd.session.views import ClusterView, EntryView, MemberView
 from learnetcd_tui.canvas import Line, Target, fit, width_of
 
 CELL_WIDTHS = (7, 9, 13, 18)
-"""Text, mark, and a gap that holds the star of a change. The smallest that fits is taken."""
+"""The widths for an entry's text, mark and star; the smallest that fits is used."""
 
 
 class Window:
     """Which indexes the columns show, and how wide a column is."""
 
     def __init__(self, view: ClusterView, width: int, back: int, chosen: int = 0) -> None:
-        """Follow the end of the longest log, or so many entries before it, or the chosen entry."""
+        """Show the end of the longest log, scrolled by `back` entries, or the selected entry."""
         self.last = max((member.last_index for member in view.members), default=0)
         self.back = back
         self.chosen = chosen
@@ -56,12 +57,12 @@ class Window:
 
 
 def short(entry: EntryView) -> str:
-    """The words of an entry: `(empty)` needs no brackets in a cell of its own."""
+    """Return an entry's text without parentheses, which `(empty)` doesn't need in a cell."""
     return entry.text.strip("()")
 
 
 def draw_log(member: MemberView, window: Window, chosen: Target | None) -> tuple[Line, Line, Line]:
-    """The entries, their terms, and the line up to which this member knows them committed."""
+    """Draw a member's entries, their terms, and a line up to its commit index."""
     last = window.first + window.cells - 1
     entries = {entry.index: entry for entry in member.entries(window.first, last)}
     values, terms = Line(), Line()
@@ -96,7 +97,7 @@ def draw_entry(
 
 
 def commit_line(member: MemberView, window: Window) -> Line:
-    """A rule under the committed entries, and the number beside its end."""
+    """Underline the committed entries, and label the line with the commit index."""
     star = "*" if "commit_index" in member.changed else ""
     style = "changed" if star else "dim"
     words = f"{star}committed {member.commit_index or 'nothing'}"
@@ -110,5 +111,5 @@ def commit_line(member: MemberView, window: Window) -> Line:
         words += more
     if len(words) <= room:
         return Line("─" * length + "┘ ", "good").add(words, style)
-    # No room behind the corner: the words go onto the rule.
+    # There is no room after the corner, so put the label on the line.
     return Line("─" * (length - len(words) - 2) + " ", "good").add(words, style).add(" ┘", "good")

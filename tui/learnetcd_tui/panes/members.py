@@ -1,13 +1,13 @@
-"""The members, a row each: role, term, vote, timer, what it knows of the others, and its log.
+"""The members, one per row: role, term, vote, timer, knowledge of its peers, and log.
 
     role        term   vote             index 1      2      3
  ▶S1 ◆ L leader    *term 2 *vote S1         x=1█   y=2▣   z=4·*
      heartbeat fires in 40 ms ━━╌╌╌╌         t1     t1     t2
      match→next S2:2→3 S3:2→3               ─────────┘ committed 2
 
-Members are rows, so that five of them fit and their logs can be compared by column. A star marks
-what changed in the last step. A cut is a wall between the rows, and letters name its sides. A proxy
-has a row below them (`proxy`).
+Members are drawn as rows so that five of them fit and their logs can be compared column by column.
+A star marks what changed in the last step. A partition appears as a wall between rows, with a
+letter for each side. A proxy gets a row below the members (`proxy`).
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ LONGEST_NAME = 10
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """All rows, with as much space between them as there is."""
+    """Draw all rows, with gaps between them if there is room."""
     view = picture.view
     left = left_width(width)
     chosen = picture.chosen.index if picture.chosen and picture.chosen.kind == "entry" else 0
@@ -35,7 +35,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     count = len(view.members)
     row_height = 3 if height >= 1 + 3 * count else 2
     gaps = height >= 1 + row_height * count + count - 1
-    cut = "" if gaps else view.walls  # without gaps there is no place for a wall
+    cut = "" if gaps else view.walls  # a wall needs a gap between rows
     lines = [ruler(left, picture.jumping, cut).append(window.ruler())]
     for number, member in enumerate(view.members):
         if number and gaps:
@@ -45,18 +45,18 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def left_width(width: int) -> int:
-    """The columns before the logs."""
+    """Return the number of columns before the logs."""
     return 38 if width < 86 else 44
 
 
 def heights_wanted(members: int, has_proxy: bool = False) -> tuple[int, int, int]:
-    """The lines that this pane fills: when it may have all it wants, without gaps, at least."""
+    """Return this pane's ideal height, its height without gaps, and its minimum height."""
     others = 1 + (PROXY_HEIGHT if has_proxy else 0)
     return others + 4 * members - 1, others + 3 * members, others + 2 * members
 
 
 def ruler(left: int, jumping: bool, cut: str) -> Line:
-    """The names of the columns; where the rows stand close, the cut takes their place."""
+    """Draw the column headings; if the rows have no gaps, any partition is shown here."""
     line = Line("[m]", "title") if jumping else Line()
     if cut:
         line.add(fit(f" cut {cut}", 18 - line.width), "wall")
@@ -69,7 +69,7 @@ def ruler(left: int, jumping: bool, cut: str) -> Line:
 def draw_row(
     picture: Picture, member: MemberView, window: Window, left: int, height: int
 ) -> list[Line]:
-    """The three lines of a member, or the two that fit into a small terminal."""
+    """Draw a member in three lines, or in two on a small terminal."""
     values, terms, committed = draw_log(member, window, picture.chosen)
     if height == 3:
         parts = [
@@ -92,7 +92,7 @@ def draw_row(
 
 
 def first_line(picture: Picture, member: MemberView, left: int) -> Line:
-    """Name, role by shape and letter and word, term, vote."""
+    """Draw the name, the role (as a shape, a letter and a word), the term and the vote."""
     shape, letter = ROLES[member.role]
     is_chosen = picture.member == member.id
     target = Target("member", member=member.id)
@@ -115,12 +115,12 @@ def first_line(picture: Picture, member: MemberView, left: int) -> Line:
 
 
 def star(member: MemberView, field: str) -> Line:
-    """A star if this field changed in the last step; its place is kept free."""
+    """Draw a star if this field changed in the last step, or a space otherwise."""
     return Line("*", "changed") if field in member.changed else Line(" ")
 
 
 def timer_line(view: ClusterView, member: MemberView, left: int) -> Line:
-    """What fires next and when. All bars have one scale: the shortest one fires first."""
+    """Draw the next timer to fire. All bars share one scale, so the shortest fires first."""
     line = Line("    ")
     timer = member.timer
     if not member.alive:
@@ -139,7 +139,7 @@ def timer_line(view: ClusterView, member: MemberView, left: int) -> Line:
 
 
 def knowledge_line(picture: Picture, member: MemberView) -> Line:
-    """What it knows: a candidate its votes, a leader its followers, a follower its leader."""
+    """Draw a candidate's votes, a leader's followers or a follower's leader."""
     line = Line("    ")
     if not member.alive:
         return line.add(f"disk: {member.after_crash()}", "dim")
@@ -155,22 +155,22 @@ def knowledge_line(picture: Picture, member: MemberView) -> Line:
 
 
 def votes(picture: Picture, member: MemberView) -> Line:
-    """The votes so far against those needed."""
+    """Draw the votes received so far and the number needed."""
     granted = sum(1 for _, vote in member.votes if vote)
     line = Line(
         f"votes {granted} of {member.votes_needed}:", "candidate", Target("vote", member.id)
     )
     for voter, vote in member.votes:
         if vote is None and len(member.votes) > 3:
-            continue  # no room for members that have not answered yet
+            continue  # no room for members that haven't responded
         line.add(f" {picture.name_of(voter)} {VOTES[vote]}", "good" if vote else "dim")
     return line
 
 
 def peers(picture: Picture, member: MemberView, short: bool) -> Line:
-    """What a leader knows of each follower: its last matching entry, the next one to send.
+    """Draw the leader's match index and next index for each follower.
 
-    With many followers the next one is named only where it is not the one after the match.
+    With many followers, the next index is shown only if it isn't the match index plus one.
     """
     line = Line("match→next" if not short else "match", "dim")
     for peer in member.peers:
@@ -186,7 +186,7 @@ def peers(picture: Picture, member: MemberView, short: bool) -> Line:
 
 
 def oddities(member: MemberView) -> Line:
-    """What is unusual about this member: its clock, own code, unsynced records, a snapshot."""
+    """Draw anything unusual: clock skew, student code, unsynced records or a snapshot."""
     line = Line()
     if member.clock_rate != 1000:
         line.add(f"  clock ×{member.clock_rate / 1000:g}", "warn")
@@ -199,11 +199,11 @@ def oddities(member: MemberView) -> Line:
     return line
 
 
-# --- cuts ---------------------------------------------------------------------------------------
+# --- partitions ---------------------------------------------------------------------------------
 
 
 def gap(view: ClusterView, above: MemberView, below: MemberView, width: int) -> Line:
-    """The line between two rows: empty, or a wall if a cut lies between them."""
+    """Draw the gap between two rows, as a wall if a partition separates them."""
     words = f" cut {view.walls} "
     sides = {side_of(view.walls, above.id), side_of(view.walls, below.id)}
     if len(sides) == 1 or "" in sides:  # a member in no group is not cut off
@@ -215,7 +215,7 @@ def gap(view: ClusterView, above: MemberView, below: MemberView, width: int) -> 
 
 
 def side_of(walls: str, member: int) -> str:
-    """The letter of the side on which a member stands: A and B for `1|23`; none without a cut."""
+    """Return a member's side of a partition (A or B for `1|23`), or "" if there is none."""
     if "|" not in walls:
         return ""
     groups = walls.split("|")
@@ -223,7 +223,7 @@ def side_of(walls: str, member: int) -> str:
 
 
 def one_way_cuts(view: ClusterView) -> str:
-    """Cuts that no wall can show: `S1⇏S3`."""
+    """Describe asymmetric partitions, which a wall can't show: `S1⇏S3`."""
     if "|" in view.walls:
         return ""
     return "  ".join(

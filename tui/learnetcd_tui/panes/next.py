@@ -1,6 +1,6 @@
-"""What can happen next. The arrow stands at what Enter makes happen; at first that is the earliest.
+"""The possible next steps. Enter takes the one under the cursor, initially the earliest.
 
-Left out: the ways of a fault; they have keys of their own.
+Left out: faults, which have their own keys.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from learnetcd_tui.picture import Picture
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """One line for each choice, the arrow always in sight."""
+    """Draw one line per choice, keeping the cursor visible."""
     if not picture.choices:
         return [Line(" nothing: no timer runs, nothing", "dim"), Line(" is in flight", "dim")]
     cursor = min(picture.cursor, len(picture.choices) - 1)
@@ -32,11 +32,11 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 LEAST_MISSED = (r" \([\d.]+\)", r"^deliver ", r": (cut|down)$")
-"""What is left out where a line is too short: the number of a message, its way, the reason."""
+"""What to drop when a line doesn't fit: the message number, the verb, and the reason."""
 
 
 def squeezed(texts: list[str], rooms: list[int]) -> list[str]:
-    """All of them with the same words left out, so that one can be compared with another."""
+    """Shorten all the texts in the same way, so that they remain comparable."""
     for words in LEAST_MISSED:
         if all(width_of(text) <= room for text, room in zip(texts, rooms, strict=True)):
             break

@@ -1,6 +1,4 @@
-"""What lies over all other panes: a list, a text; or one sentence where the terminal is too
-small.
-"""
+"""The top layer: an overlay, or a one-sentence notice if the terminal is too small."""
 
 from __future__ import annotations
 
@@ -10,7 +8,7 @@ from learnetcd_tui.picture import Picture
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """The whole screen."""
+    """Draw over the whole terminal."""
     if is_too_small(width, height):
         sentence = (
             f"This terminal has {width} columns and {height} lines;"
@@ -21,5 +19,5 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def draw_beside(picture: Picture, width: int, height: int) -> list[Line]:
-    """An overlay that shares the screen with the stage."""
+    """Draw an overlay that shares the terminal with the stage."""
     return picture.overlay.draw(width, height) if picture.overlay else []

@@ -1,10 +1,10 @@
-"""The row of the proxy, below the members: its endpoints, the ones it avoids, and open requests.
+"""The proxy's row, below the members: its endpoints, those it avoids, and its pending requests.
 
      P  proxy :23790 asks S2 S1          │ PUT /v2/keys/msg → S2
         avoids S3                        │ GET /v2/keys/x → S2
 
-A proxy has no term and no log. In their place stand the requests that wait for an answer, and the
-members that were asked.
+A proxy has no term or log. Instead, its row shows the requests that are waiting for a response and
+the members to which they were forwarded.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ TARGET = Target("proxy")
 
 
 def draw_row(picture: Picture, proxy: ProxyView, left: int) -> list[Line]:
-    """Both lines; `left`: the columns before the logs."""
+    """Draw both lines; `left` is the number of columns before the logs."""
     first = Line(" ").add("P", "chosen" if picture.chosen == TARGET else "follower", TARGET).to(4)
     port = proxy.url.rpartition(":")[2]
     first.add(f"proxy :{port}", "follower", TARGET).add(" ")
@@ -39,7 +39,7 @@ def draw_row(picture: Picture, proxy: ProxyView, left: int) -> list[Line]:
 
 
 def under_way(proxy: ProxyView) -> tuple[Line, Line]:
-    """The request that waits longest, and the others."""
+    """Draw the oldest pending request on one line, and the rest on another."""
     if not proxy.under_way:
         return Line("passes nothing on just now", "dim", TARGET), Line()
     lines = [

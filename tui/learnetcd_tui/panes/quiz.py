@@ -1,7 +1,7 @@
-"""The question of the predict mode, and after the answer what the run made of it.
+"""The prediction question and, once it has been answered, the run's verdict.
 
 There is no leader. Which member leads next?
-A  S1     B  S2     C  S3     D  none of them within 10 s
+  A  S1     B  S2     C  S3     D  none of them within 10 s
 a letter answers   Esc skips   A ends the questions              2 of 3 right
 """
 

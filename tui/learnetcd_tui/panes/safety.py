@@ -1,4 +1,4 @@
-"""The invariants: the broken ones with the word VIOLATED, then those that hold."""
+"""The invariants: first the violated ones, labeled VIOLATED, and then those that hold."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ NOT_JUDGED = (
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """Each broken one with its finding and its step; each other one with its sentence."""
+    """Draw each violation with its details and step, and the other invariants' descriptions."""
     if picture.view.is_part:
         return [Line(f" {row}", "dim") for row in wrap(NOT_JUDGED, width - 2)]
     broken = [one for one in picture.invariants if one.violation]
@@ -33,7 +33,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def draw_held(one: InvariantView, longest: int, width: int) -> list[Line]:
-    """Name and sentence: side by side where there is room, else one under the other."""
+    """Draw an invariant's name and description, side by side if they fit."""
     margin = longest + 5 if width >= 64 else 3
     rows = wrap(one.sentence, width - margin - 1)
     head = Line(" ✓ ", "good").add(one.name)

@@ -1,7 +1,7 @@
-"""The source: our own code in which the last event happened. It follows the run.
+"""The source pane: the code that produced the most recent event, updated as the run advances.
 
-Left out: colours for every kind of word. Comments and strings stand back, the name of the function
-stands out; the page is to be read, and an editor is one `path:line` away.
+Left out: full syntax highlighting. Comments and docstrings are dimmed and function names are
+emphasized, which is enough for reading; the `path:line` heading leads to an editor.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from learnetcd_tui.picture import Picture
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """The path, then the lines with their numbers."""
+    """Draw the path, followed by the numbered lines."""
     source = picture.source
     if source is None:
         return [Line(" follows the run through our code", "dim")]
@@ -33,7 +33,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def style_of_line(text: str, is_text: bool) -> tuple[str, bool]:
-    """How a line of code looks, and whether we are inside a docstring after it."""
+    """Return a line's style, and whether a docstring is still open after it."""
     stripped = text.strip()
     quotes = stripped.count('"""')
     if is_text or stripped.startswith('"""'):

@@ -1,11 +1,11 @@
-"""The space-time picture of the run: time runs down, a column for each member, arrows for messages.
+"""The space-time diagram: time runs downward, with a column per member and an arrow per message.
 
      ms   S1   S2   S3
       0    │    C    │    S2: C t1; sends vote request to S1, S3
      10    F◀───╎    │    S2→S1 vote request t1 log ends 0@0; S1: F t1
      22    │───▶L    │    S1→S2 vote t1 yes; S2: L t1; sends append to S1, S3
 
-It goes on with the run, and the last step is at the bottom. `x` exports the same as SVG.
+The diagram follows the run, with the latest step at the bottom. `x` exports it as SVG.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ NOTHING = "No message was sent yet. Here each one will be an arrow from its send
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """The heads of the columns, and as many of the last rows as fit."""
+    """Draw the column headings and as many recent rows as fit."""
     rows = picture.space_time()
     if not rows:
         return [Line(f" {row}", "dim") for row in wrap(NOTHING, width - 2)]

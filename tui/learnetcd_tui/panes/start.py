@@ -1,11 +1,11 @@
-"""The way in: where a newcomer begins. It is the first screen of `learnetcd tui`.
+"""The start pane, which is the first thing that a newcomer sees in `learnetcd tui`.
 
 Press n to run the cluster above. Or choose with ↑↓ and Enter:
-▸ first-leader  A timer runs out, and two of three votes make a leader.
-one-write     A client writes a key. It is done when two disks have it.
-...
-lessons       Chapters with questions and exercises, beside a cluster.
-own cluster   Three members that do nothing until you press a key.
+ ▸ first-leader  A timer runs out, and two of three votes make a leader.
+   one-write     A client writes a key. It is done when two disks have it.
+   ...
+   lessons       Chapters with questions and exercises, beside a cluster.
+   own cluster   Three members that do nothing until you press a key.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ WIDEST_NAME = max(map(len, ROWS))
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """A line for each offer, the chosen one marked."""
+    """Draw one line per option, marking the selected one."""
     chosen = picture.scroll.get("start", 0)
     head = [Line(f" {row}", "strong") for row in wrap(FIRST_WORDS, width - 2)]
     lines = []

@@ -1,6 +1,6 @@
-"""The line above the keys: where we stand, what is chosen, the last answer.
+"""The status line above the keys: the current step, the selection and the latest notice.
 
-A longer answer goes on in the line of the keys, and takes lines of the panes above if it must.
+A long notice continues in the footer and, if necessary, takes lines from the panes above.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         line.append(words)
     if first:
         line.add("   ").add(first, "key")
-    elif picture.view.clients and width < 110:  # where the clients have no pane in sight
+    elif picture.view.clients and width < 110:  # the clients pane isn't visible
         add_client(line, picture.view.clients[-1], width)
     return [line, *(Line(f" {row}", "key") for row in others[: height - 1])]
 
@@ -41,18 +41,18 @@ def where(picture: Picture) -> Line:
 
 
 def notice_rows(picture: Picture, width: int) -> list[str]:
-    """What the controller has to say: the rest of this line, then as many lines as it needs."""
+    """Wrap the notice over the rest of this line and as many more lines as it needs."""
     rows = wrap(picture.notice, width - where(picture).width - 4)
     return [*rows[:1], *wrap(" ".join(rows[1:]), width - 2)]
 
 
 def more_rows(picture: Picture, width: int) -> int:
-    """How many lines a notice needs above the two that are always there."""
+    """Return how many lines the notice needs beyond the two that are always available."""
     return max(0, len(notice_rows(picture, width)) - 2)
 
 
 def add_client(line: Line, client: ClientView, width: int) -> None:
-    """What was asked last, and what came of it."""
+    """Add the most recent request and its outcome."""
     request = f"c{client.id} {client.text} ".replace("->", "→")
     target, style = Target("client", index=client.id), STYLES.get(client.outcome, "")
     whole, short = client_answer(client), f"{OUTCOMES.get(client.outcome, '•')} {client.outcome}"
@@ -61,7 +61,7 @@ def add_client(line: Line, client: ClientView, width: int) -> None:
 
 
 def words_for(picture: Picture, target: Target) -> str:
-    """The chosen thing in words."""
+    """Describe the selected target."""
     match target.kind:
         case "entry":
             return f"entry {target.index} at {picture.name_of(target.member)}"

@@ -1,12 +1,12 @@
-"""The story: one sentence for each thing that happened, the newest at the bottom.
+"""The story: one sentence per event, with the newest at the bottom.
 
     S2 stood for election in term 1: its timer fired.            Raft §5.2
   * S1 voted for S2 in term 1: it has not voted in term 1.       Raft §5.2, §5.4.1
 
-A star stands before what the last step brought. Beside each sentence stands the place in the paper
-that it shows; the source pane shows the place in our code. Where the last step says more than there
-is room for, the citations go first, then the asides (a timer was drawn anew, a disk has synced): of
-a vote that is given, the vote must be seen.
+A star marks the sentences from the last step. Each sentence cites the part of the paper that it
+illustrates, while the source pane shows the corresponding code. If the last step's sentences don't
+fit, citations are dropped first and then asides (such as a timer reset or a disk sync), so that
+when a vote is granted, the vote itself is always visible.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ FIRST_WORDS = (
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """As many sentences as fit, from the end; of the new ones all, if that can be.
+    """Draw as many recent sentences as fit, including all the new ones if possible.
 
-    If the chosen sentence is further up, the story is shown around it.
+    If the selected sentence is further up, the story is scrolled to it.
     """
     if not picture.story and picture.view.step == 0:
         return [Line(f"  {line}", "") for text in FIRST_WORDS for line in wrap(text, width - 3)]
@@ -53,12 +53,12 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def target_of(narration: Narration) -> Target:
-    """What a click on a sentence means."""
+    """Return a sentence's click target."""
     return Target("event", index=narration.step, event=narration.event_id)
 
 
 def is_worth_its_line(narration: Narration, story: Sequence[Narration]) -> bool:
-    """Not an aside; of the very last step, one that says nothing else stays."""
+    """Whether to keep a sentence; asides are kept only if the last step has nothing else."""
     is_last = narration.step == story[-1].step
     return not narration.aside or (
         is_last and all(n.aside for n in story if n.step == narration.step)
@@ -68,7 +68,7 @@ def is_worth_its_line(narration: Narration, story: Sequence[Narration]) -> bool:
 def draw_last(
     story: Sequence[Narration], picture: Picture, width: int, height: int, has_citations: bool
 ) -> tuple[list[Line], int]:
-    """The last sentences, at least as many lines as there is room for; how many lines are new."""
+    """Return enough recent sentences to fill `height`, and the number of new lines."""
     lines: list[Line] = []
     new_lines = 0
     for narration in reversed(story):
@@ -88,7 +88,7 @@ def draw_sentence(
     chosen: Target | None,
     has_citation: bool = True,
 ) -> list[Line]:
-    """One sentence, its citation at the right edge or under it."""
+    """Draw a sentence, with its citation at the right edge or below it."""
     target = target_of(narration)
     citation = narration.citation
     has_room = width >= 64 and width_of(citation) <= width // 3

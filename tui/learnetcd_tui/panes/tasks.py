@@ -1,4 +1,4 @@
-"""The tasks of the chosen real member, and what each of them waits for.
+"""The selected real member's tasks, and what each is waiting for.
 
     at the gates of S1:
       delivered   heartbeat t2 commit 4 from S2
@@ -7,7 +7,7 @@
         drive           an event                        member_driver.py:364  await self._stopped...
           keep_syncing  an event                        group_commit.py:61    await self._is_wan...
 
-An input that waits at a gate is not a task, but a function that is called when the gate opens.
+An input waiting at a gate isn't a task; it is a function that is called when the gate opens.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ NONE = (
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """The gates at which something waits, then the tree of tasks."""
+    """Draw the gates that have waiting inputs, followed by the task tree."""
     member = picture.chosen_member
     if member is None:
         return []
@@ -44,7 +44,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def draw_task(task: TaskView, width: int, target: Target) -> Line:
-    """The task, what it waits for, and where there is room, the line of source code."""
+    """Draw a task, what it is waiting for and, if there is room, its line of source code."""
     line = Line().cell(f"   {'  ' * task.depth}{task.name}", 30, "", target).add(" ")
     line.cell(task.waits_for, min(30, width - line.width), "candidate", target)
     room = width - line.width - 1

@@ -1,12 +1,12 @@
-"""The timeline: every step of this branch from left to right, with marks where something happened.
+"""The timeline: this branch's steps from left to right, with a letter for each landmark.
 
     ├──e─L───c──c──f───e─L──▲╌╌╌╌╌╌╌╌┤
 
-`e` an election, `L` a leader, `c` a commit, `f` a fault, `!` a violation, `?` a class was
-asked, `┬` a branch parts here.
+`e` marks an election, `L` a new leader, `c` a commit, `f` a fault, `!` a violation, `?` a question
+put to a class, and `┬` the start of another branch.
 
-A column stands for one step until the run is longer than the line, then for two, four, eight: so
-the marks stay where they are while the run grows, but for the moments at which the scale doubles.
+Each column represents one step until the run outgrows the line, and then two, four, eight, and so
+on. Landmarks therefore stay in place as the run grows, except when the scale doubles.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def steps_per_column(length: int, columns: int) -> int:
-    """One, two, four, eight ...: the first that makes the run fit."""
+    """Return the smallest power of two that makes the run fit."""
     each = 1
     while length >= each * max(1, columns):
         each *= 2

@@ -1,4 +1,4 @@
-"""The v3 store of the chosen member: keys with their past, leases, watchers, the last transaction.
+"""The selected member's v3 store: key history, leases, watchers and the last transaction.
 
     S1: revision 5, kept from 3
      here = ann (lease 7)       version 1 at 5      lease 7 ━━━╌╌╌ 1 of 2 s left: here
@@ -6,10 +6,10 @@
        = 2                      version 2 at 3      last transaction: else branch
        older versions: compacted               - there is no lock, so its version ...
 
-The past of one key is open: that of the chosen revision, or else of the last one. Arrow keys go
-through the keys, and back through the past of each.
+History is expanded for the key changed in the selected revision or, by default, in the latest one.
+The arrow keys move through the keys, and back through the history of each.
 
-A narrow or a high pane has all of it in one column.
+A narrow or tall pane uses a single column.
 """
 
 from __future__ import annotations
@@ -22,15 +22,15 @@ from learnetcd_tui.canvas import Line, Target, fit, scrolled, wrap
 from learnetcd_tui.picture import Picture
 
 SHOWN = 200
-"""So many keys can be scrolled to."""
+"""The maximum number of keys that can be scrolled through."""
 TWO_COLUMNS = (70, 30)
-"""From this width on, and below this height."""
+"""Two columns are used from this width upward, and below this height."""
 CLOCK = 6
-"""Columns for the clock of a lease."""
+"""The width of a lease's TTL bar."""
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """In one column, the keys get what the others leave, and two lines at least."""
+    """Draw the store; in a single column, the keys get the leftover space, at least two lines."""
     member = picture.chosen_member
     if member is None:
         return []
@@ -56,7 +56,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def keys_in_sight(lines: list[Line], skip: int, height: int) -> list[Line]:
-    """The pane scrolls to the open key by itself, so a first line says what is above."""
+    """Return the visible keys; since the pane scrolls itself, a first line counts those above."""
     if height < 3:
         return scrolled(lines, skip, height)
     above = min(skip, len(lines) - height + 1)
@@ -66,7 +66,7 @@ def keys_in_sight(lines: list[Line], skip: int, height: int) -> list[Line]:
 
 
 def draw_keys(store: V3StoreView, picture: Picture, width: int) -> tuple[list[Line], int]:
-    """Every key, some with their past; and the line at which the first of these begins."""
+    """Return the lines for all keys, and the line at which the first expanded key begins."""
     opened = opened_keys(store, picture)
     lines: list[Line] = []
     first = 0
@@ -78,13 +78,13 @@ def draw_keys(store: V3StoreView, picture: Picture, width: int) -> tuple[list[Li
 
 
 def opened_keys(store: V3StoreView, picture: Picture) -> tuple[V3KeyView, ...]:
-    """The keys whose past is seen."""
+    """Return the keys whose history is expanded."""
     chosen = picture.chosen
     return store.changed_in(chosen.index if chosen and chosen.kind == "revision" else 0)
 
 
 def draw_key(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> list[Line]:
-    """The key as it is now, and if it is open, as it was before."""
+    """Draw a key's current version, followed by its earlier versions if it is expanded."""
     lines = []
     for place, version in enumerate(key.versions if is_open else key.versions[:1]):
         target = Target("revision", picture.member, version.revision)
@@ -101,7 +101,7 @@ def draw_key(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> lis
 
 
 def draw_others(store: V3StoreView, picture: Picture, width: int) -> list[Line]:
-    """Leases, watchers, users and roles, and how the last transaction chose."""
+    """Draw the leases, watchers, users and roles, and the last transaction's comparisons."""
     whole = Target("member", picture.member)
     lines = [line for lease in store.leases for line in draw_lease(lease, picture, width)]
     lines += [
@@ -120,7 +120,7 @@ def draw_others(store: V3StoreView, picture: Picture, width: int) -> list[Line]:
 
 
 def draw_lease(lease: LeaseView, picture: Picture, width: int) -> list[Line]:
-    """`lease 7 ━━━╌╌╌ 1 of 2 s left: here`; the bar only where the member measures the time."""
+    """Draw `lease 7 ━━━╌╌╌ 1 of 2 s left: here`, with a bar only if the member tracks the TTL."""
     target = Target("lease", picture.member, lease.id)
     style = "chosen" if target == picture.chosen else ""
     line = Line(" ").add(f"lease {id_text(lease.id)}", style, target)
@@ -137,7 +137,7 @@ def draw_lease(lease: LeaseView, picture: Picture, width: int) -> list[Line]:
 
 
 def targets(picture: Picture) -> list[Target]:
-    """The revisions and leases that arrow keys lead to, in the order in which they are drawn."""
+    """Return the revisions and leases that the arrow keys can select, in display order."""
     member = picture.chosen_member
     if member is None:
         return []

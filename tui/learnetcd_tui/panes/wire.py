@@ -6,8 +6,8 @@
      00 00 00 00 00 00 00 4f   length        79 bytes follow
      08 03                     type          APP
 
-It is the chosen message, or else the one that arrives first. Simulated members send values; these
-are the bytes in which the same code would send them through a socket.
+The pane shows the selected message or, by default, the next to arrive. Simulated members exchange
+Python values; these are the bytes that the same code would send over a socket.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from learnetcd_tui.picture import Picture
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
-    """What it says, how it travels, its bytes."""
+    """Draw the message's contents, its transport and its bytes."""
     packet = packet_of(picture)
     if packet is None:
         return [Line(" no message is under way: its bytes would be here", "dim")]
@@ -37,7 +37,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 
 def packet_of(picture: Picture) -> PacketView | None:
-    """The chosen message, or the first to arrive."""
+    """Return the selected message, or the next to arrive."""
     packets = picture.view.packets
     chosen = (packet for packet in packets if target_of(packet) == picture.chosen)
     return next(chosen, packets[0] if packets else None)
