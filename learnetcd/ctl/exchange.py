@@ -6,13 +6,12 @@
     X-Etcd-Index: 9
     {"action":"get","node":{"key":"/msg","value":"hello","modifiedIndex":7,"createdIndex":7}}
 
-There are two time limits: for the beginning of the answer (`--timeout`), and for the whole command
-(`--total-timeout`). A watch has neither: etcd sends the head of the answer at once, and the body
-with the next event.
-
 Two timeouts apply: `--timeout` for the start of the response, and `--total-timeout` for the whole
 command. A watch has neither, because etcd sends the response headers immediately but withholds the
 body until the next event.
+
+Source: etcd 3.4 client/client.go, client/curl.go; Go's net/url for escaping.
+Left out: following redirects (the paths that we use have none), and proxy environment variables.
 """
 
 from __future__ import annotations

@@ -10,9 +10,6 @@ its client URLs that responds, so check the URL in the output: if several member
 `127.0.0.1`, the member on your own machine responds for all of them.
 
 Source: etcd 3.4 etcdctl/ctlv2/command/cluster_health.go.
-Differs: for a member that hangs, `cluster-health` waits for `--total-timeout`; etcdctl waits for
-ever.
-
 Differs: if a member hangs, `cluster-health` gives up after `--total-timeout`; etcdctl waits
 forever.
 """

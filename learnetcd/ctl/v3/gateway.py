@@ -2,13 +2,12 @@
 
     ask(client, "kv/put", PutRequest(b"a", b"1"), PutResponse)
 
+    POST /v3/kv/put  {"key":"YQ==","value":"MQ=="}        200  {"header":{"revision":"2",...}}
+
 A watch is a request with an endless response that contains one message per line.
 
 Reads and idempotent writes are retried at the next endpoint if a member does not respond. A put,
 delete or transaction is retried only if no member can have received it.
-
-Reads, and writes that can be done twice, are sent to the next endpoint if one does not answer. A
-put, a delete or a transaction is sent on only if no member can have got it.
 
 Source: etcd 3.4 clientv3/retry.go; grpc-gateway runtime/handler.go.
 """
