@@ -1,12 +1,12 @@
-"""The lessons: chapters with exercises, and the program that checks what a learner does.
+"""The lessons: chapters with exercises, and the program that checks a learner's work.
 
     chapters/timers_and_votes/lesson.md ---> a notebook, pages in the terminal, the book
              exercises.py               ---> the learner's folder ---> a check ---> a result
 
-Each chapter has one text, and all three forms are made from it. There are four kinds of exercise:
-the learner predicts a run, makes something happen in a cluster, breaks an invariant, or writes a
-function that takes the place of ours in a member. The lessons contain no second explanation of
-Raft: the sentences about a run come from the rules that decided in it.
+All three formats are generated from a single text per chapter. There are four main kinds of
+exercise: predict a run, make something happen in a cluster, violate an invariant, or write a
+function that replaces the reference implementation in a member. The lessons do not duplicate the
+explanation of Raft; the sentences that describe a run come from the rules that produced it.
 
 | package | contents |
 |---|---|

@@ -1,13 +1,13 @@
-"""Certificate: a page that says what a learner has solved, and holds the solutions.
+"""Certificates: a page that lists a learner's solved exercises and embeds the solutions.
 
     $ learnetcd lesson certificate --name "Ann Lee"     checks all solutions, and writes the page
     $ learnetcd lesson verify certificate.html          checks them again, on any machine
 
-A certificate is a web page that prints well. The solutions are in it, so another person's learnetcd
-checks them anew, makes the page again from the results, and compares it line by line. A line that
-was changed by hand is found in this way, too.
+A certificate is a printable web page. Because it embeds the solutions, anyone's copy of learnetcd
+can grade them again, regenerate the page from the results, and compare the two line by line. This
+also detects lines that were edited by hand.
 
-Left out: a proof of the name. The author of a solution can't be computed.
+Left out: proof of identity. There is no way to compute who wrote a solution.
 """
 
 from __future__ import annotations
@@ -62,34 +62,34 @@ footer { border-top: 1px solid; font-size: 9pt; margin-top: 2em; padding-top: .5
 
 @dataclass(frozen=True, slots=True)
 class Work:
-    """What a certificate holds."""
+    """The data embedded in a certificate."""
 
     solutions: dict[str, dict[str, str]]
-    """By the id of an exercise: the text of each of its files, by its ending."""
+    """The contents of each solution's files, by exercise ID and file extension."""
     answers: dict[str, dict[str, str]]
-    """Those to the test of beliefs."""
+    """The answers to the belief test."""
     name: str
     date: str
     version: str = __version__
-    """The learnetcd that wrote it."""
+    """The learnetcd version that wrote the certificate."""
 
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """What a check of a certificate has found."""
+    """The result of verifying a certificate."""
 
     checked: int
     not_run: int
-    """Solutions that are programs, and that the reader has not allowed to run."""
+    """The number of solutions skipped because the reader did not allow programs to run."""
     untrue: str = ""
-    """The first line that is not true, and why."""
+    """The first line that failed verification, and why."""
 
 
 # --- writing --------------------------------------------------------------------------------------
 
 
 def write(here: Path, name: str, out: Path, tell: Callable[[str], None]) -> int:
-    """Check all that is done, and write the page; returns the number of right solutions."""
+    """Regrade completed exercises, write the page, and return the number that passed."""
     if out.exists() and not WORK.search(read_text(out, "certificate")):
         raise UserError(f"{out} is there already, and is no certificate. Name another file.")
     if not out.resolve().parent.is_dir():
@@ -108,26 +108,26 @@ def write(here: Path, name: str, out: Path, tell: Callable[[str], None]) -> int:
 
 
 def all_ids() -> list[str]:
-    """All exercises and quizzes, in the order of the chapters."""
+    """Return the IDs of all exercises and quizzes, in chapter order."""
     return [id_ for chapter in chapters() for id_ in ids_of(chapter)]
 
 
 def files_of(here: Path, id_: str) -> dict[str, str]:
-    """The files of a solution: its own, and a run that was saved on the screen."""
+    """Return a solution's files: the exercise file and any recording saved in the TUI."""
     path = folder.path_of(here, id_)
     paths = [path] if is_program(id_) else [path, path.with_suffix(RECORDING)]
     return {one.suffix: read_text(one, "answer") for one in paths if one.is_file()}
 
 
 def is_program(id_: str) -> bool:
-    """Whether a check runs what the learner wrote, and does not only read or simulate it."""
+    """Whether grading executes the learner's work, rather than just reading or simulating it."""
     return not (
         id_.endswith(QUIZ) or isinstance(exercise_by_id(id_)[1], Predict | MakeIt | BreakIt)
     )
 
 
 def line_of(id_: str, verdict: ExerciseResult) -> str:
-    """What the page says about a right solution, below the title of its chapter."""
+    """Return the line that lists a correct solution under its chapter's title."""
     if id_.endswith(QUIZ):
         return f"{id_.partition('.')[0]} Quiz"
     acts = "" if verdict.acts is None else f" (acts: {verdict.acts})"
@@ -135,10 +135,10 @@ def line_of(id_: str, verdict: ExerciseResult) -> str:
 
 
 def page(work: Work, lines: Mapping[str, str]) -> str:
-    """The certificate as a web page; the same work and results make the same page.
+    """Render the certificate as a web page. The same work and results give the same page.
 
-    Certificates that were given away are compared with it. So a change of this text, also of
-    `STYLE`, needs a new form beside this one.
+    Certificates that have already been issued are compared with this output. To change the text or
+    `STYLE`, add a new format and keep this one.
     """
     found = marks_of([Answers(Path(), work.answers)])
     test = [f"<p>Right answers in the test: {right_answers(found)}.</p>"] if found else []
@@ -192,7 +192,7 @@ def verify(path: Path, runs_programs: bool) -> Report:
 
 
 def read(path: Path, text: str) -> Work:
-    """The work in a certificate; a `UserError` if there is none."""
+    """Extract the work embedded in a certificate; raise `UserError` if there is none."""
     found = WORK.search(text)
     try:
         held = json.loads(found[1] if found else "")
@@ -213,7 +213,7 @@ def read(path: Path, text: str) -> Work:
 
 
 def judged(home: Path, id_: str, files: dict[str, str]) -> ExerciseResult:
-    """Check a solution in a folder of its own."""
+    """Grade a solution in a separate folder."""
     path = folder.path_of(home, id_)
     for ending in (path.suffix, RECORDING):
         if ending in files:
@@ -222,7 +222,7 @@ def judged(home: Path, id_: str, files: dict[str, str]) -> ExerciseResult:
 
 
 def writer(work: Work) -> str:
-    """A hint, if another version wrote the certificate."""
+    """Return a note if the certificate was written by another version."""
     if work.version == __version__:
         return ""
     by = printable(work.version)
@@ -230,5 +230,5 @@ def writer(work: Work) -> str:
 
 
 def in_words(line: str) -> str:
-    """A line of the page, as a reader sees it."""
+    """Return the visible text of a line of HTML."""
     return printable(unescape(re.sub("<[^>]*>", "", line)))[:200] or "nothing here"

@@ -1,4 +1,4 @@
-"""`learnetcd lesson certificate` and `learnetcd lesson verify`, as they are typed."""
+"""The `learnetcd lesson certificate` and `learnetcd lesson verify` commands."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from learnetcd_lessons.terminal.messages import count
 
 
 def run_certificate(args: argparse.Namespace) -> int:
-    """Check all that is done, and write the page about it."""
+    """Regrade the completed exercises and write the certificate."""
     here = folder.find(Path())
     out = args.file or here / certificate.FILE
     right = certificate.write(here, args.name, out, lambda line: print(f"  {line}", flush=True))
@@ -20,7 +20,7 @@ def run_certificate(args: argparse.Namespace) -> int:
 
 
 def run_verify(args: argparse.Namespace) -> int:
-    """Check a certificate; the code is 0 only if all of it is true."""
+    """Verify a certificate. The exit code is 0 only if all of it was verified."""
     report = certificate.verify(args.file, args.run_programs)
     if report.untrue:
         print(f"Not true: {report.untrue}")

@@ -151,7 +151,7 @@ def show_overview() -> int:
 
 
 def read(number: int, words: Sequence[str]) -> int:
-    """Show a chapter: beside the stepper, or as text if there is no terminal."""
+    """Show a chapter in the TUI next to a cluster, or as text if there is no terminal."""
     parser = HintingParser(prog=f"learnetcd lesson {number}")
     parser.add_argument("--text", action="store_true", help="as text, not beside the stepper")
     parser.add_argument("--light", action="store_true", help="dark letters on a light ground")
@@ -203,7 +203,7 @@ def run_place(args: argparse.Namespace) -> int:
 
 
 def run_check(args: argparse.Namespace) -> int:
-    """Check one thing, a chapter, or everything."""
+    """Check one exercise, a chapter, or everything."""
     here = folder.find(Path())
     progress = Progress.read(here)
     if args.watch:
@@ -231,7 +231,7 @@ def check(here: Path, progress: Progress, id_: str) -> bool:
 
 
 def watch(here: Path, progress: Progress, wanted: str | None) -> int:
-    """Check whenever a file is saved; after a success go on to the next exercise."""
+    """Check whenever a file is saved, moving to the next exercise after a success."""
     id_: str | None = known_id(wanted, progress)
     while id_ is not None:
         done = check(here, progress, id_)
@@ -245,7 +245,7 @@ def watch(here: Path, progress: Progress, wanted: str | None) -> int:
                 tell_hint(progress, id_)
             case "n":
                 id_ = following(progress, id_)
-            case "" if done:  # a success stays on the screen until a key is pressed
+            case "" if done:  # a success remains visible until a key is pressed
                 id_ = progress.next_id(after=id_)
     print("\nAll is done.")
     return 0
@@ -301,7 +301,7 @@ def run_solution(args: argparse.Namespace) -> int:
 
 
 def run_gather(args: argparse.Namespace) -> int:
-    """Make one member of all parts that are solved."""
+    """Assemble the solved parts into one member."""
     here = folder.find(Path())
     for line in member_file.gather(here, Progress.read(here)):
         print(line, flush=True)
@@ -309,7 +309,7 @@ def run_gather(args: argparse.Namespace) -> int:
 
 
 def run_reset(args: argparse.Namespace) -> int:
-    """Begin one exercise again, or all of them."""
+    """Reset one exercise, or all of them."""
     here = folder.find(Path())
     if args.all == (args.id is not None):
         raise UserError("Say what to reset: `learnetcd lesson reset 3.2`, or `--all`.")
@@ -338,7 +338,7 @@ def run_results(args: argparse.Namespace) -> int:
 
 
 def run_acts(args: argparse.Namespace) -> int:
-    """List all acts and conditions."""
+    """List all scene commands and conditions."""
     width = max(len(form.example) for form in acts.FORMS)
     for form in acts.FORMS:
         print(f"  {form.example:<{width}}  {form.meaning}")
@@ -349,7 +349,7 @@ def run_acts(args: argparse.Namespace) -> int:
 
 
 def run_lint(args: argparse.Namespace) -> int:
-    """Print the faults of one chapter, or of all."""
+    """Print the problems in one chapter, or in all of them."""
     checked = chapters() if args.number is None else (chapter_by_number(args.number),)
     faults = [fault for chapter in checked for fault in lint(chapter)]
     for fault in faults:

@@ -1,12 +1,13 @@
-"""The lint: all faults of a chapter that a program can find, each with its file.
+"""The linter, which reports the problems in a chapter that can be detected automatically.
 
     chapter 3, grant_vote/wrong/longer_log_wins.py: must get "its own ends with 2@1"; it gets ...
 
-- **Text.** Each name in it exists: symbols, scenes, exercises, quizzes, claims, terms.
-- **Solutions.** The stub fails. Each right way passes, and each mistake gets its sentence.
-- **Hints.** There are three. The acts of the last one lead to the goal with one act more.
-- **Leaks.** No line of a solution stands where a learner reads before solving: in the text and the
-  code shown up to there, in the task, in a hint.
+- **Text.** Every referenced symbol, scene, exercise, quiz, claim and term exists.
+- **Solutions.** The stub fails, every correct solution passes, and every incorrect one gets its
+  expected feedback.
+- **Hints.** There are three, and the commands in the last one stop one command short of the goal.
+- **Leaks.** No line of a solution appears in anything a learner reads before solving the exercise:
+  the preceding text and code, the task, or a hint.
 
 Left out: whether the chapter is good. Read it aloud.
 """
@@ -35,16 +36,16 @@ from learnetcd_lessons.grading import answer_sheet, folder, judge_process
 from learnetcd_lessons.grading.judging import judge_exercise
 
 TELLING_LETTERS = 24
-"""A line of a solution with fewer letters than this gives nothing away."""
+"""A solution line with fewer characters than this is too short to count as a leak."""
 TELLING_NODES = 9
-"""An expression with fewer parts than this gives nothing away either."""
+"""An expression with fewer AST nodes than this is too small to count as a leak."""
 LEAST_WRONG = 2
-"""So many mistakes each exercise must know."""
+"""The minimum number of incorrect solutions that each exercise must provide."""
 STATEMENTS = 3
 
 
 def lint(chapter: Chapter) -> list[str]:
-    """All faults of a chapter, in sentences that name the file."""
+    """Return a message for each problem in a chapter, naming the file concerned."""
     found = [
         *_text(chapter),
         *_scenes(chapter),
@@ -56,7 +57,7 @@ def lint(chapter: Chapter) -> list[str]:
 
 
 def unshown() -> list[str]:
-    """The places in the code where a rule decides and that no chapter shows yet."""
+    """Return the source symbols of the rules that no chapter shows yet."""
     shown = {
         part.symbol
         for chapter in chapters()
@@ -71,7 +72,7 @@ def unshown() -> list[str]:
 
 
 def _text(chapter: Chapter) -> Iterator[str]:
-    """Everything that the text names must exist, and it must show all exercises and quizzes."""
+    """Check that the text's references exist, and that it includes every exercise and quiz."""
     try:
         parts = lesson.parse(chapter.text("lesson.md"))
     except UserError as error:
@@ -105,7 +106,7 @@ def _name(part: lesson.Asked | lesson.Tried) -> str:
 
 
 def _scenes(chapter: Chapter) -> Iterator[str]:
-    """Every scene that is named must exist, and those of the chapter must show their claims."""
+    """Check that referenced scenes exist, and that the chapter's scenes prove their claims."""
     with suppress(UserError):
         if not chapter.scenes_played():
             yield "lesson.md shows no scene, and a chapter opens on its first one"
@@ -131,7 +132,7 @@ def _statements(chapter: Chapter) -> Iterator[str]:
 
 
 def _quiz(quiz: Quiz) -> Iterator[str]:
-    """One right answer, at least two wrong ones, each with a belief that exists."""
+    """Check for one correct answer and at least two wrong ones, each tied to a known belief."""
     right = [option for option in quiz.options if isinstance(option, Right)]
     if len(right) != 1 or len(quiz.options) < 3:  # one right, two wrong
         yield f"{quiz.name}: it takes one right answer and at least two wrong ones"
@@ -144,7 +145,7 @@ def _quiz(quiz: Quiz) -> Iterator[str]:
 
 
 def _exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
-    """Fails unsolved, passes solved, knows mistakes, has hints, and gives nothing away."""
+    """Check an exercise's stub, solutions and hints, and that nothing leaks the answer."""
     yield from (f"{exercise.name}: {complaint}" for complaint in _hints(exercise))
     if isinstance(exercise, OwnMember) and exercise.serves:
         return  # `make oracle` plays it with the real etcd
@@ -190,7 +191,7 @@ def _filled_in(chapter: Chapter, exercise: Predict) -> str:
 
 
 def _solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
-    """All ways that lie beside an exercise: right ones pass, mistakes get their sentences."""
+    """Check that correct solutions pass and that incorrect ones get the expected feedback."""
     ending = suffix(exercise)
     for name in ("solution", *(() if isinstance(exercise, OwnMember) else ("second",))):
         if not chapter.has_attempt(exercise, f"{name}{ending}"):
@@ -213,7 +214,7 @@ def _solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
 
 
 def _near(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
-    """The acts of the last hint: one step short of the goal, and no further away."""
+    """Check that the commands in the last hint stop exactly one step short of the goal."""
     if not has_acts(exercise):
         return
     path = f"{exercise.name}/near.txt"
@@ -229,7 +230,7 @@ def _near(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
 
 
 def _result(chapter: Chapter, exercise: Exercise, text: str) -> ExerciseResult:
-    """The result of a text. Our own code needs no process of its own, so this is quick."""
+    """Grade an attempt. It is our own code, so it can run in this process, which is faster."""
     with tempfile.TemporaryDirectory(prefix="learnetcd-lint-") as name:
         path = Path(name) / chapter.file_of(exercise)
         path.write_text(text, encoding="utf-8")
@@ -242,7 +243,7 @@ def _result(chapter: Chapter, exercise: Exercise, text: str) -> ExerciseResult:
 
 
 def _leaks(chapter: Chapter, exercise: Exercise, solution: str) -> Iterator[str]:
-    """What a solution has in common with the texts that a learner reads before it."""
+    """Report the parts of a solution that appear in text the learner reads beforehand."""
     stub = folder.stub(chapter, exercise)
     places = {
         **_read_before(chapter, exercise),
@@ -264,7 +265,7 @@ def _leaks(chapter: Chapter, exercise: Exercise, solution: str) -> Iterator[str]
 
 
 def _read_before(chapter: Chapter, exercise: Exercise) -> dict[str, str]:
-    """The text up to the exercise, and our own code that it shows unfolded anywhere."""
+    """Return the text before the exercise, and all source code that the chapter shows unfolded."""
     with suppress(UserError):
         shown, is_before = dict[str, str](), True
         for part in lesson.parse(chapter.text("lesson.md")):
@@ -280,7 +281,7 @@ def _read_before(chapter: Chapter, exercise: Exercise) -> dict[str, str]:
 
 
 def _telling_lines(exercise: Exercise, solution: str) -> list[str]:
-    """The lines that say something: of code the statements, of acts those with names."""
+    """Return a solution's distinctive lines: its long statements, or its commands as one line."""
     if has_acts(exercise):
         solution = solution.partition("\n\n")[2]
         lines = [line for line in solution.split("\n") if line and line[0] not in "#>|?=!"]
@@ -295,9 +296,10 @@ def _telling_lines(exercise: Exercise, solution: str) -> list[str]:
 
 
 def _ideas(text: str) -> dict[str, str]:
-    """The larger expressions of some code, without the names of its variables.
+    """Return the larger expressions in some code, keyed by their structure.
 
-    So `theirs >= (voter.last_term, voter.last_index)` is found again in code with other variables.
+    Variable names are ignored, so `theirs >= (voter.last_term, voter.last_index)` also matches code
+    that names its variables differently.
     """
     try:
         tree = ast.parse(text)

@@ -1,9 +1,9 @@
-"""Skeleton: a new chapter, copied from `chapter_template` for its author to fill in.
+"""Create a new chapter from `chapter_template` for its author to fill in.
 
     $ learnetcd lesson new 20 my_chapter
 
-The template is a chapter without faults, so `learnetcd lesson lint 20` finds none before the first
-change. Sentences to replace begin with TODO.
+The template is a valid chapter, so `learnetcd lesson lint 20` passes from the start. Placeholder
+sentences begin with TODO.
 """
 
 from __future__ import annotations
@@ -45,5 +45,5 @@ def begin_chapter(number: int, name: str, home: Path = HERE / "chapters") -> lis
 
 
 def replace(path: Path, old: str, new: str) -> None:
-    """Change one place in a file."""
+    """Replace a string in a file."""
     path.write_text(path.read_text(encoding="utf-8").replace(old, new), encoding="utf-8")

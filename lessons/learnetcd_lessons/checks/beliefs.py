@@ -1,10 +1,11 @@
-"""Beliefs: common mistakes about etcd, and the mistakes of the article that the chapters discuss.
+"""Common misconceptions about etcd, and the errors in the article that the chapters discuss.
 
-A quiz names the belief behind each wrong answer. The text of a chapter marks a claim of the article
-with its number, `[A4]`, beside the run that shows the truth. The book lists all of them.
+Each wrong answer in a quiz names the belief that leads to it. A chapter marks a claim from the
+article with its ID, such as `[A4]`, next to the run that shows what really happens. The book lists
+all of them.
 
-The first eighteen beliefs come from questions and mistakes of learners, exams about Raft, and the
-article itself. The others are assumptions behind the wrong answers of our own quizzes.
+The first eighteen beliefs come from learners' questions and mistakes, from Raft exams, and from the
+article itself. The rest are the assumptions underlying wrong answers in our own quizzes.
 """
 
 from __future__ import annotations
@@ -88,4 +89,4 @@ CLAIMS = {
     "C17": "1.3, 1.4: an HTTP API, and a proxy",
     "C18": "4.2.4: a configuration file with headings and comments after values",
 }
-"""By id: the section of the article, and its claim."""
+"""Each claim and the section of the article that makes it, by ID."""

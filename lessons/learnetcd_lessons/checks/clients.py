@@ -1,4 +1,4 @@
-"""Clients: a learner's program as a client of a simulated cluster, while faults happen.
+"""Run a learner's program as a client of a simulated cluster while faults occur.
 
     def claim(client, me):
         try:
@@ -6,11 +6,11 @@
         except NoAnswer:
             ...
 
-Each call sends one request and lets the cluster run until the answer. The exercise says what
-happens after which request: faults, and the requests of other clients. So the program meets them at
-the same place in every check, and the run can be opened on the screen.
+Each call sends one request and runs the cluster until the response arrives. The exercise specifies
+which faults, and which requests from other clients, follow each request. The program therefore
+encounters them at the same point in every check, and the run can be opened in the TUI.
 
-Left out: requests of the program at the same time.
+Left out: concurrent requests from the program.
 """
 
 from __future__ import annotations
@@ -36,11 +36,11 @@ from learnetcd_lessons.checks.exercise import ClientProgram, Weather
 from learnetcd_lessons.checks.run import Run
 
 ME = "me"
-"""The name under which the program asks."""
+"""The name by which the program identifies itself."""
 SAVED = "saved"
-"""The key under which a run shows the storage that a lock protects: `7:elm`."""
+"""The key that represents the lock-protected storage in a run, with values like `7:elm`."""
 MOST_REQUESTS = 50
-"""A program that sends more requests repeats itself."""
+"""A program that sends more requests than this is assumed to be looping."""
 
 
 class NoAnswer(Exception):
@@ -223,7 +223,7 @@ class Client:
         return self._answered(self._ask(act, f"write {self._writes}"))
 
     def _ask(self, act: str, name: str = "") -> int:
-        """Send a request and let happen what happens then; returns its number."""
+        """Send a request, run the commands scheduled after it, and return its ID."""
         self._requests += 1
         if self._requests > MOST_REQUESTS:
             raise UserError(f"your program has sent {MOST_REQUESTS} requests and goes on.")
@@ -234,7 +234,7 @@ class Client:
         return request_id
 
     def _answered(self, request_id: int) -> Answer:
-        """Wait for the answer to a request."""
+        """Wait for the response to a request."""
         self._do(f"run until answered c{request_id}")
         record = self._stage.world.clients[request_id]
         assert record.answer is not None, "it was answered"
@@ -247,7 +247,7 @@ class Client:
         return record.answer
 
     def _go_on(self) -> None:
-        """Ask the next member that is alive from now on."""
+        """Switch to the next live member."""
         names = [member_name(number) for number in sorted(self._stage.world.alive_ids)]
         later = [name for name in names if name > self.member]
         self.member = (later or names)[0]
@@ -263,23 +263,23 @@ class Client:
 
 
 def found(answer: Answer) -> Found:
-    """The key in an answer."""
+    """Return the key in a response."""
     assert answer.event is not None, "a request about a key was done"
     return found_node(answer.event.node, answer)
 
 
 def found_node(node: Node, answer: Answer) -> Found:
-    """One of the keys in an answer."""
+    """Convert one of the nodes in a response."""
     return Found(node.key, node.value or "", node.modified_index, answer.etcd_index)
 
 
 def setup_line(weather: Weather) -> str:
-    """The cluster, as the head of a scene has it."""
+    """Return the cluster's setup as a scene header line."""
     return f"setup: {weather.setup}\n" if weather.setup else ""
 
 
 def words_of(options: Mapping[str, str | int | bool]) -> str:
-    """Options of a request as the language of scenes has them: ` prev_exist:off`."""
+    """Format request options in scene syntax: ` prev_exist:off`."""
     switches = {True: "on", False: "off"}
     return "".join(
         f" {name}:{switches[value] if isinstance(value, bool) else value}"
@@ -290,7 +290,7 @@ def words_of(options: Mapping[str, str | int | bool]) -> str:
 def first_mistake(
     exercise: ClientProgram, program: Callable[[Client, str], object]
 ) -> tuple[str, Run | None]:
-    """Run a program in each weather: a sentence about the first mistake, with its run, or ""."""
+    """Run a program in each scenario; return its first mistake and that run, or ("", None)."""
     for weather in exercise.weathers:
         client = Client(weather)
         try:

@@ -1,16 +1,18 @@
-"""Forming: whether some hosts form a cluster with their configurations, and why not.
+"""Determine whether a set of host configurations forms a cluster and, if not, why.
 
     found = formed([text, text, text])    files like /etc/etcd/etcd.conf, one of each host
     found.verdict                         "etcd-0-8 and etcd-0-17 form a cluster."
     found.hosts[2].trouble                "etcd-0-8 is in another cluster: ..."
 
-No server is started. The settings are read, and the ids computed, as a server does it. Then two
-questions decide. Which hosts have the same cluster id? And which of them can reach each other?
+No server is started. The settings are parsed and the IDs are computed just as a server would do it.
+The outcome then depends on two questions: which hosts have the same cluster ID, and which of those
+can reach each other?
 
-**Two members can talk if one of them is reached where it says.** It opens the connections, and the
-other one answers over them. So a wrong address may stay unnoticed for a long time.
+**Two members can communicate if either one is reachable at its advertised address.** The other
+member opens the connections, and both use them. A wrong address can therefore go unnoticed for a
+long time.
 
-Left out: names of the Domain Name System, which are taken for right, and firewalls.
+Left out: firewalls, and DNS names, which are assumed to be correct.
 """
 
 from __future__ import annotations
@@ -30,7 +32,7 @@ EVERY_ADDRESS = {"0.0.0.0", "::"}  # compared, not listened on
 
 @dataclass(frozen=True, slots=True)
 class Host:
-    """One host: what it starts with, or what keeps it out."""
+    """A host's startup settings, or the problem that keeps it out of the cluster."""
 
     name: str
     settings: Settings | None = None
@@ -45,11 +47,11 @@ class Host:
 
 @dataclass(frozen=True, slots=True)
 class Formed:
-    """What some hosts form."""
+    """The outcome for a set of hosts."""
 
     verdict: str
     hosts: tuple[Host, ...]
-    """Those that are in no cluster have a trouble."""
+    """The hosts. Those that belong to no cluster have `trouble` set."""
 
     def __str__(self) -> str:
         """The verdict, and then a line for each host."""
@@ -58,7 +60,7 @@ class Formed:
 
 
 def formed(texts: Sequence[str]) -> Formed:
-    """What the hosts with these files form."""
+    """Determine which clusters the hosts with these configuration files form."""
     hosts = joined([read_host(text, number) for number, text in enumerate(texts, 1)])
     groups = clusters(hosts, hosts)
     largest = groups[0] if groups else []
@@ -81,7 +83,7 @@ def formed(texts: Sequence[str]) -> Formed:
 
 
 def read_host(text: str, number: int) -> Host:
-    """A host as its server would start, or the sentence with which it refuses."""
+    """Parse a host's settings as its server would, recording any startup error."""
     place = f"host {number}"
     try:
         variables = from_environment_file(place, text)
@@ -97,18 +99,18 @@ def read_host(text: str, number: int) -> Host:
 
 
 def no_file(path: str) -> str:
-    """The form has no other files."""
+    """Reject references to other files, which the form does not have."""
     raise UserError(f"{path} can't be read here: write its settings into this file.")
 
 
 def joined(hosts: Sequence[Host]) -> list[Host]:
-    """The hosts; one with the state `existing` has the ids that the others tell it."""
+    """Return the hosts, giving those in the `existing` state the IDs that their peers report."""
     new = [one for one in hosts if one.settings and one.settings.initial_cluster_state == "new"]
     return [one if one in new or not one.cluster else asks(one, new) for one in hosts]
 
 
 def asks(host: Host, others: Iterable[Host]) -> Host:
-    """A host that takes the list of members from another one."""
+    """Return a host as it would be after fetching the member list from another host."""
     assert host.cluster is not None, "it has settings"
     for other in others:
         if other.cluster is None or preflight.urls_of(other.cluster.members) != preflight.urls_of(
@@ -130,7 +132,7 @@ def asks(host: Host, others: Iterable[Host]) -> Host:
 
 
 def clusters(alive: Sequence[Host], hosts: Sequence[Host]) -> list[list[Host]]:
-    """Those of some hosts that work together, the largest cluster first."""
+    """Group the live hosts into working clusters, largest first."""
     found: dict[int, list[Host]] = {}
     for leader in alive:
         if leader.cluster is None:
@@ -150,7 +152,7 @@ def holds_all_together(host: Host, group: Sequence[Host], hosts: Sequence[Host])
 
 
 def can_talk(one: Host, other: Host, hosts: Iterable[Host]) -> bool:
-    """Whether both are in one cluster, and one of them is reached where it says."""
+    """Whether both are in one cluster, and either is reachable at its advertised address."""
     if one.cluster is None or other.cluster is None:
         return False
     is_same = one.cluster.cluster_id == other.cluster.cluster_id
@@ -174,7 +176,7 @@ def reaches(one: Host, other: Host, hosts: Iterable[Host]) -> bool:
 
 
 def leads_to(url: str, listening: str) -> bool:
-    """Whether a server that listens there is reached at this URL."""
+    """Whether `url` reaches a server that listens on `listening`."""
     told, real = urlsplit(url), urlsplit(listening)
     if (told.scheme, told.port) != (real.scheme, real.port):
         return False
@@ -183,7 +185,7 @@ def leads_to(url: str, listening: str) -> bool:
 
 
 def with_trouble(host: Host, largest: Sequence[Host], hosts: Iterable[Host]) -> Host:
-    """A host outside of all clusters, with the reason."""
+    """Return a host that belongs to no cluster, with the reason filled in."""
     if host.trouble or host.cluster is None:
         return host
     others = largest or [one for one in hosts if one.cluster and one != host]

@@ -1,8 +1,8 @@
-"""Configurations: the files of the article's three hosts, and mistakes that operators make in them.
+"""The configuration files of the article's three hosts, and common operator mistakes in them.
 
     files("etcd-0-14 has another token")    three texts like /etc/etcd/etcd.conf
 
-A form in the notebook begins with them, and the text of the chapter has them as a table.
+These are the initial contents of a notebook form, and appear as a table in the chapter's text.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ CHANGES: dict[str, tuple[tuple[tuple[str, ...], str, str], ...]] = {
 
 
 FORMS = {"hosts": CHANGES}
-"""The forms, by the names that a text gives them; each has examples to begin with."""
+"""The forms, by the names used in chapter texts. Each has examples to start from."""
 
 
 def files(title: str) -> tuple[str, ...]:
@@ -79,7 +79,7 @@ def files(title: str) -> tuple[str, ...]:
 
 
 class Configuration(NamedTuple):
-    """What a host is told about its cluster, for a learner's function."""
+    """A host's cluster settings, as passed to a learner's function."""
 
     name: str
     members: list[str]
@@ -88,7 +88,7 @@ class Configuration(NamedTuple):
 
 
 def configuration_of(text: str) -> Configuration:
-    """The same, read from a file; a host without a list has only itself in it."""
+    """Parse a `Configuration` from a file. Without a member list, the host is the only member."""
     found = from_environment_file("the file", text)
     name, own = found["ETCD_NAME"], found["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
     members = found.get("ETCD_INITIAL_CLUSTER", f"{name}={own}").split(",")
@@ -97,6 +97,6 @@ def configuration_of(text: str) -> Configuration:
 
 
 def table(form: str) -> str:
-    """The examples of a form in Markdown, each with what its files form."""
+    """Return a Markdown table of a form's examples and the clusters that they produce."""
     rows = [f"| {title} | {formed(files(title)).verdict} |" for title in FORMS[form]]
     return "\n".join(["| the files | what they form |", "|---|---|", *rows])

@@ -1,27 +1,27 @@
-"""Exercise: the kinds of exercises as values, which an author writes in a chapter's `exercises.py`.
+"""The kinds of exercise, which an author instantiates in a chapter's `exercises.py`.
 
-    Code            write a function; its answers are compared with ours    grant_vote.py
-    ClientProgram   write a client, which meets faults                      claim.py
-    OwnMember       let the parts together run whole clusters               raft.py
+    Code            write a function that is compared with the reference    grant_vote.py
+    ClientProgram   write a client that tolerates faults                    claim.py
+    OwnMember       run whole clusters on the combined parts                raft.py
     Extension       extend the tiny edition, which the harness then runs    pre_vote.py
-    Commands        start real servers, which are then asked                three_members.txt
+    Commands        start real servers, which are then queried              three_members.txt
     Predict         predict a run, which is played after the answer         next_leader.txt
     MakeIt          make something happen, by any route                     split_vote.txt
-    BreakIt         break an invariant while one rule is off                two_leaders.txt
+    BreakIt         violate an invariant while one rule is off              two_leaders.txt
     Quiz            choose; a wrong choice leads to a run that refutes it   quiz.txt
 
-Longer texts are files, in a folder with the name of the exercise:
+Longer texts are stored as files in a folder named after the exercise:
 
-    split_vote/stub.txt       for acts: the head of the scene with which the learner begins
-    split_vote/near.txt       for acts: the last hint, one act short of the goal
+    split_vote/stub.txt       for scenes: the scene header that the learner starts from
+    split_vote/near.txt       for scenes: the last hint, one command short of the goal
     grant_vote/stub.py        for code without a `part`: the function to write
     grant_vote/solution.py    shown after success
     grant_vote/second.py      another solution; its docstring compares the two
-    grant_vote/right/*.py     more ways that must pass
-    grant_vote/wrong/*.py     mistakes; the line `# gets: ...` has a part of what the check must say
+    grant_vote/right/*.py     other solutions that must pass
+    grant_vote/wrong/*.py     mistakes; a `# gets: ...` line quotes the expected feedback
 
-**Authors write down no answer that can be computed.** Each option of a `Predict` is a condition.
-The right option is the one that holds after the run.
+**Authors never write down an answer that can be computed.** Each option of a `Predict` is a
+condition, and the correct option is the one that holds after the run.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Hints:
-    """Three hints; the learner gets the next one with each request."""
+    """Three hints, revealed one at a time on request."""
 
     question: str
     """A question that shows where to look."""
@@ -76,29 +76,32 @@ class Code(Exercise):
     part: str = ""
     """The part of a member that the function replaces, as in `learnetcd exercise`, or ""."""
     without: tuple[str, ...] = ()
-    """For a part: kinds of questions that a later chapter asks
-    (`learnetcd.session.student_code.cases:LATER`)."""
+    """For a part: the kinds of cases that are deferred to a later chapter
+    (`learnetcd.session.student_code.cases:LATER`).
+    """
     our_code: tuple[str, ...] = field(default=(), kw_only=True)
-    """The symbols of our own code that answer it. Texts show them folded until it is solved."""
+    """The symbols of the reference implementation, which stay hidden until it is solved."""
     check: Callable[[ModuleType], str] | None = None
-    """Without a part: takes the learner's module and returns a sentence about its first mistake, or
-    "". The sentence has the arguments and the answer, but not the right answer."""
+    """For code without a part: takes the learner's module and describes its first mistake, or
+    returns "". The message gives the arguments and the actual result, but not the expected result.
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class Weather:
-    """A cluster for a client program, and the faults that it will meet."""
+    """A scenario for a client program: a cluster, and the faults that occur in it."""
 
     name: str
     start: str
-    """Acts before the program begins, with semicolons between them."""
+    """Semicolon-separated commands to run before the program starts."""
     meanwhile: tuple[tuple[str, str], ...] = ()
-    """What happens after the program has sent a request: (`write 1` or `request 3`, acts). In the
-    acts, `{index}` is the latest etcd index."""
+    """Commands to run after the program sends a request, as pairs of (`write 1` or `request 3`,
+    commands). In the commands, `{index}` is the latest etcd index.
+    """
     setup: str = ""
-    """Lines of a `Setup`, with semicolons between them."""
+    """Semicolon-separated lines of a `Setup`."""
     balanced: bool = False
-    """Whether each request goes to another member than the one before."""
+    """Whether each request goes to a different member from the previous one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,18 +115,18 @@ class ClientProgram(Code):
 
 @dataclass(frozen=True, slots=True)
 class OwnMember(Code):
-    """Let the learner's whole member work.
+    """Run clusters of the learner's complete member.
 
-    All exercises of this kind have one file, `raft.py`, which `learnetcd lesson gather` makes of
-    the parts. Their solution is made of those of the parts.
+    All exercises of this kind share one file, `raft.py`, which `learnetcd lesson gather` assembles
+    from the parts. Their reference solution is likewise assembled from the parts' solutions.
     """
 
     faces: Callable[[StudentCode], Fall | None] | None = None
-    """Plays simulated clusters of such members; returns the first thing that goes wrong."""
+    """Runs simulated clusters of such members, and returns the first failure."""
     praise: str = ""
-    """What the check says if nothing goes wrong, and what that does not prove."""
+    """The feedback on success, including what success does not prove."""
     serves: Callable[[Path], ExerciseResult] | None = None
-    """Or starts real servers with the file."""
+    """An alternative to `faces` that starts real servers with the file."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,16 +148,16 @@ class Option:
 
 @dataclass(frozen=True, slots=True)
 class Round:
-    """One question of a `Predict`: a cluster, the acts to come, and possible results."""
+    """One question of a `Predict`: a cluster, the commands to run, and the possible outcomes."""
 
     question: str
     options: tuple[Option, ...]
     setup: str = ""
-    """Lines of a `Setup`, with semicolons between them."""
+    """Semicolon-separated lines of a `Setup`."""
     start: str = ""
-    """Acts before the question, with semicolons between them."""
+    """Semicolon-separated commands to run before the question."""
     then: str = "run until leader"
-    """Acts after it."""
+    """The commands to run after the question."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,7 +174,7 @@ class MakeIt(Exercise):
     goal: Callable[[Run], str]
     """Takes the whole run and returns a sentence about what is missing, or ""."""
     hidden_rule: ClassVar[str] = ""
-    """All rules are as the stub says (`BreakIt`)."""
+    """Always empty, because only a `BreakIt` can hide a disabled rule."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,11 +182,11 @@ class Commands(Exercise):
     """Write commands for real servers and their files (`servers`)."""
 
     judge: Callable[[Servers], str]
-    """Asks the running servers; returns a sentence about what is wrong, or ""."""
+    """Queries the running servers, and returns a description of what is wrong, or ""."""
     before: str = ""
-    """Commands that make the situation, before those of the learner."""
+    """Setup commands that run before the learner's."""
     spoil: Callable[[Path], None] | None = None
-    """Damages files in the folder of the exercise, after `before`."""
+    """Corrupts files in the exercise's folder after `before` has run."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -191,18 +194,19 @@ class BreakIt(Exercise):
     """Break an invariant with one rule switched off."""
 
     twin: str
-    """The only rule that may be off, by the name of its broken rule."""
+    """The name of the only rule that may be disabled."""
     breaks: str
-    """The invariant that must break, by its name."""
+    """The name of the invariant that must be violated."""
     most_acts: int
-    """A run with more acts does not count."""
+    """The maximum number of commands that a run may use."""
     unknown: bool = False
-    """Whether the learner must find out which rule is off: neither the stub nor the screen names
-    it, and any broken invariant counts."""
+    """Whether the learner must discover which rule is disabled. If so, neither the stub nor the TUI
+    names it, and violating any invariant counts.
+    """
 
     @property
     def hidden_rule(self) -> str:
-        """The rule that is off though no text says so, or ""."""
+        """The rule that is secretly disabled, or ""."""
         return self.twin if self.unknown else ""
 
 
@@ -216,13 +220,13 @@ class Right:
 
 @dataclass(frozen=True, slots=True)
 class Wrong:
-    """A wrong answer, the belief behind it, and a run that refutes it."""
+    """A wrong answer, the belief that leads to it, and a run that refutes it."""
 
     text: str
     belief: str
     """An id of `beliefs`: `M4`."""
     refuted_by: str
-    """A scene, by its name: of the chapter, or of the library."""
+    """The name of a scene in the chapter or the library."""
     because: str
     """What the run shows."""
 
@@ -238,8 +242,8 @@ class Quiz:
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """What a reader can defend after the chapter."""
+    """A statement that a reader can defend after finishing the chapter."""
 
     text: str
     scene: str
-    """A run that shows it: of the chapter, or of the library."""
+    """The name of a scene, in the chapter or the library, that demonstrates it."""

@@ -1,11 +1,11 @@
-"""Goals: questions about a whole run that several exercises ask.
+"""Queries about a whole run that are shared by several exercises.
 
-    votes(run)[1]           {1: 1, 2: 2, 3: 3}: each voter of term 1, with its candidate
+    votes(run)[1]           {1: 1, 2: 2, 3: 3}: each voter in term 1, and its candidate
     leaders(run)[1]         [1, 3]: the members that were elected in term 1
-    carried_out(run)        requests about keys that a client knows to be done, with their events
+    carried_out(run)        the acknowledged key requests, with their events
 
-The goal of an exercise is a function that takes a run and returns the sentence that says what is
-missing, or "". Write it with these functions. Add a question here when a second exercise asks it.
+An exercise's goal is a function that takes a run and returns a description of what is missing, or
+"". Build goals from these functions, and add a query here once a second exercise needs it.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ def leaders(run: Run) -> dict[int, list[int]]:
 
 
 def carried_out(run: Run) -> list[tuple[ClientRecord, Event]]:
-    """The requests about keys whose clients were told that they are done, each with its event."""
+    """Return the key requests that were acknowledged as successful, each with its event."""
     return [
         (record, record.answer.event)
         for record in run.world.clients.values()

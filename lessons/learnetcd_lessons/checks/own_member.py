@@ -1,14 +1,14 @@
-"""Own member: whole clusters of a learner's members, until the first thing that goes wrong.
+"""Run whole clusters of a learner's members until something goes wrong.
 
-    lives(own)             three of them elect a leader, write, lose the leader, and go on
-    survives_storms(own)   random faults; all invariants are checked after each step
-    keeps_rules(own)       the scenes that notice known bugs, and then the model checker
-    answers_as_ours(own)   the first answer that is not the reference's
+    lives(own)             three members elect a leader, write, lose the leader and recover
+    survives_storms(own)   random faults, with all invariants checked after each step
+    keeps_rules(own)       the scenes that detect known bugs, and then the model checker
+    answers_as_ours(own)   the first result that differs from the reference implementation's
 
-Each returns a `Fall` with a run to open, or None. All runs follow from fixed seeds, so the same
-file gets the same result.
+Each function returns a `Fall` with a run that can be opened, or None. All runs use fixed seeds, so
+the same file always gets the same result.
 
-Left out: real time, disks and sockets. `own_server` has them.
+Left out: real time, disks and sockets, which `own_server` covers.
 """
 
 from __future__ import annotations
@@ -43,14 +43,14 @@ from learnetcd_lessons.checks.run import Run
 
 @dataclass(frozen=True, slots=True)
 class Fall:
-    """The first thing that went wrong, and its run."""
+    """The first failure, and the run that led to it."""
 
     sentence: str
     recording: Recording | None = None
 
     @property
     def step(self) -> int:
-        """The step before it."""
+        """The step before the failure."""
         return max(0, len(self.recording.decisions) - 1) if self.recording else 0
 
 
@@ -74,7 +74,7 @@ LIFE = (
     ("put S2 x=2; run until c2 done", "after the leader's crash no write is answered"),
     ("restart S1; run until S1 applied x=2", "the dead member comes back, and misses a write"),
 )
-"""Acts, and the sentence if they can't be done."""
+"""Pairs of commands and the message to report if they cannot be completed."""
 
 
 def lives(own: StudentCode) -> Fall | None:
@@ -94,7 +94,7 @@ def lives(own: StudentCode) -> Fall | None:
 
 
 def stands_still(runner: SceneRunner, complaint: str) -> Fall:
-    """A cluster that does not go on, with the rules that said no."""
+    """Report a cluster that makes no progress, along with the rules that blocked it."""
     if runner.judge.violations:
         return broken(runner)
     setup = runner.world.setup
@@ -105,7 +105,7 @@ def stands_still(runner: SceneRunner, complaint: str) -> Fall:
 
 
 def broken(runner: SceneRunner) -> Fall:
-    """A cluster in which an invariant was broken."""
+    """Report a cluster that violated an invariant."""
     violation = runner.judge.violations[0]
     recording = recorded(runner.world.setup, runner.decisions, violation.name)
     return Fall(f"In a cluster of three of your members, {with_promise(violation)}", recording)
@@ -121,7 +121,7 @@ def with_promise(violation: Violation) -> str:
 # --- storms ---------------------------------------------------------------------------------------
 
 STORMS = 1, 6, 8, 12
-"""Seeds of random runs: together they have crashes, cuts, lost messages, slow disks, snapshots."""
+"""Seeds that together cover crashes, partitions, lost messages, slow disks and snapshots."""
 
 
 def survives_storms(own: StudentCode, seeds: Sequence[int] = STORMS) -> Fall | None:
@@ -143,7 +143,7 @@ def survives_storms(own: StudentCode, seeds: Sequence[int] = STORMS) -> Fall | N
 # --- scenes and the search ------------------------------------------------------------------------
 
 ROUNDS = 300
-"""How long the search goes on."""
+"""The number of search rounds."""
 
 TRAPS = {
     "B01", "B02", "B03", "B04", "B08", "B09", "B10", "B11", "B22", "B25", "B40", "B41", "B42",
@@ -152,15 +152,15 @@ TRAPS = {
 
 
 def keeps_rules(own: StudentCode) -> Fall | None:
-    """Play the scenes that notice known bugs, and then search for others."""
+    """Run the scenes that detect known bugs, and then search for others."""
     falls = map(partial(plays_as_expected, own), telling_scenes())
     return next(filter(None, falls), None) or searched(own)
 
 
 def telling_scenes() -> Iterator[Scene]:
-    """Scenes that notice such a mutant or a broken safety rule, and in which no rule is off.
+    """Yield the scenes that detect such a mutant or a broken safety rule with all rules enabled.
 
-    The others also fail for members that are only slower than ours.
+    The remaining scenes would also fail for members that are merely slower than the reference.
     """
     for name in scene_names():
         scene = load_scene(name)
@@ -170,7 +170,7 @@ def telling_scenes() -> Iterator[Scene]:
 
 
 def plays_as_expected(own: StudentCode, scene: Scene) -> Fall | None:
-    """Play a scene with a learner's members. Its sentences are left out: they quote our rules."""
+    """Run a scene with a learner's members, ignoring trace lines, which quote our own rules."""
     body = tuple(line for line in scene.body if line.sign != "|")
     result = play(replace(scene, setup=with_student_code(scene.setup, own), body=body))
     if result.ok:
@@ -183,7 +183,7 @@ def plays_as_expected(own: StudentCode, scene: Scene) -> Fall | None:
 
 
 def searched(own: StudentCode) -> Fall | None:
-    """Try orders of events, as `learnetcd check model` does."""
+    """Explore event orderings, as `learnetcd check model` does."""
     starts = start_states(Setup(members=(1, 2, 3)))
     own_starts = [replace(one, setup=with_student_code(one.setup, own)) for one in starts]
     search = Search(depth=60)
@@ -203,6 +203,6 @@ def searched(own: StudentCode) -> Fall | None:
 
 
 def answers_as_ours(own: StudentCode) -> Fall | None:
-    """Compare all answers with the reference's."""
+    """Compare every result with the reference implementation's."""
     found = first_divergence(own)
     return None if found is None else Fall(found.sentence, found.recording())

@@ -1,12 +1,12 @@
-"""Own server: a learner's member as a real process, beside two members of another kind.
+"""Run a learner's member as a real process, alongside two members of another implementation.
 
     m1 learnetcd serve --own raft.py        m2 etcd        m3 etcd
 
-    etcdctl writes at m1, and reads at m2
-    m1 leads, and etcdctl writes again
-    m1 is killed, etcdctl writes at m2, m1 starts again and has all of it
+    etcdctl writes to m1 and reads from m2
+    m1 becomes leader, and etcdctl writes again
+    m1 is killed, etcdctl writes to m2, and m1 restarts and catches up
 
-Where etcd is not installed, two members of ours stand in for it, and `learnetcd ctl` for etcdctl.
+If etcd is not installed, two learnetcd members replace it, and `learnetcd ctl` replaces etcdctl.
 """
 
 from __future__ import annotations
@@ -33,16 +33,16 @@ from learnetcd_lessons.checks.servers import DIRECT, asked, begin_any, end, envi
 from learnetcd_lessons.checks.verdict import ExerciseResult
 
 TIMEOUT_S = 60
-"""The longest wait for one step; on a quiet machine all of them take ten seconds."""
+"""The timeout for one step. On an idle machine, all steps together take ten seconds."""
 PAUSE_S = 0.2
 
 
 class Trouble(Exception):
-    """Ends the play; the message is a sentence."""
+    """Ends the test with a message for the learner."""
 
 
 def serves_beside_etcd(path: Path) -> ExerciseResult:
-    """Start three servers, use them, kill the learner's, and look whether it comes back."""
+    """Start three servers, use them, kill the learner's, and check that it recovers."""
     is_real = shutil.which(ETCD[0]) is not None
     others = "two real etcds" if is_real else "two members of ours (etcd is not installed here)"
     try:
@@ -59,7 +59,7 @@ def serves_beside_etcd(path: Path) -> ExerciseResult:
 
 @contextmanager
 def running(path: Path, program: tuple[str, ...]) -> Iterator[ThreeServers]:
-    """Three servers, until the end of the block."""
+    """Run three servers until the end of the `with` block."""
     with TemporaryDirectory(prefix="learnetcd-own-") as name:
         folder, addresses = Path(name), free_addresses(3)
         own = local_members(folder, addresses, options=[f"--own={path.resolve()}"])
@@ -78,13 +78,13 @@ class ThreeServers:
     """Three members; the first one is the learner's."""
 
     def __init__(self, folder: Path, members: list[LocalMember]) -> None:
-        """None runs yet."""
+        """Store the members without starting them."""
         self.folder = folder
         self.own, self.other, _ = self.members = members
         self.processes = dict[str, subprocess.Popen[bytes]]()
 
     def play(self) -> None:
-        """Use the cluster; a `Trouble` at the first thing that does not work."""
+        """Exercise the cluster; raise `Trouble` at the first failure."""
         self.until(lambda: self.asked(self.own, "/version"), "it does not begin to serve")
         self.write(self.own, "1")
         self.until(lambda: self.read(self.other) == "1", "what etcdctl wrote at m1 is not at m2")
@@ -106,14 +106,14 @@ class ThreeServers:
         self.processes[member.name] = begin_any(member.command, self.folder, journal)
 
     def journal(self, member: LocalMember) -> Path:
-        """What a member says."""
+        """Return the path of a member's server log."""
         return self.folder / f"{member.name}.journal"
 
     def until(self, condition: Callable[[], object], complaint: str) -> None:
-        """Wait for a condition; a `Trouble` if the learner's member ends, or the time does."""
+        """Wait for a condition; raise `Trouble` on timeout or if the learner's member exits."""
         deadline = time.monotonic() + TIMEOUT_S
         while not condition():
-            own = self.processes.get(self.own.name)  # none while it is dead on purpose
+            own = self.processes.get(self.own.name)  # None while it is intentionally down
             if own is not None and own.poll() is not None:
                 said = self.journal(self.own).read_text(encoding="utf-8").rstrip().split("\n")[-1]
                 raise Trouble(f"your member has ended. {said.split(' | ')[-1]}")
@@ -124,7 +124,7 @@ class ThreeServers:
     # -- clients ------------------------------------------------------------------------------
 
     def ctl(self, member: LocalMember, *words: str) -> str:
-        """What etcdctl prints at one member; "" after an error."""
+        """Run etcdctl against one member, and return its output, or "" on error."""
         own_ctl = (sys.executable, "-m", "learnetcd", "ctl")
         program = ("etcdctl",) if shutil.which("etcdctl") else own_ctl
         done = subprocess.run(
@@ -138,7 +138,7 @@ class ThreeServers:
         return done.stdout.strip() if done.returncode == 0 else ""
 
     def write(self, member: LocalMember, value: str) -> None:
-        """Set the key; again while there is no leader."""
+        """Set the key, retrying while there is no leader."""
         complaint = f"etcdctl can't write at {member.name}"
         self.until(lambda: self.ctl(member, "set", "/x", value) == value, complaint)
 
@@ -147,7 +147,7 @@ class ThreeServers:
         return self.ctl(member, "get", "/x")
 
     def asked(self, member: LocalMember, path: str) -> dict[str, object]:
-        """A page of a member; nothing while it does not answer."""
+        """Fetch JSON from a member, or return {} if it does not respond."""
         try:
             return asked(member.client_url + path, None)
         except (OSError, ValueError):
@@ -156,11 +156,11 @@ class ThreeServers:
     # -- the leader ---------------------------------------------------------------------------
 
     def leads(self, member: LocalMember) -> bool:
-        """Whether a member says that it leads."""
+        """Whether a member reports that it is the leader."""
         return self.asked(member, "/v2/stats/self").get("state") == "StateLeader"
 
     def let_own_lead(self) -> None:
-        """Ask the leader to hand over to the learner's member."""
+        """Transfer leadership to the learner's member."""
         own_id = str(int(str(self.asked(self.own, "/v2/stats/self").get("id", "0")), 16))
 
         def leads_now() -> bool:
@@ -173,7 +173,7 @@ class ThreeServers:
 
 
 def hand_over(leader: LocalMember, successor: str) -> None:
-    """What `etcdctl move-leader` sends; it may come too late, or too early."""
+    """Send a `move-leader` request, ignoring errors because it may arrive too early or late."""
     url = f"{leader.client_url}/v3/maintenance/transfer-leadership"
     body = json.dumps({"targetID": successor}).encode()
     try:

@@ -1,13 +1,13 @@
-"""Run: what a learner made happen, played again and recorded for the judge.
+"""A learner's run, replayed and recorded for grading.
 
-    run = Run.read(Path("2_split_vote.txt"))        acts in the language of scenes, or a recording
-    run.acts                                        6: what the learner did; the rest followed
+    run = Run.read(Path("2_split_vote.txt"))        scene commands, or a recording
+    run.acts                                        6: the number of the learner's actions
     [one.event.term for one in run.events(BecameLeader)]
-    run.obstacles()                                 the rules that stood in the way
+    run.obstacles()                                 the rules that blocked progress
     run.judge.violations
 
-Goals are read from the trace events and the invariants, never from the acts. So every route to a
-goal counts.
+Goals are evaluated on trace events and invariants, never on the commands themselves, so any route
+to a goal counts.
 """
 
 from __future__ import annotations
@@ -39,19 +39,19 @@ Kind = TypeVar("Kind", bound=TraceEvent)
 Chosen = TypeVar("Chosen", bound=Decision)
 
 REFUSALS = (VoteRefused, CandidateIgnored, ProposalDropped, CommitHeldBack)
-"""Trace events in which a rule said no."""
+"""The trace events in which a rule rejected something."""
 MOST_OBSTACLES = 3
 LONGEST_STORY = 24
-"""Sentences that a reader still reads one by one."""
+"""The most sentences that a reader can be expected to read individually."""
 MOST_DECISIVE = 5
-"""Sentences that say why a prediction was wrong."""
+"""The most sentences used to explain why a prediction was wrong."""
 ELECTION_MS = 200
-"""After this time all votes of an election have arrived, on links of the usual speed."""
+"""Enough time for all votes in an election to arrive, at normal link speeds."""
 
 
 @dataclass(frozen=True, slots=True)
 class Happening(Generic[Kind]):
-    """Something that happened: after which decision, at which member."""
+    """A trace event, with the step, time and member at which it occurred."""
 
     step: int
     at_ms: int
@@ -64,21 +64,21 @@ class Happening(Generic[Kind]):
 
 
 Told = Happening
-"""Its old name, for programs that import it."""
+"""The former name, kept for backward compatibility."""
 
 
 class Run:
     """A whole run, from its start to its end."""
 
     def __init__(self, setup: Setup, decisions: Iterable[Decision]) -> None:
-        """Play it."""
+        """Replay the decisions."""
         self.setup = setup
         self.decisions = tuple(decisions)
         self.judge = Judge()
         self.acts = 0
-        """How often the learner interfered."""
+        """The number of times the learner intervened."""
         self.remarks: tuple[str, ...] = ()
-        """Acts that did nothing, in sentences."""
+        """Notes about commands that had no effect."""
         self._happened: list[Happening[TraceEvent]] = []
         self._traced: list[tuple[int, TraceEvent]] = []
         self.world = World(setup, tracer=self._trace, judge=self.judge)
@@ -114,28 +114,29 @@ class Run:
         return [decision for decision in self.decisions if isinstance(decision, kind)]
 
     def story(self, after: int = 0) -> list[str]:
-        """What happened after a step, a sentence a line; without asides, each sentence once.
+        """Describe the events after a step, one sentence per line, without asides or duplicates.
 
-        Of a long run only the landmarks are told: elections, commits, answers to clients. Commits
-        of the leader's time are left out: with two a second, they would bury the others.
+        For a long run, only landmarks are reported: elections, commits and responses to clients.
+        Commits of the leader's clock are omitted, because at two per second they would drown out
+        the rest.
         """
         return self._told(self._news(after, self.world.step), LONGEST_STORY)
 
     def decisive(self, after: int, decided_at: int) -> list[str]:
-        """The end of the story up to the step that decided, in a few sentences.
+        """Return the last few sentences leading up to the deciding step.
 
-        If nothing was told up to there, it is the end of the run.
+        If there are no events up to that step, describe the end of the run instead.
         """
         news = self._news(after, decided_at) or self._news(after, self.world.step)
         by_landmark = any(one.event.landmark for one in news if one.step == news[-1].step)
         return self._told(news, MOST_DECISIVE if by_landmark else LONGEST_STORY)[-MOST_DECISIVE:]
 
     def _news(self, after: int, until: int) -> list[Happening[TraceEvent]]:
-        """What happened in some steps, without asides."""
+        """Return the events in a range of steps, without asides."""
         return [one for one in self._happened if after < one.step <= until and not one.event.aside]
 
     def _told(self, happened: list[Happening[TraceEvent]], most: int) -> list[str]:
-        """The sentences with their times; of more than `most`, those of landmarks."""
+        """Format events with timestamps, keeping only landmarks if there are more than `most`."""
         if len({str(one) for one in happened}) > most:
             happened = [
                 one for one in happened if one.event.landmark and not self._commits_time(one.event)
@@ -147,7 +148,7 @@ class Run:
         return lines or ["Time passed, and nothing else happened."]
 
     def _commits_time(self, event: TraceEvent) -> bool:
-        """Whether entries were committed that hold only the leader's time, by which keys expire."""
+        """Whether an event commits nothing but the leader's clock, which drives key expiry."""
         if not isinstance(event, EntryCommitted) or self.judge.history is None:
             return False
         committed = self.judge.history.committed
@@ -158,16 +159,16 @@ class Run:
         )
 
     def obstacles(self) -> list[str]:
-        """The last rules that said no, each with its reason."""
+        """Return the most recent rejections by rules, each with its reason."""
         last_time = {str(one): one.at_ms for one in self.events(*REFUSALS)}
         return [line(at_ms, said) for said, at_ms in list(last_time.items())[-MOST_OBSTACLES:]]
 
     def violated(self) -> tuple[str, ...]:
-        """The invariants that broke, by name, in order."""
+        """Return the names of the violated invariants, in order."""
         return tuple(violation.name for violation in self.judge.violations)
 
     def save(self, path: Path, title: str) -> None:
-        """Write it to a file that the screen can open."""
+        """Save the run as a recording that the TUI can open."""
         timeline = Timeline(self.setup)
         for decision in self.decisions:
             timeline.decide(decision)
@@ -175,7 +176,7 @@ class Run:
 
     @staticmethod
     def read(path: Path, hidden_rule: str = "") -> Run:
-        """Read a recording, or a text with acts; a `UserError` if it can't be played."""
+        """Read a recording or a file of commands; raise `UserError` if it cannot be run."""
         text = read_text(path, "run")
         if text.startswith(HEADER):
             recording = Recording.parse(text)
@@ -184,9 +185,9 @@ class Run:
 
     @staticmethod
     def of(scene: Scene, hidden_rule: str = "") -> Run:
-        """Play the acts of a scene; a `UserError` names the line of an act that can't be done.
+        """Run a scene's commands; if one fails, raise a `UserError` that names its line.
 
-        The hidden rule is off, though the scene does not say so.
+        `hidden_rule` is disabled even though the scene does not say so.
         """
         if hidden_rule:
             scene = with_broken_rule(scene, hidden_rule)
@@ -218,7 +219,7 @@ def leads(world: World, member: str) -> bool:
 
 
 def why_not_elected(stage: SceneRunner, member: str) -> str:
-    """The answers of the other members when this one asks for their votes."""
+    """Explain how the other members respond when this one requests their votes."""
     number = int(member.removeprefix("S"))
     try:
         tried = Run(stage.world.setup, [*stage.decisions, Campaign(number)])
@@ -234,5 +235,5 @@ def why_not_elected(stage: SceneRunner, member: str) -> str:
 
 
 def is_an_act(world: World, decision: Decision) -> bool:
-    """Whether the learner did this: it would not have happened by itself."""
+    """Whether a decision was the learner's, meaning that it would not have happened by itself."""
     return not (isinstance(decision, PassTime) or world_queries.happens_by_itself(world, decision))

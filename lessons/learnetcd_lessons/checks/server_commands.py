@@ -1,9 +1,9 @@
-"""Server commands: the lines of a learner's file, checked before anything is carried out.
+"""Parse and validate the commands in a learner's file before any of them is executed.
 
     read("learnetcd serve --name m1")     one command, as its words
 
-A command must stay within the exercise. So it names only files of its folder and addresses of this
-machine, and it is one of a few.
+Commands must stay within the exercise. Only a few are allowed, and they may refer only to files in
+the exercise's folder and to loopback addresses.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ PORT = re.compile(rf"\b({HERE}):(\d+)")
 ADDRESS = re.compile(r"//([^\s,/]*)|([\w.\-\]]+:\d+)")
 ELSEWHERE = re.compile(r"(^|=)[/~]|\.\.")
 FLAGS_OF_OTHERS = ("config-file", "environment-file", "discovery", "proxy")
-"""These begin the names of flags that lead to other files and machines."""
+"""Prefixes of the flags that refer to other files or machines."""
 VERBS = {"backup", "restore", "member", "cluster-health", "set", "mk", "update", "rm", "get", "ls"}
 FILES = {"cp", "mv", "rm"}
 DEFAULTS = {
@@ -34,7 +34,7 @@ MOST_COMMANDS = 20
 
 
 def read(ports: Ports, *texts: str) -> list[list[list[str]]]:
-    """The commands in each text, with free ports; a `UserError` names a line that is none."""
+    """Parse each text's commands, substituting free ports; raise `UserError` for invalid lines."""
     try:
         found = [[ports.replaced(words_of(line)) for line in lines_of(text)] for text in texts]
     finally:
@@ -45,7 +45,7 @@ def read(ports: Ports, *texts: str) -> list[list[list[str]]]:
 
 
 class Ports:
-    """Free ports in place of those of the text; each is held until all are known."""
+    """Maps the ports in the text to free ones, holding each until all have been assigned."""
 
     def __init__(self) -> None:
         """Begin without any."""
@@ -66,11 +66,11 @@ class Ports:
         return f"{host}:{free}"
 
     def as_written(self, text: str) -> str:
-        """What a program says, with the ports that the learner knows."""
+        """Translate the ports in a program's output back to those that the learner wrote."""
         return PORT.sub(lambda found: f"{found[1]}:{self._written.get(found[2], found[2])}", text)
 
     def close(self) -> None:
-        """Leave them to the servers."""
+        """Release the ports for the servers to use."""
         for held in self._held.values():
             held.close()
 
@@ -82,7 +82,7 @@ def lines_of(text: str) -> list[str]:
 
 
 def words_of(line: str) -> list[str]:
-    """The words of a command; a `UserError` if it can't be one, or leads out of the exercise."""
+    """Split a command into words; raise `UserError` if it is invalid or leaves the exercise."""
     try:
         words = shlex.split(line)
     except ValueError as error:
@@ -114,7 +114,7 @@ def words_of(line: str) -> list[str]:
 
 
 def with_defaults(words: Sequence[str]) -> list[str]:
-    """A server's command with the addresses that it leaves out: their ports must be free, too."""
+    """Add the default addresses to a server command, so that they also get free ports."""
     given = from_command_line(words[2:])
     if others := [name for name in given if name.startswith(FLAGS_OF_OTHERS)]:
         raise UserError(f"--{others[0]} leads out of the exercise: leave it out.")

@@ -1,15 +1,16 @@
-"""Servers: a learner's commands, which start real processes and change real files.
+"""Run a learner's commands, which start real processes and modify real files.
 
-    learnetcd serve --name m1 ...       starts a server, which goes on
-    learnetcd ctl member remove $m3     asks the first server; $m3 is the id of the member m3
-    stop m1                             ends a server
-    cp, mv, rm                          work on the files
+    learnetcd serve --name m1 ...       starts a server in the background
+    learnetcd ctl member remove $m3     is sent to the first server; $m3 is the ID of member m3
+    stop m1                             stops a server
+    cp, mv, rm                          operate on the files
 
     with Servers(text) as servers:
-        servers.ask(0, "/v2/members")   what the first server answers
+        servers.ask(0, "/v2/members")   the first server's response
 
-All happens in a temporary folder. The ports in the text are replaced by free ones, so that nothing
-else on this machine is in the way. All processes end with the `with` block, also after an error.
+Everything happens in a temporary folder, and the ports in the text are replaced with free ones to
+avoid conflicts with other programs. All processes are stopped at the end of the `with` block, even
+after an error.
 
 Left out: a shell. Pipes and variables in a command are ordinary words.
 """
@@ -39,15 +40,15 @@ from learnetcd.server.options.setting_sources import from_command_line
 from learnetcd_lessons.checks import server_commands
 
 TIMEOUT_S = 40
-"""The longest wait for servers to agree; on a quiet machine they take three seconds."""
+"""How long to wait for the servers to agree. On an idle machine, they take three seconds."""
 NOT_READY = "has no leader"
-"""So etcd's client words every refusal with the status 503."""
+"""The wording that etcd's client uses for every 503 response."""
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """A server that runs."""
+    """A running server."""
 
     name: str
     url: str
@@ -66,9 +67,9 @@ class Servers:
     def __init__(
         self, text: str, before: str = "", spoil: Callable[[Path], None] | None = None
     ) -> None:
-        """Read the commands.
+        """Parse the commands.
 
-        `before` has commands of the exercise, which make the situation; `spoil` damages its files.
+        `before` holds the exercise's setup commands, and `spoil` corrupts the resulting files.
         """
         self._ports = server_commands.Ports()
         self._before, self._commands = server_commands.read(self._ports, before, text)
@@ -78,10 +79,10 @@ class Servers:
         """In the order in which they were started."""
         self.folder = Path()
         self.complaint = ""
-        """What the first command said that failed."""
+        """The error message of the first command that failed."""
 
     def __enter__(self) -> Servers:
-        """Carry out the commands, up to one that fails."""
+        """Execute the commands, stopping at the first failure."""
         with ExitStack() as stack:
             self.folder = Path(stack.enter_context(TemporaryDirectory(prefix="learnetcd-")))
             stack.callback(self._end_all)
@@ -103,13 +104,13 @@ class Servers:
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        """End all servers, then remove the folder."""
+        """Stop all servers, then remove the folder."""
         self._ending.close()
 
     # -- questions of a judge -----------------------------------------------------------------
 
     def ask(self, number: int, path: str, value: str | None = None) -> dict[str, object]:
-        """Get a page of a server, or set a key; an `OSError` if it does not answer."""
+        """GET a path from a server, or set a key; raise `OSError` if there is no response."""
         return asked(self.running[number].url + path, value)
 
     def members(self, number: int = 0) -> list[dict[str, Any]]:
@@ -119,7 +120,7 @@ class Servers:
         return found
 
     def ctl(self, *words: str) -> tuple[int, str]:
-        """Let `learnetcd ctl` do a command; its exit code, and what it says."""
+        """Run a `learnetcd ctl` command, and return its exit code and output."""
         with NamedTemporaryFile("r", prefix="learnetcd-ctl-", errors="replace") as said:
             process = begin(["ctl", *words], self.folder, Path(said.name))
             try:
@@ -129,7 +130,7 @@ class Servers:
                 return 1, f"it has not ended after {TIMEOUT_S} s."
 
     def wait(self, check: Callable[[], str], timeout_s: float = TIMEOUT_S) -> str:
-        """Repeat a check until all servers answer; returns its complaint, or what keeps them."""
+        """Run `check` once all servers respond, and return its complaint or why they did not."""
         end = time.monotonic() + timeout_s
         while True:
             for server in self.running:
@@ -146,13 +147,13 @@ class Servers:
             time.sleep(0.2)
 
     def as_written(self, text: str) -> str:
-        """A sentence with the ports that the learner knows."""
+        """Translate the ports in a message back to those that the learner wrote."""
         return self._ports.as_written(text)
 
     # -- commands -----------------------------------------------------------------------------
 
     def _do(self, words: Sequence[str]) -> str:
-        """Carry out a command; returns what went wrong, or ""."""
+        """Execute a command, and return an error message or ""."""
         match words:
             case ["learnetcd", "serve", *flags]:
                 return self._start(flags)
@@ -204,9 +205,10 @@ class Servers:
         return trouble_of(done.returncode, done.stderr or done.stdout)
 
     def _ask_again(self, words: Sequence[str]) -> str:
-        """Repeat a command of `learnetcd ctl` while the cluster is not ready for it.
+        """Retry a `learnetcd ctl` command until the cluster is ready for it.
 
-        A cluster refuses a new member until all others have been connected for five seconds.
+        A cluster rejects a new member until all existing members have been connected for five
+        seconds.
         """
         end = time.monotonic() + TIMEOUT_S
         while NOT_READY in (trouble := trouble_of(*self.ctl(*words))) and time.monotonic() < end:
@@ -214,7 +216,7 @@ class Servers:
         return trouble
 
     def _wait_for_health(self) -> None:
-        """Wait until a majority works; if it never does, the next command says so."""
+        """Wait for a healthy majority. If none forms, the next command reports the error."""
         self.wait(lambda: "".join(str(self.ask(n, "/health")) for n in range(len(self.running))))
 
     def _with_ids(self, words: Sequence[str]) -> list[str]:
@@ -232,12 +234,12 @@ class Servers:
 
 
 def begin(words: Sequence[str], folder: Path, said: Path) -> subprocess.Popen[bytes]:
-    """Start `learnetcd` in a folder; what it says is added to a file."""
+    """Start `learnetcd` in a folder, appending its output to a file."""
     return begin_any([sys.executable, "-m", "learnetcd", *words], folder, said)
 
 
 def begin_any(command: Sequence[str], folder: Path, said: Path) -> subprocess.Popen[bytes]:
-    """The same with any program."""
+    """Start any program in a folder, appending its output to a file."""
     with said.open("ab") as file:
         return subprocess.Popen(
             command,
@@ -262,12 +264,12 @@ def on_disk(folder: Path, name: str) -> Recovered:
 
 
 def is_itself(server: Server) -> bool:
-    """Whether a server answers at its address, and not another one that took its port first."""
+    """Whether this server, rather than another that took its port first, responds at its URL."""
     return asked(f"{server.url}/v2/stats/self", None)["name"] == server.name
 
 
 def asked(url: str, value: str | None) -> dict[str, object]:
-    """Get a page, or set a key."""
+    """GET a URL, or PUT a value to it, and return the parsed JSON."""
     body = None if value is None else f"value={value}".encode()
     request = urllib.request.Request(url, data=body, method="GET" if value is None else "PUT")
     with DIRECT.open(request, timeout=5) as answer:
@@ -286,7 +288,7 @@ def environment() -> dict[str, str]:
 
 
 def end(process: subprocess.Popen[bytes]) -> None:
-    """End a process, if need be by force."""
+    """Stop a process, killing it if necessary."""
     process.send_signal(signal.SIGTERM)
     try:
         process.wait(5)

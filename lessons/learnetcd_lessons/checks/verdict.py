@@ -13,7 +13,7 @@ class ExerciseResult:
     passed: bool
     sentence: str
     acts: int | None = None
-    """The number of acts, for exercises with acts: fewer are better."""
+    """The number of commands used in a scene exercise; fewer is better."""
     score: str = ""
     """For questions: `4 of 5`."""
     unanswered: int = 0
@@ -27,4 +27,4 @@ class ExerciseResult:
 
 
 Verdict = ExerciseResult
-"""Its old name, for programs that import it."""
+"""The former name, kept for backward compatibility."""

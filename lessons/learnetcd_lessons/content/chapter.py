@@ -1,4 +1,4 @@
-"""A chapter: a folder with a text, exercises and quizzes; and the list of all chapters.
+"""Chapters, each a folder with a text, exercises and quizzes.
 
     chapters/timers_and_votes/
         lesson.md           the text, with cells of code                        see `lesson`
@@ -10,10 +10,10 @@
             wrong/*.py      mistakes: functions unlike ours, and the sentence that each must get
         scenes/             scenes that only this chapter uses
 
-The number, the title and the order of the exercises are read from `lesson.md`. Beliefs and claims
-that the chapter discusses are found in its text and its quizzes.
+The number, title and order of exercises are read from `lesson.md`. The beliefs and claims that a
+chapter discusses are collected from its text and quizzes.
 
-Left out: an order other than by numbers.
+Left out: any chapter order other than numerical.
 """
 
 from __future__ import annotations
@@ -47,24 +47,24 @@ from learnetcd_lessons.content.merge_sources import Piece, one_page
 HEADING = re.compile(r"^# (\d+) (.+)$", re.M)
 SHOWN = re.compile(r"^```\{(?:exercise|quiz)\} (\w+)$", re.M)
 GETS = re.compile(r"^# gets: (.+)$", re.M)
-"""In a file with a mistake: a part of what the check must say."""
+"""In an incorrect solution: an excerpt of the expected feedback."""
 SOLUTION = "solution.py"
 MEMBER = "raft.py"
 """The file of a learner's whole member."""
 THEN = re.compile(r"^# then: (.+)$", re.M)
-"""In `near.txt`: the act that is missing."""
+"""In `near.txt`: the final, withheld command."""
 
 
 @dataclass(frozen=True, slots=True)
 class Attempt:
-    """A file beside an exercise: one way to do it, right or wrong."""
+    """A sample attempt at an exercise, either correct or incorrect."""
 
     path: str
     """From the folder of the chapter: `grant_vote/wrong/longer_log_wins.py`."""
     text: str
-    """The same as a learner's file."""
+    """The attempt as it would appear in a learner's file."""
     gets: str = ""
-    """What the check must say about a mistake; empty for a right way."""
+    """The expected feedback for a mistake; empty for a correct solution."""
 
 
 @dataclass(frozen=True, slots=True, init=False)
@@ -119,7 +119,7 @@ class Chapter:
 
     @property
     def slug(self) -> str:
-        """Its name wherever chapters are files: `03_timers_and_votes`."""
+        """The chapter's name in file paths: `03_timers_and_votes`."""
         return f"{self.number:02}_{self.folder}"
 
     @property
@@ -138,7 +138,7 @@ class Chapter:
     # -- the text ---------------------------------------------------------------------------------
 
     def parts(self) -> tuple[lesson.Part, ...]:
-        """The text, and the end that all chapters have: statements, then the next chapter."""
+        """Return the text, followed by the standard ending: statements, then the next chapter."""
         parts = lesson.parse(self.text("lesson.md"))
         if self.statements:
             opening = (
@@ -165,7 +165,7 @@ class Chapter:
     # -- exercises and quizzes --------------------------------------------------------------------
 
     def id_of(self, exercise: Exercise) -> str:
-        """How a learner types it: `3.2`."""
+        """Return an exercise's ID as a learner types it: `3.2`."""
         return f"{self.number}.{self.exercises.index(exercise) + 1}"
 
     def file_of(self, exercise: Exercise) -> str:
@@ -188,14 +188,14 @@ class Chapter:
         return tuple(one.name for one in self.exercises)
 
     def answered_by(self, symbol: str) -> Code | None:
-        """The exercise that this piece of our own code answers; it is folded until then."""
+        """Return the exercise that this symbol solves. Its code is hidden until that is done."""
         codes = (one for one in self.exercises if isinstance(one, Code))
         return next((one for one in codes if symbol in one.our_code), None)
 
     def attempt(self, exercise: Exercise, path: str) -> str:
-        """A file of the exercise's folder, as a learner would have written it.
+        """Return a file from the exercise's folder, as a learner would have written it.
 
-        Acts come below the head of the stub: what the cluster is and which rule is off.
+        Commands are appended to the stub's header, which defines the cluster and any disabled rule.
         """
         if isinstance(exercise, OwnMember) and path == SOLUTION:
             return whole_member()
@@ -208,11 +208,11 @@ class Chapter:
         return is_made or self.has(f"{exercise.name}/{path}")
 
     def stub_head(self, exercise: Exercise) -> str:
-        """What a file of acts begins with, up to the first empty line."""
+        """Return the header of a scene exercise's file, up to the first blank line."""
         return self.text(f"{exercise.name}/stub.txt").rstrip("\n") + "\n\n"
 
     def attempts(self, exercise: Exercise) -> Iterator[Attempt]:
-        """All ways to do an exercise that lie beside it."""
+        """Yield all sample attempts in an exercise's folder."""
         ending = suffix(exercise)
         for name in ("solution", "second"):
             if self.has_attempt(exercise, f"{name}{ending}"):
@@ -225,14 +225,14 @@ class Chapter:
                         yield self.read_attempt(exercise, f"{name}/{file}")
 
     def read_attempt(self, exercise: Exercise, path: str) -> Attempt:
-        """One of them. A mistake in code stands below our solution, and replaces parts of it."""
+        """Read one attempt. Incorrect code is appended to the solution, overriding parts of it."""
         text = self.attempt(exercise, path)
         if path.startswith("wrong/") and self.has_attempt(exercise, SOLUTION):
             text = f"{self.attempt(exercise, SOLUTION)}\n\n{text}"
         return Attempt(f"{exercise.name}/{path}", text, " ".join(GETS.findall(text)))
 
     def hints(self, exercise: Exercise) -> tuple[str, str, str]:
-        """The three hints. Where acts are asked for, the last one has all of them but one."""
+        """Return the three hints. For a scene exercise, the last lists all commands but one."""
         question, rule, near = exercise.hints.levels
         if not self.has(f"{exercise.name}/near.txt"):
             return question, rule, near
@@ -251,7 +251,7 @@ class Chapter:
         return tuple(sorted(name.removesuffix(library.SUFFIX) for name in names))
 
     def scene(self, name: str) -> Scene:
-        """A scene by its name: of this chapter, or of the library."""
+        """Look up a scene by name, in this chapter or in the library."""
         return parse(name, self.scene_text(name))
 
     def scenes_played(self) -> tuple[str, ...]:
@@ -279,7 +279,7 @@ def read_chapter(
     quizzes: tuple[Quiz, ...],
     statements: tuple[Statement, ...] = (),
 ) -> Chapter:
-    """A chapter, from what its `exercises.py` says and what stands in the `lesson.md` beside it."""
+    """Build a chapter from the values in its `exercises.py` and the adjacent `lesson.md`."""
     package = module.rpartition(".")[0]
     text = files(package).joinpath("lesson.md").read_text(encoding="utf-8")
     heading = HEADING.search(text)
@@ -302,22 +302,22 @@ def read_chapter(
 
 
 def has_acts(exercise: Exercise) -> bool:
-    """Whether a learner's file is a scene with acts."""
+    """Whether the learner's file is a scene with commands."""
     return isinstance(exercise, MakeIt | BreakIt)
 
 
 def suffix(exercise: Exercise) -> str:
-    """How its files end: code is Python, all else is text."""
+    """Return an exercise's file extension: `.py` for code, and `.txt` otherwise."""
     return ".py" if isinstance(exercise, Code) else ".txt"
 
 
 def has_stub_file(exercise: Exercise) -> bool:
-    """Whether its stub and solution are files; the sheet of a `Predict` is made from its value."""
+    """Whether the stub and solution are files. A `Predict`'s sheet is generated instead."""
     return not isinstance(exercise, Predict)
 
 
 def written_parts() -> dict[str, list[tuple[Chapter, Code]]]:
-    """For each part of a member the exercises that ask for it, the last one first."""
+    """Map each part of a member to the exercises that implement it, latest first."""
     found = dict[str, list[tuple[Chapter, Code]]]()
     for chapter in chapters():
         for exercise in chapter.exercises:
@@ -328,7 +328,7 @@ def written_parts() -> dict[str, list[tuple[Chapter, Code]]]:
 
 @cache
 def whole_member(way: str = SOLUTION) -> str:
-    """A whole member, of our solutions of all parts; or of our second ones."""
+    """Assemble a complete member from the reference solutions, or from the alternative ones."""
     asking = [ways[0] for ways in written_parts().values()]
     return one_page(
         [Piece(chapter.id_of(one), one.part, chapter.attempt(one, way)) for chapter, one in asking]
@@ -340,7 +340,7 @@ def whole_member(way: str = SOLUTION) -> str:
 
 @cache
 def chapters() -> tuple[Chapter, ...]:
-    """All chapters there are, by number."""
+    """Return all chapters in numerical order."""
     found = [
         import_module(f"learnetcd_lessons.chapters.{entry.name}.exercises").CHAPTER
         for entry in (files("learnetcd_lessons") / "chapters").iterdir()
@@ -350,7 +350,7 @@ def chapters() -> tuple[Chapter, ...]:
 
 
 def chapter_by_number(number: int) -> Chapter:
-    """A chapter; `UserError` if there is none of that number."""
+    """Return the chapter with this number; raise `UserError` if there is none."""
     for chapter in chapters():
         if chapter.number == number:
             return chapter
@@ -359,22 +359,22 @@ def chapter_by_number(number: int) -> Chapter:
 
 
 def chapter_by_id(id_: str) -> Chapter:
-    """The chapter of something to do."""
+    """Return the chapter that contains an exercise or quiz."""
     return chapter_by_number(int(id_.partition(".")[0]))
 
 
 QUIZ = "quiz"
-"""What the quizzes of a chapter are called where exercises have numbers: `3.quiz`."""
+"""The ID suffix of a chapter's quizzes, in place of an exercise number: `3.quiz`."""
 
 
 def ids_of(chapter: Chapter) -> list[str]:
-    """All that there is to do in a chapter."""
+    """Return the IDs of a chapter's exercises and its quiz."""
     ids = [chapter.id_of(exercise) for exercise in chapter.exercises]
     return [*ids, f"{chapter.number}.{QUIZ}"] if chapter.quizzes else ids
 
 
 def title_of(id_: str) -> str:
-    """The title of something to do."""
+    """Return the title of an exercise or quiz."""
     return "Quiz" if id_.endswith(QUIZ) else exercise_by_id(id_)[1].title
 
 

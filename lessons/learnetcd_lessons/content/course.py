@@ -1,11 +1,11 @@
-"""The course: four paths through the chapters, and how long they take.
+"""The course: four learning paths through the chapters, and how long they take.
 
     PATHS["operator"].chapters()        chapters 1, 4, 10 to 14, as far as they are written
     minutes(chapter)                    49
 
-Each path has the chapters that one kind of reader needs. A chapter that a path names and that is
-not written yet is left out until it is there. The times are estimates: 200 words and one run a
-minute, and some minutes for each exercise.
+Each path lists the chapters that one kind of reader needs, skipping any that have not been written
+yet. Times are estimates, based on one minute per 200 words or per run, plus several minutes per
+exercise.
 """
 
 from __future__ import annotations
@@ -34,21 +34,21 @@ MINUTES: dict[type[Exercise], int] = {
     ClientProgram: 15,
     Extension: 25,
 }
-"""For an exercise of each kind; others take ten minutes, and a quiz takes one."""
+"""Minutes per exercise, by kind. Other kinds take ten minutes, and a quiz takes one."""
 
 
 @dataclass(frozen=True, slots=True)
 class CoursePath:
-    """Some chapters in their order, for one kind of reader."""
+    """An ordered list of chapters for one kind of reader."""
 
     name: str
     numbers: tuple[int, ...]
     reader: str
-    """For whom it is: `for ...`."""
+    """The intended audience, phrased as `for ...`."""
     has_exercises: bool = True
 
     def chapters(self) -> tuple[Chapter, ...]:
-        """Its chapters that are written."""
+        """Return the path's chapters that have been written."""
         return tuple(chapter for chapter in chapters() if chapter.number in self.numbers)
 
     @property

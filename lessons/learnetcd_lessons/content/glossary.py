@@ -1,4 +1,4 @@
-"""The glossary of the lessons and the book. The screen shows the same one."""
+"""The glossary shared by the lessons, the book and the TUI."""
 
 from __future__ import annotations
 

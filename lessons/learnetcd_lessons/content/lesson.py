@@ -1,7 +1,7 @@
-"""Lesson: the text of a chapter, cut into its parts.
+"""Parse a chapter's text into its parts.
 
-A `lesson.md` is Markdown in the form that jupytext calls MyST, so Jupyter opens it as a notebook.
-These fences between the paragraphs have a meaning:
+A `lesson.md` file is written in the Markdown dialect that jupytext calls MyST, so Jupyter can open
+it as a notebook. The following fences are recognized between paragraphs:
 
     ```{code-cell} python            a cell, run in the notebook and in the book
     ```{source} learnetcd.core.raft.rules:GRANT_VOTE
@@ -12,12 +12,12 @@ These fences between the paragraphs have a meaning:
     ```{terminal} alone              commands to type and their output, beside one member or three
     ```{form} hosts                  a form for the configurations of three hosts
 
-Inside a paragraph, {claim}`A4` marks a claim of the article, and {term}`quorum` a word of the
-glossary ({term}`terms <term>` for another form of the word). Code is named by its symbol and never
-pasted, so a text always shows the code that runs. A test types the commands, beside our server and
-beside the real etcd, and compares their output.
+Within a paragraph, {claim}`A4` marks a claim from the article, and {term}`quorum` marks a glossary
+term (use {term}`terms <term>` for an inflected form). Code is referenced by symbol rather than
+pasted, so the text always shows the code that actually runs. A test runs the terminal commands
+against both learnetcd and the real etcd, and compares the output.
 
-The notebook, the book and the pages of `learnetcd lesson` are made from these parts.
+The notebook, the book and the pages of `learnetcd lesson` are all generated from these parts.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ ROLE = re.compile(r"\{(claim|term)\}`([^`<]+?)(?: <([^`>]+)>)?`")
 
 CODE = re.compile(r"^```\w*\n(.*?)\n```$", re.M | re.S)
 MARKED = re.compile(r"(^    .*$|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S)
-"""Code, in which a star is a star; or words between stars."""
+"""Matches either code, in which asterisks are literal, or emphasized text."""
 QUOTATION = re.compile(r"^>.*(?:\n>.*)*", re.M)
 ITEM = re.compile(r"^(?:- |\d+\. )", re.M)
 TABLE = re.compile(r"^\|.*\|(?:\n\|.*\|)+$", re.M)
@@ -50,7 +50,7 @@ class Prose:
 
 @dataclass(frozen=True, slots=True)
 class Cell:
-    """Code that is run where the reader is."""
+    """An executable code cell."""
 
     code: str
 
@@ -87,14 +87,14 @@ class Tried:
 
 @dataclass(frozen=True, slots=True)
 class FilledIn:
-    """A form for the reader's own configurations; where nothing can be filled in, a table."""
+    """A form for the reader's own configurations, shown as a table in static formats."""
 
     form: str
 
 
 @dataclass(frozen=True, slots=True)
 class Defended:
-    """A sentence that the reader can defend now, and its run. No fence: it ends each chapter."""
+    """A statement that the reader can now defend, and its run. These end a chapter, unfenced."""
 
     text: str
     scene: str
@@ -108,7 +108,7 @@ class Typed:
     """What runs in the first terminal: `alone` is one member, `three` are three, and
     `article` are the three hosts of the article."""
     text: str
-    """Commands begin with `$ `, remarks with `# `; the rest is output. `…` stands for any text."""
+    """Commands begin with `$ ` and comments with `# `; the rest is output. `…` matches any text."""
 
 
 Part = Prose | Cell | Source | Played | Asked | Tried | Typed | FilledIn | Defended
@@ -131,7 +131,7 @@ KINDS: dict[str, Callable[[str], Part]] = {
 
 
 def parse(text: str) -> tuple[Part, ...]:
-    """Cut a text into its parts; a `UserError` names the line that can't be read."""
+    """Split a text into its parts; raise a `UserError` that names any invalid line."""
     lines = text.rstrip("\n").split("\n")
     begin = lines.index("---", 1) + 1 if lines[0] == "---" else 0  # the head is for jupytext
     parts: list[Part] = []
@@ -183,14 +183,14 @@ def roles(text: str, kind: str) -> tuple[str, ...]:
 
 
 def plain(text: str) -> str:
-    """A text without such marks, for places that have no index."""
+    """Remove the claim and term markup, for formats that have no index."""
     return ROLE.sub(
         lambda found: found[2] if found[1] == "term" else f"(article, {found[2]})", text
     )
 
 
 def for_terminal(text: str) -> str:
-    """A text as a terminal can show it: code is indented, tables are lists, no word is marked."""
+    """Format text for a terminal: indent code, turn tables into lists, and remove emphasis."""
     text = CODE.sub(lambda found: re.sub("^", "    ", found[1], flags=re.M), plain(text))
     text = MARKED.sub(lambda found: found[1] or found[3], text)
     text = QUOTATION.sub(lambda found: _quoted(found[0]), text)
@@ -198,13 +198,13 @@ def for_terminal(text: str) -> str:
 
 
 def _quoted(quotation: str) -> str:
-    """A quotation has one sign in front; a list in it keeps its form instead."""
+    """Prefix a quotation with a single `>`, unless it contains a list."""
     words = re.sub("^> ?", "", quotation, flags=re.M)
     return words if ITEM.search(words) else f"> {words}"
 
 
 def _list_of(table: str) -> str:
-    """A table as a list: `- name: value`; each of several values has its heading before it."""
+    """Convert a table to `- name: value` items, labeling the values if there are several."""
     rows = [[cell.strip() for cell in row.strip("|").split("|")] for row in table.split("\n")]
     heads, _, *lines = rows
     if len(heads) > 2:
@@ -216,5 +216,5 @@ def _list_of(table: str) -> str:
 
 
 def source_text(symbol: str) -> str:
-    """The code of a symbol, as it stands in its file; `UserError` if there is none."""
+    """Return a symbol's source code; raise `UserError` if the symbol does not exist."""
     return "\n".join(source_of(symbol)[2])

@@ -1,11 +1,11 @@
-"""One page: the parts of a member that stand in several files become one, `raft.py`.
+"""Merge the parts of a member from several files into a single module, `raft.py`.
 
     one_page([Piece("3.3", "grant_vote", text), Piece("8.3", "advance_commit", text), ...])
 
-Imports come together at the top. All else stays as the learner wrote it, each part below a line
-with its name. The page belongs to the learner from then on.
+Imports are combined at the top. Everything else stays as the learner wrote it, with each part under
+a comment that names it. From then on, the module belongs to the learner.
 
-Left out: renaming. If two files define different things by one name, the learner renames one.
+Left out: renaming. If two files define the same name differently, the learner must rename one.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ class Piece:
 
 
 def one_page(pieces: Sequence[Piece]) -> str:
-    """All parts as one page of Python; a `UserError` if their names don't fit together."""
+    """Merge all parts into one module; raise `UserError` if their names conflict."""
     imports = list[ast.Import | ast.ImportFrom]()
     defined = dict[str, tuple[str, str]]()
     sections = list[str]()
@@ -61,7 +61,7 @@ def one_page(pieces: Sequence[Piece]) -> str:
 
 
 def parsed(piece: Piece) -> ast.Module:
-    """The tree of a file; a `UserError` if it is no Python."""
+    """Parse a file; raise `UserError` if it is not valid Python."""
     try:
         return ast.parse(piece.text)
     except SyntaxError as error:
@@ -80,13 +80,13 @@ def beginning(tree: ast.Module) -> list[ast.stmt]:
 
 
 def lines_of(one: ast.stmt) -> range:
-    """The numbers of its lines, with those of its decorators."""
+    """Return a statement's line numbers, including its decorators."""
     first = min([one.lineno, *(each.lineno for each in getattr(one, "decorator_list", ()))])
     return range(first, (one.end_lineno or one.lineno) + 1)
 
 
 def is_known(one: Definition, piece: Piece, defined: dict[str, tuple[str, str]]) -> bool:
-    """Whether another file has defined just the same; a `UserError` if it is something else."""
+    """Whether another file has an identical definition; raise `UserError` if it conflicts."""
     text = ast.unparse(one)
     for name in names_of(one):
         id_, other = defined.setdefault(name, (piece.id, text))
@@ -101,7 +101,7 @@ def is_known(one: Definition, piece: Piece, defined: dict[str, tuple[str, str]])
 
 
 def names_of(one: Definition) -> list[str]:
-    """The names that it gives to something."""
+    """Return the names that a definition binds."""
     if isinstance(one, ast.FunctionDef | ast.ClassDef):
         return [one.name]
     targets = one.targets if isinstance(one, ast.Assign) else [one.target]
@@ -120,7 +120,7 @@ def heading(piece: Piece) -> str:
 
 
 def closed_up(lines: Iterable[str]) -> str:
-    """Lines without the gaps that removed ones have left: two empty lines are the most."""
+    """Join lines, collapsing the gaps left by removed ones to at most two blank lines."""
     text = "\n".join(lines).strip("\n")
     while "\n\n\n\n" in text:
         text = text.replace("\n\n\n\n", "\n\n\n")
@@ -128,7 +128,7 @@ def closed_up(lines: Iterable[str]) -> str:
 
 
 def import_lines(imports: Iterable[ast.Import | ast.ImportFrom]) -> Iterator[str]:
-    """Each module once, with all names that the parts take from it."""
+    """Yield one import per module, with every name that the parts import from it."""
     modules = dict[str, set[str]]()
     whole = set[str]()
     for one in imports:

@@ -1,4 +1,4 @@
-"""Sheet: a text with questions, in which a learner writes the answers.
+"""Answer sheets: text files with questions, in which a learner writes the answers.
 
     question 2: Which member leads first?
 
@@ -8,11 +8,11 @@
       B   S2
     answer 2: B
 
-A run is played only after the learner has answered. The right answer is read from the end of the
-run, so it is in no file.
+A run is played only after the learner has answered. The correct answer is computed from the final
+state of the run, so it is not stored in any file.
 
-The options of a quiz are in a random order, the same for all learners. So an author may always
-write the right one first.
+Quiz options are shuffled into the same order for all learners, so an author can always list the
+correct one first.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ ANSWER = re.compile(
 
 
 def answers(text: str, options: Sequence[int]) -> tuple[int | None, ...]:
-    """The answers on a sheet, by question, as places of options; None for an open question.
+    """Return the selected option's index for each question, or None if it is unanswered.
 
     `options` says how many options each question has.
     """
@@ -122,13 +122,13 @@ def legend(exercise: Predict) -> str:
 
 
 def before(one: Round) -> list[str]:
-    """The cluster at the moment of the question, and the acts to come."""
+    """Describe the cluster at the time of the question, and the commands that follow."""
     stage = begun(one)
     return [*picture(stage.world), f"Then: {one.then}."]
 
 
 def picture(world: World) -> list[str]:
-    """Members with their timers, and the messages on their way."""
+    """Describe the members, their timers, and the messages in flight."""
     painter = Painter(world)
     lines = [
         f"{state_line(world, member.id):<34} {timer_text(member)}".rstrip()
@@ -150,14 +150,14 @@ def picture(world: World) -> list[str]:
 
 
 def timer_text(member: MemberView) -> str:
-    """When a member will stand for election."""
+    """Describe when a member will start an election."""
     if member.timer is None or member.timer.kind != "election":
         return ""
     return f"stands in {member.timer.fires_in_ms} ms"
 
 
 def scene_of(one: Round, claim: str = "What happens?") -> Scene:
-    """The same as a scene."""
+    """Convert a question to a scene."""
     head = [f"claim: {claim}.", "cites: Raft §5", "topic: elections"]
     head += [
         f"{key}: {words}" for key, words in (("setup", one.setup), ("start", one.start)) if words
@@ -189,7 +189,7 @@ def ended(one: Round) -> tuple[SceneRunner, int]:
 
 
 def right_option(one: Round, world: World) -> int:
-    """The place of the option that holds after the run; a `UserError` if it is not exactly one."""
+    """Return the index of the option that holds; raise `UserError` unless exactly one does."""
     holding = [place for place, option in enumerate(one.options) if holds(option, world)]
     if len(holding) != 1:
         texts = ", ".join(one.options[place].text for place in holding) or "none"
@@ -198,7 +198,7 @@ def right_option(one: Round, world: World) -> int:
 
 
 def decided_at(option: Option, run: Run, asked_at: int) -> int:
-    """The step since which an option holds; the last one if it has held since the question."""
+    """Return the step at which an option last became true, or the final step if it always was."""
     world, step, held = World(run.setup), 0, True
     for decision in run.decisions:
         world.decide(decision)
@@ -236,7 +236,7 @@ def shuffled(quiz: Quiz) -> tuple[Right | Wrong, ...]:
 
 
 def mixed(options: Sequence[Shown], name: str) -> tuple[Shown, ...]:
-    """Options in a random order, which the name of their question decides."""
+    """Shuffle options, using the question's name as the seed."""
     left, seed = list(options), crc32(name.encode())
     return tuple(left.pop(draw(seed, 1, len(left), len(left))) for _ in options)
 

@@ -1,18 +1,18 @@
-"""Folder: the learner's files, one for each exercise and one for the quizzes of a chapter.
+"""The learner's folder, with one file per exercise and one for each chapter's quizzes.
 
     raft/
         03_timers_and_votes/
-            1_next_leader.txt       what to predict
-            2_split_vote.txt        acts; or 2_split_vote.recording, saved on the screen
+            1_next_leader.txt       predictions
+            2_split_vote.txt        commands; or 2_split_vote.recording, saved in the TUI
             3_grant_vote.py         a function to write
             4_two_leaders.txt
             quiz.txt
-            scenes/                 the scenes of the chapter, to be opened and changed
-        raft.py                     the whole member, gathered from such functions
-        learnetcd-lessons.json      what is done, with how many hints and acts
+            scenes/                 the chapter's scenes, to open and modify
+        raft.py                     the whole member, assembled from such functions
+        learnetcd-lessons.json      completed exercises, and the hints and commands used
 
-All files belong to the learner; only `reset` overwrites one. The progress is a memory: `learnetcd
-lesson check --all` finds it again from the other files.
+All files belong to the learner, and only `reset` overwrites one. The progress file is just a cache:
+`learnetcd lesson check --all` rediscovers completed exercises from the other files.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ def find(start: Path) -> Path:
 
 
 def around() -> Path | None:
-    """The folder of lessons in which we are, if we are in one."""
+    """Return the lessons folder that contains the working directory, if any."""
     try:
         return find(Path())
     except UserError:
@@ -66,7 +66,7 @@ def around() -> Path | None:
 
 
 def known(folder: Path) -> Path:
-    """The same folder; a `UserError` if it is none of lessons."""
+    """Return `folder`; raise `UserError` if it is not a lessons folder."""
     if not (folder / MEMORY).is_file():
         raise UserError(f"{folder} is no folder of lessons: there is no {MEMORY} in it.")
     return folder
@@ -88,7 +88,7 @@ def path_of(folder: Path, id_: str) -> Path:
 
 
 def start(folder: Path) -> list[str]:
-    """Make a folder, or add new files to it; existing files stay. Returns the new ones."""
+    """Create the folder or add its missing files, and return the paths that were written."""
     if folder.is_file():
         raise UserError(f"{folder} is a file; a folder is wanted.")
     written = []
@@ -106,7 +106,7 @@ def start(folder: Path) -> list[str]:
 
 @cache
 def files_of(chapter: Chapter) -> Mapping[str, str]:
-    """All files that a chapter begins with, by their paths. Questions are printed from runs."""
+    """Return a chapter's initial files, by path. Questions are generated from runs."""
     files = {
         chapter.file_of(exercise): stub(chapter, exercise)
         for exercise in chapter.exercises
@@ -119,20 +119,20 @@ def files_of(chapter: Chapter) -> Mapping[str, str]:
 
 
 def reset(folder: Path, id_: str) -> Path:
-    """Write a file as it was in the beginning."""
+    """Restore a file to its initial contents."""
     path = path_of(folder, id_)
     write(path, files_of(chapter_by_id(id_))[path.name])
     return path
 
 
 def write(path: Path, text: str) -> None:
-    """Write a file, and the folder for it."""
+    """Write a file, creating its folder if necessary."""
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(text, encoding="utf-8")
 
 
 def stub(chapter: Chapter, exercise: Exercise) -> str:
-    """The file with which a learner begins."""
+    """Return the initial contents of an exercise's file."""
     if isinstance(exercise, Predict):
         return f"{heading(chapter, exercise)}\n\n{answer_sheet.predict_sheet(exercise)}"
     if isinstance(exercise, OwnMember):
@@ -145,9 +145,10 @@ def stub(chapter: Chapter, exercise: Exercise) -> str:
 
 
 def code_stub(chapter: Chapter, exercise: Code) -> str:
-    """The function to write, without its body.
+    """Return the function to write, without its body.
 
-    The docstring of a part tells the whole rule, which the learner is to find. One paragraph stays.
+    A part's docstring states the rule that the learner is meant to discover, so only its first
+    paragraph is kept.
     """
     if not exercise.part:
         return chapter.text(f"{exercise.name}/stub.py")
@@ -155,7 +156,7 @@ def code_stub(chapter: Chapter, exercise: Code) -> str:
 
 
 def heading(chapter: Chapter, exercise: Exercise) -> str:
-    """The task, as notes at the top of a file."""
+    """Format the task as comments for the top of a file."""
     id_ = chapter.id_of(exercise)
     lines = [f"{id_} {exercise.title}", "", *exercise.task.strip().split("\n"), ""]
     lines.append(f"The text before it: learnetcd lesson {chapter.number}")

@@ -1,12 +1,12 @@
-"""The child: a process in which a learner's code runs, with little time and little memory.
+"""The child process that runs a learner's code with time and memory limits.
 
     python -m learnetcd_lessons.grading.judge_process 3.3 3_grant_vote.py OUT 5
 
-A learner may write an endless loop, or a list that grows for ever. So the code runs in a process of
-its own, in the learner's folder, which is stopped after a few seconds. Its output is kept and
-shown. The result goes to the file OUT, so that printed text can't mix with it.
+A learner may write an infinite loop or a list that grows without bound. The code therefore runs in
+a separate process, in the learner's folder, and is stopped after a few seconds. Its output is
+captured and shown. The result is written to the file OUT to keep it apart from printed text.
 
-Left out: protection against harmful code. It is the learner's own code on the learner's own
+Left out: protection against malicious code, since it is the learner's code on the learner's
 machine.
 """
 
@@ -36,19 +36,19 @@ from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import MEMBER, Chapter, exercise_by_id
 
 SECONDS = 5
-"""The longest that the code may compute; a solution takes a fraction of a second."""
+"""The CPU time limit. A correct solution takes a fraction of a second."""
 TIMEOUT_S = 20
-"""Seconds on the clock, for code that waits. On a busy machine, other processes take most of it."""
+"""The wall-clock limit, for code that blocks. It is generous to allow for a busy machine."""
 PATIENCE = 12
-"""A whole member runs through thousands of steps: it may take so many times longer."""
+"""The multiplier for both limits when checking a whole member, which runs thousands of steps."""
 MEMORY = 1 << 30
-"""Bytes of memory; Python with all of learnetcd takes a tenth of that."""
+"""The memory limit in bytes. Python with all of learnetcd needs a tenth of it."""
 SHOWN = 2_000
-"""Letters of the output that are shown."""
+"""The number of output characters to show."""
 
 
 def judge_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
-    """Judge a learner's file in a process of its own."""
+    """Grade a learner's file in a separate process."""
     if sys.platform == "emscripten":  # no processes: the web page stops code that takes too long
         if isinstance(exercise, Extension):
             return verdict_on("This exercise needs trio, so check it on your own machine.")
@@ -87,14 +87,14 @@ def main(words: list[str]) -> None:
     limit(MEMORY, int(seconds))
     chapter, exercise = exercise_by_id(id_)
     assert isinstance(exercise, Code), f"{id_} of {chapter.title} is no code"
-    recording_beside(exercise, Path(path)).unlink(missing_ok=True)  # of the check before
+    recording_beside(exercise, Path(path)).unlink(missing_ok=True)  # left by the previous check
     verdict = found_in(exercise, Path(path))
     Path(out).write_text(json.dumps(verdict.plain()), encoding="utf-8")
     leave()
 
 
 def found_in(exercise: Code, path: Path) -> ExerciseResult:
-    """The result of a learner's code; after a mistake with a run that shows it."""
+    """Grade a learner's code. A failure comes with a run that demonstrates it, if there is one."""
     try:
         if isinstance(exercise, ClientProgram):
             return verdict_on_client(exercise, path)
@@ -118,7 +118,7 @@ def verdict_on(complaint: str) -> ExerciseResult:
 
 
 def verdict_on_client(exercise: ClientProgram, path: Path) -> ExerciseResult:
-    """The first weather in which a client program makes a mistake, with a command for its run."""
+    """Report the first scenario in which a client fails, and a command that opens its run."""
     mistake, run = clients.first_mistake(exercise, getattr(load(path), exercise.name))
     if run is None:
         return ExerciseResult(True, "It is right under all faults of this exercise.")
@@ -129,7 +129,7 @@ def verdict_on_client(exercise: ClientProgram, path: Path) -> ExerciseResult:
 
 
 def verdict_on_member(exercise: OwnMember, path: Path) -> ExerciseResult:
-    """The first thing that goes wrong with a whole member."""
+    """Report a whole member's first failure."""
     assert exercise.faces is not None, "it is judged here"
     fall = exercise.faces(student_code.load(path))
     if fall is None:
@@ -138,12 +138,12 @@ def verdict_on_member(exercise: OwnMember, path: Path) -> ExerciseResult:
 
 
 def verdict_on_divergence(exercise: Code, found: Divergence, path: Path) -> ExerciseResult:
-    """The first answer that differs from ours."""
+    """Report the first result that differs from the reference implementation's."""
     return verdict_on_fall(exercise, Fall(found.sentence, found.recording()), path)
 
 
 def recording_beside(exercise: Code, path: Path) -> Path:
-    """The file for the run of a mistake: `3_grant_vote.recording`, `raft-storms.recording`."""
+    """Return the path for a failing run: `3_grant_vote.recording`, `raft-storms.recording`."""
     name = f"{path.stem}-{exercise.name}" if isinstance(exercise, OwnMember) else path.stem
     return path.with_name(f"{name}.recording")
 
@@ -160,7 +160,7 @@ def failing_run(exercise: Code, path: Path, result: ExerciseResult) -> Session |
 
 
 def verdict_on_fall(exercise: Code, fall: Fall, path: Path) -> ExerciseResult:
-    """What went wrong, with a command that opens its run one step before."""
+    """Report a failure, with a command that opens its run one step earlier."""
     if fall.recording is None:
         return verdict_on(fall.sentence)
     file = recording_beside(exercise, path)
@@ -181,7 +181,7 @@ def load(path: Path) -> ModuleType:
 
 
 def where(error: BaseException, path: Path) -> str:
-    """An error of the learner's code, with its line."""
+    """Describe an exception in the learner's code, including its line number."""
     what = f"{type(error).__name__}: {error}".removesuffix(": ")
     if isinstance(error, SyntaxError) and error.lineno:
         return f"Line {error.lineno} can't be read: {error.msg}."

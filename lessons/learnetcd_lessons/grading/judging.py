@@ -1,9 +1,9 @@
-"""Judging: from a learner's file to the result that the learner reads.
+"""Grade a learner's file and produce the feedback.
 
     judge(Path("raft"), "3.2")          judges raft/03_timers_and_votes/2_split_vote.txt
 
-Answers and runs are judged in this process: the simulator plays them, and it can do no harm. A
-learner's code runs in a process of its own (`judge_process`), which can be stopped.
+Answers and runs are graded in this process, because simulating them is harmless. A learner's code
+runs in a separate process (`judge_process`) so that it can be stopped.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ from learnetcd_lessons.grading.folder import path_of, stub
 
 RECORDING = ".recording"
 LONGEST_CODE = 240
-"""Letters of a share code that still fit on a screen."""
+"""The length of the longest share code that is short enough to display."""
 
 
 def judge(folder: Path, id_: str) -> ExerciseResult:
@@ -94,7 +94,7 @@ def judge_exercise(chapter: Chapter, exercise: Exercise, path: Path) -> Exercise
 
 
 def judge_commands(exercise: Commands, path: Path) -> ExerciseResult:
-    """Carry out the commands of a file, and ask the servers."""
+    """Execute a file's commands, and query the servers."""
     try:
         servers = Servers(read_text(path, "file of commands"), exercise.before, exercise.spoil)
     except UserError as error:
@@ -108,22 +108,22 @@ def judge_commands(exercise: Commands, path: Path) -> ExerciseResult:
 
 
 def judge_runs(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
-    """Judge the acts in the file, and the recording beside it; the better one counts.
+    """Grade the commands in the file and the adjacent recording, and return the better result.
 
-    The recording is a run that was saved on the screen. It has the same name, with `.recording`.
+    The recording is a run saved in the TUI, under the same name with the extension `.recording`.
     """
     recording = path.with_suffix(RECORDING)
     verdicts = [judge_file(chapter, exercise, path)]
     if recording.is_file():
         verdicts.append(judge_file(chapter, exercise, recording))
-    # Passed comes before failed, fewer acts before more, a recording before an unchanged stub.
+    # Prefer passing to failing, fewer commands to more, and a recording to an unchanged stub.
     return min(
         reversed(verdicts), key=lambda one: (not one.passed, one.acts or 0 if one.passed else 0)
     )
 
 
 def judge_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
-    """Judge one run; a failure names the rules that stood in the way."""
+    """Grade one run. A failure names the rules that blocked progress."""
     try:
         run = Run.read(path, exercise.hidden_rule)
     except UserError as error:
@@ -132,20 +132,20 @@ def judge_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> Exer
     if verdict.passed or not run.decisions:
         return verdict
     said = with_reasons(verdict, run)
-    if not exercise.hidden_rule:  # the screen would name it
+    if not exercise.hidden_rule:  # the TUI would reveal it
         said += f"\n{to_watch(run, path)}"
     return replace(verdict, sentence=said)
 
 
 def with_reasons(verdict: ExerciseResult, run: Run) -> str:
-    """The sentence of a result; after a failure also the acts that did nothing and the refusals."""
+    """Return the feedback, adding commands that had no effect and, on failure, rejections."""
     obstacles = [] if verdict.passed else run.obstacles()
     heading = ["Rules that said no:"] if obstacles else []
     return "\n".join([verdict.sentence, *run.remarks, *heading, *obstacles])
 
 
 def judge_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> ExerciseResult:
-    """Judge a run: of a file, of the screen or of a notebook."""
+    """Grade a run from a file, the TUI or a notebook."""
     begun = beginning(chapter, exercise)
     missing, acts = differs(run, begun), run.acts - begun.acts
     match exercise:
@@ -164,7 +164,7 @@ def judge_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Exercis
 
 
 def found_out(rule: str, run: Run) -> str:
-    """What was wrong with the unknown build, after it was found."""
+    """Reveal the hidden rule, once the learner has exposed its absence."""
     violation = run.judge.violations[0]
     says = BROKEN_RULES[rule].sentence
     return f"Found: {violation.name}. {violation}.\nThe build lacks the rule {rule}. {says}"
@@ -177,13 +177,13 @@ def acts_text(acts: int) -> str:
 
 @cache
 def beginning(chapter: Chapter, exercise: MakeIt | BreakIt) -> Run:
-    """The run at the moment at which the learner takes over: its acts are not the learner's."""
+    """Return the run up to where the learner takes over. Its commands are not counted."""
     stub = parse("stub", chapter.text(f"{exercise.name}/stub.txt"))
     return Run.of(stub, exercise.hidden_rule)
 
 
 def beside_par(chapter: Chapter, exercise: MakeIt | BreakIt, acts: int) -> str:
-    """How the number of acts compares with the fewest known."""
+    """Compare the number of commands with the shortest known solution."""
     par = fewest_acts(chapter, exercise)
     if acts > par:
         return f"The fewest known: {par}."
@@ -192,14 +192,14 @@ def beside_par(chapter: Chapter, exercise: MakeIt | BreakIt, acts: int) -> str:
 
 @cache
 def fewest_acts(chapter: Chapter, exercise: MakeIt | BreakIt) -> int:
-    """The fewest acts with which the solutions beside an exercise reach its goal."""
+    """Return the number of commands in an exercise's shortest sample solution."""
     ways = (one for one in chapter.attempts(exercise) if not one.gets)
     fewest = min(Run.of(parse(exercise.name, one.text), exercise.hidden_rule).acts for one in ways)
     return fewest - beginning(chapter, exercise).acts
 
 
 def differs(found: Run, wanted: Run) -> str:
-    """What in a run is not as in the exercise at its beginning; only the seed may differ."""
+    """Describe how a run's start differs from the exercise's. Only the seed may differ."""
     setup = found.setup
     if HOLD_PROPOSALS not in wanted.setup.knobs:  # the TUI adds it to the runs that it opens
         setup = replace(setup, knobs=tuple(knob for knob in setup.knobs if knob != HOLD_PROPOSALS))
@@ -214,7 +214,7 @@ def differs(found: Run, wanted: Run) -> str:
 
 
 def foreign_rules(run: Run, allowed: str) -> str:
-    """The sentence about a rule that was switched off and must stay on."""
+    """Return a message if a rule that must stay enabled was disabled."""
     switched = {*run.setup.broken_rules}
     switched |= {d.rule for d in run.decided(SetRule) if not d.on}
     wrong = sorted(switched - {allowed})
@@ -222,7 +222,7 @@ def foreign_rules(run: Run, allowed: str) -> str:
 
 
 def not_broken(exercise: BreakIt, run: Run, acts: int) -> str:
-    """The sentence about an invariant that still holds, or that broke after too many acts."""
+    """Return a message if the invariant still holds, or took too many commands to violate."""
     if exercise.unknown and not run.violated():
         return f"All {len(catalogue())} invariants still hold. Try another fault."
     if exercise.breaks not in run.violated() and not exercise.unknown:
@@ -237,7 +237,7 @@ def not_broken(exercise: BreakIt, run: Run, acts: int) -> str:
 
 
 def to_watch(run: Run, path: Path) -> str:
-    """The command that opens a run on the screen: by its code, or by its file if that is long."""
+    """Return the command that opens a run in the TUI, by share code or, if too long, by file."""
     code = code_of(run.setup, run.decisions)
     if len(code) <= LONGEST_CODE:
         return f"Watch it: learnetcd tui --recording {code}"
@@ -281,7 +281,7 @@ def judge_predictions(exercise: Predict, path: Path) -> ExerciseResult:
 
 
 def judge_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
-    """Judge the answers to a chapter's quizzes; a wrong one is told its belief and a run."""
+    """Grade a chapter's quizzes. A wrong answer gets its misconception and a refuting run."""
     quizzes = chapter.quizzes
     given = answer_sheet.answers(read_text(path, "answer"), [len(q.options) for q in quizzes])
     right, open_ones, wrong = 0, list[str](), list[str]()

@@ -1,12 +1,12 @@
-"""Gathering: the learner's solutions of all parts become the page `raft.py`.
+"""Gather the learner's solutions for all parts into the module `raft.py`.
 
       grant_vote      yours
       append_entries  yours; 7.2 asks for more
       wal             ours, until you solve 6.3: 06_the_disk/3_wal.py
       start_change    ours: yours does not pass `learnetcd lesson check 14.2`
 
-A part that does not pass its check stays learnetcd's. A page with changes of the learner is never
-overwritten: then the parts come to `raft.new.py`, and the learner takes over what is wanted.
+If a part fails its check, learnetcd's implementation is used instead. A `raft.py` that the learner
+has edited is never overwritten; the parts are written to `raft.new.py` for the learner to merge.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from learnetcd_lessons.grading.progress import Progress
 
 NEW = "raft.new.py"
 UNWRITTEN = "raise NotImplementedError"
-"""In each function that is still to be written."""
+"""The marker in every function that has not been written yet."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ def parts_in(here: Path, progress: Progress) -> Iterator[Gathered]:
 
 
 def why_ours(here: Path, ids: Sequence[str]) -> str:
-    """What a learner has to do, so that a part is not ours any more."""
+    """Explain what the learner must do to replace the reference implementation of a part."""
     for id_ in ids:
         path = path_of(here, id_)
         if path.is_file() and UNWRITTEN not in read_text(path, "Python file"):
@@ -63,7 +63,7 @@ def why_ours(here: Path, ids: Sequence[str]) -> str:
 
 
 def is_solved(here: Path, progress: Progress, id_: str) -> bool:
-    """Whether an exercise is done, by the progress or by a check now."""
+    """Whether an exercise is solved, according to the saved progress or a new check."""
     if not path_of(here, id_).is_file():
         return False
     if not progress.of(id_).done:
@@ -72,7 +72,7 @@ def is_solved(here: Path, progress: Progress, id_: str) -> bool:
 
 
 def gather(here: Path, progress: Progress) -> Iterator[str]:
-    """Write the page; yields what to tell the learner, line by line."""
+    """Write the module, yielding lines of output for the learner."""
     pieces = []
     for one in parts_in(here, progress):
         yield f"  {one.part:<15} {one.remark}"
@@ -94,7 +94,7 @@ def gather(here: Path, progress: Progress) -> Iterator[str]:
 
 
 def written_beside(path: Path, text: str) -> str:
-    """Leave the learner's page alone, and write another one."""
+    """Write the module to another file, leaving the learner's version untouched."""
     if path.is_file() and read_text(path, "Python file") != text:
         raise UserError(f"{path.name} is there already: take over what you want, and delete it.")
     write(path, text)
@@ -105,5 +105,5 @@ def written_beside(path: Path, text: str) -> str:
 
 
 def checksum(text: str) -> str:
-    """A few letters that change with the text."""
+    """Return a short checksum of the text."""
     return f"{crc32(text.encode()):08x}"

@@ -34,14 +34,14 @@ class Standing:
     hints: int = 0
     """How many of the three the learner has seen."""
     acts: int | None = None
-    """The fewest acts with which it was done."""
+    """The fewest commands with which it has been solved."""
     first_score: str = ""
     """For questions: how many answers were right the first time that all were given."""
     later: dict[str, object] = field(default_factory=dict)
     """Fields that a later version of learnetcd has written; they are kept."""
 
     def plain(self) -> dict[str, object]:
-        """The same as in the file."""
+        """Return the form that is stored in the file."""
         known = asdict(self)
         del known["later"]
         return known | self.later
@@ -54,11 +54,11 @@ class Progress:
     folder: Path
     by_id: dict[str, Standing] = field(default_factory=dict)
     path: str = ""
-    """The path of the course that the learner has chosen, by its name."""
+    """The name of the learning path that the learner selected."""
     gathered: str = ""
-    """The checksum of the whole member as it was gathered last: another one has changes."""
+    """The checksum of the most recently gathered member, used to detect the learner's edits."""
     later: dict[str, object] = field(default_factory=dict)
-    """What a later version has written beside the exercises; it is kept."""
+    """Top-level fields written by a later version, which are preserved."""
 
     @staticmethod
     def read(folder: Path) -> Progress:
@@ -83,7 +83,7 @@ class Progress:
             ) from None
 
     def save(self) -> None:
-        """Write the file; other processes read the old file or the new one, never a part."""
+        """Write the file atomically, so that other processes never read a partial file."""
         plain = {id_: standing.plain() for id_, standing in sorted(self.by_id.items())}
         chosen = {"path": self.path} if self.path else {}
         gathered = {"gathered": self.gathered} if self.gathered else {}
@@ -120,7 +120,7 @@ class Progress:
         return f"Hint {standing.hints} of {len(levels)} for {id_}: {levels[standing.hints - 1]}"
 
     def ids(self) -> list[str]:
-        """All that there is to do, in order; the chapters of the chosen path come first."""
+        """Return all exercise and quiz IDs in order, starting with the selected path's chapters."""
         first = PATHS[self.path].numbers if self.path in PATHS else ()
         ordered = sorted(chapters(), key=lambda chapter: chapter.number not in first)
         return [id_ for chapter in ordered for id_ in ids_of(chapter)]

@@ -1,11 +1,12 @@
-"""Cards: a question in a notebook, with a button for each answer.
+"""Cards: notebook questions with a button for each answer.
 
     cards.card("Who leads?", ("S1", "S2", "S3"), answer)
 
-A press calls `answer("B")` and shows below the buttons what it returns. A second press replaces it.
+Clicking a button calls, for example, `answer("B")` and displays the result below the buttons,
+replacing any previous result.
 
-This module needs ipywidgets, of the extra `lab`. In a notebook that is only shown, the question
-stands above the cell as text.
+This module requires ipywidgets, from the `lab` extra. A notebook that is only viewed, not run,
+shows the question as text instead.
 """
 
 from __future__ import annotations
@@ -42,5 +43,5 @@ def card(question: str, options: tuple[str, ...], answer: Callable[[str], object
 
 
 def plain(text: str) -> str:
-    """A text without the marks for code, which a button would show as they are."""
+    """Remove backticks, which a button would display literally."""
     return text.replace("`", "")

@@ -1,4 +1,4 @@
-"""Cells: the calls in the notebook of a chapter.
+"""The API that the cells of a chapter's notebook call.
 
     lesson = Lesson(3)
     lesson.scene("split")                       the scene, to step through
@@ -10,11 +10,11 @@
     lesson.check("split_vote", split_vote)
     lesson.check("grant_vote", grant_vote)      a function of this notebook, put into a member
 
-`lesson.quiz("split", "B")` answers without a button. In a learner's folder, answers and code go to
-the files that an editor would write. So the notebook and `learnetcd lesson` know of each other's
-results. Elsewhere nothing is written.
+`lesson.quiz("split", "B")` answers a question without using a button. In a learner's folder,
+answers and code are saved to the same files that the learner would otherwise edit, so the notebook
+and `learnetcd lesson` share their results. Elsewhere, nothing is written.
 
-Clusters and buttons need the extra `lab`. Without it there are pictures and text.
+Interactive clusters and buttons require the `lab` extra; without it, pictures and text are shown.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ LONGEST = 80
 """The most steps that a picture of messages can show."""
 MOST_MARKS = 12
 LINE = 60
-"""Letters that fit below the picture of a cluster."""
+"""The number of characters that fit below a picture of a cluster."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +94,7 @@ class Listing:
     symbol: str
 
     def __repr__(self) -> str:
-        """The code, as it stands in its file."""
+        """Return the source code verbatim."""
         return lesson.source_text(self.symbol)
 
     @property
@@ -249,7 +249,7 @@ class Lesson:
 def asked(
     text: Said, question: str, options: tuple[str, ...], answer: Callable[[str], object]
 ) -> object:
-    """A question with a button for each option; without the extra `lab`, its text."""
+    """Show a question with a button per option, or as text if the `lab` extra is missing."""
     try:
         cards = import_module("learnetcd_lessons.jupyter.cards")
     except ImportError:
@@ -259,7 +259,7 @@ def asked(
 
 
 def shown(session: Session) -> object:
-    """A cluster to step; without the extra `lab`, a picture of the run ahead."""
+    """Show an interactive cluster, or a picture of the run if the `lab` extra is missing."""
     try:
         widget = import_module("learnetcd.widgets").Cluster
     except ImportError:
@@ -275,9 +275,9 @@ def picture_of_scene(chapter: Chapter, part: lesson.Played) -> Figure:
 
 
 def picture_of(session: Session) -> Figure:
-    """The messages from here to the end of the run.
+    """Draw the messages from the current step to the end of the run.
 
-    Of a long run, which is mostly heartbeats: its last moment and its landmarks.
+    For a long run, which is mostly heartbeats, draw the final state and the landmarks instead.
     """
     view = session.view()
     if 0 < view.length - view.step <= LONGEST:

@@ -1,10 +1,10 @@
-"""Host form: the files of three hosts in a notebook, and below them what they form.
+"""A notebook form that holds three hosts' configuration files and shows the resulting cluster.
 
     host_form.form(["as in the article", ...])
 
-Each change is read at once. The files may be the reader's own: any /etc/etcd/etcd.conf.
+The result is updated on every edit. Readers can paste in any /etc/etcd/etcd.conf of their own.
 
-This module needs ipywidgets, of the extra `lab`.
+This module requires ipywidgets, from the `lab` extra.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def form(titles: Iterable[str]) -> widgets.VBox:
             area.value = text
 
     def answer(_: object = None) -> None:
-        # An empty file is a host that is not there.
+        # An empty file means that the host does not exist.
         found = formed([area.value for area in texts if area.value.strip()])
         said.value = f'<pre style="white-space: pre-wrap">{html.escape(str(found))}</pre>'
 

@@ -1,15 +1,15 @@
-"""`learnetcd lab`: the chapters as notebooks, in the learner's own folder, in JupyterLab.
+"""`learnetcd lab`: open the chapters as JupyterLab notebooks in the learner's folder.
 
     $ learnetcd lab raft
 
-The notebooks are beside the files of the exercises, and belong to the learner. An existing notebook
-stays as it is. To get a new one, remove the old one and start the command again.
+The notebooks are written next to the exercise files and belong to the learner, so an existing
+notebook is never overwritten. To regenerate one, delete it and run the command again.
 
-In a cell or a terminal of JupyterLab, for example on a school's JupyterHub, the command only writes
-the notebooks: `!learnetcd lab raft`.
+When run from a JupyterLab cell or terminal, for example on a school's JupyterHub, the command only
+writes the notebooks: `!learnetcd lab raft`.
 
-Left out: settings for Jupyter. The user's own settings count, and `jupyter lab` in that folder does
-the same.
+Left out: Jupyter configuration. The user's own settings apply, and running `jupyter lab` in that
+folder is equivalent.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ from learnetcd_lessons.jupyter import notebook
 FOLDER = "learnetcd-lessons"
 """The default name of a new folder."""
 INSIDE = ("JUPYTER_SERVER_URL", "JPY_SESSION_NAME")
-"""What JupyterLab tells its terminals, and its notebooks."""
+"""The environment variables that JupyterLab sets in its terminals and notebooks."""
 
 
 def run(args: Namespace) -> int:
-    """Prepare the folder, and become JupyterLab, which then gets all signals itself."""
+    """Prepare the folder, then exec JupyterLab so that it receives signals directly."""
     needs("lab", "jupyterlab")
     here = prepared(args.folder)
     if args.port is None and any(name in os.environ for name in INSIDE):
@@ -77,7 +77,7 @@ def prepared(name: str | None) -> Path:
 
 
 def needs(extra: str, *modules: str) -> None:
-    """Refuse, with the command that installs the extra, if one of its modules is missing."""
+    """Raise an error with installation instructions if one of the extra's modules is missing."""
     missing = [module for module in modules if find_spec(module) is None]
     if missing:
         raise UserError(

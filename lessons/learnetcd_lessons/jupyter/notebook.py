@@ -1,10 +1,10 @@
-"""Notebook: a chapter as a file for Jupyter.
+"""Generate a Jupyter notebook from a chapter.
 
     python -m learnetcd_lessons.jupyter.notebook notebooks/       writes all of them
 
-Each part of `lesson.md` becomes one or more cells. The files are never edited: a test compares
-those in the repository with what this module makes. Scenes, questions and code come with their
-outputs, so a notebook can also be read on a page that does not run it.
+Each part of `lesson.md` becomes one or more cells. The files are never edited by hand, and a test
+compares those in the repository with this module's output. Scenes, questions and code include their
+outputs, so a notebook is readable even in a viewer that does not run it.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ def main(words: list[str]) -> int:
 
 @cache
 def text_of(chapter: Chapter) -> str:
-    """The file."""
+    """Return the contents of a chapter's notebook file."""
     return file_of(cells_of(chapter))
 
 
@@ -120,7 +120,7 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
 
 
 def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, Any]]:
-    """Where a learner does it."""
+    """Yield the cells in which the learner solves an exercise."""
     name = exercise.name
     match exercise:
         case Predict():
@@ -149,9 +149,9 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
 
 
 def shown_below(output: Output) -> Iterator[dict[str, list[str]]]:
-    """What a cell of the text prints, and then what it shows.
+    """Yield a code cell's printed output, followed by its displayed value.
 
-    A graph is kept in words: its picture depends on the machine's graphviz.
+    Graphs are stored as text, because their rendering depends on the installed Graphviz.
     """
     if output.printed:
         yield {"text/plain": lines_of(output.printed)}
@@ -167,7 +167,7 @@ def shown_below(output: Output) -> Iterator[dict[str, list[str]]]:
 
 
 def question(text: str) -> dict[str, list[str]]:
-    """The output of a cell that asks: the question as text, until a reader runs the cell."""
+    """Return a question cell's static output, which is shown until the reader runs the cell."""
     return {"text/markdown": lines_of(as_list(text)), "text/plain": lines_of(text)}
 
 
@@ -186,12 +186,12 @@ def as_list(text: str) -> str:
 
 
 def markdown(text: str) -> dict[str, Any]:
-    """A cell to read."""
+    """Return a Markdown cell."""
     return {"cell_type": "markdown", "metadata": {}, "source": lines_of(text)}
 
 
 def code(text: str, *shown: dict[str, list[str]]) -> dict[str, Any]:
-    """A cell to run, and what is shown below it."""
+    """Return a code cell with its outputs."""
     return {
         "cell_type": "code",
         "execution_count": None,
@@ -202,7 +202,7 @@ def code(text: str, *shown: dict[str, list[str]]) -> dict[str, Any]:
 
 
 def lines_of(text: str) -> list[str]:
-    """As a notebook keeps it: a list of lines, with their ends."""
+    """Split text into lines with their line endings, as notebooks store it."""
     return text.strip("\n").splitlines(keepends=True)
 
 

@@ -1,11 +1,11 @@
-"""Strip: a run in small pictures, once with a rule and once without it.
+"""Strips: a run drawn as a series of small panels, with and without a rule.
 
                1. b@1 S1      2. c@2 S3     3. b@1 S2 ...
     rule off     S1 ◆ b@1       S1 b@1        S1 ◆ b@1 committed
     rule on      S1 ◆ b@1       S1 b@1        S1 ◆ b@1
 
-The scene switches a rule off. The second row plays the same acts with the rule on. There is a
-picture for each moment at which an entry came into a log or left it, and one for the end.
+The scene disables a rule, and the second row runs the same commands with the rule enabled. There is
+a panel for each moment at which a log gains or loses an entry, and one for the final state.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from learnetcd_lessons.terminal.pages import opened
 PANEL, ROW, LEFT = 148, 30, 12
 LEGEND = "◆ leader · green frame: committed · b@1: entry b of term 1"
 SWITCH = "rule "
-"""How the act begins that switches a rule off."""
+"""The prefix of the command that disables a rule."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +29,7 @@ class Moment:
     """One small picture: each member with its log."""
 
     rows: tuple[tuple[str, str, bool], ...]
-    """Of each member: its name with a sign for a leader, its log, and whether that is committed."""
+    """For each member: its name and leader symbol, its log, and whether the log is committed."""
 
     @staticmethod
     def of(view: ClusterView) -> Moment:

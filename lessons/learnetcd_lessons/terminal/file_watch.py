@@ -1,14 +1,14 @@
-"""Watching: waits until the learner saves a file or presses a key.
+"""Wait until the learner saves a file or presses a key.
 
     Not yet: 3.2 A vote without a winner
     In term 1 a candidate may still win: S3 has its vote left.
 
     2_split_vote.txt is watched.   [Enter] check again   [h] hint   [n] next   [q] quit
 
-This module looks at the file five times a second. That works on every system and every disk, also
-on network drives and in containers, which report no changes.
+This module polls the file five times per second. Polling works on every platform and file system,
+including network drives and containers that provide no change notifications.
 
-Left out: single keys without Enter. Because of that it also works through a pipe.
+Left out: single keystrokes without Enter. Reading whole lines also works through a pipe.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""The lessons as `learnetcd tui` offers them: each opens beside the cluster of the screen.
+"""The lesson menu in `learnetcd tui`, where each chapter opens next to the cluster.
 
-The screen can't import the lessons, since those are written on top of it. So the command line gives
-it the name of `lessons`.
+The TUI cannot import the lessons, because they are built on top of it. Instead, the command line
+passes it the import path of `lessons`.
 """
 
 from __future__ import annotations

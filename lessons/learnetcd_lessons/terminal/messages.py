@@ -1,4 +1,4 @@
-"""Telling: the texts that `learnetcd lesson` prints about exercises, results and chapters."""
+"""The messages that `learnetcd lesson` prints about exercises, results and chapters."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ KINDS = {
     BreakIt: "break it",
 }
 WHERE_IT_RUNS = "What it shows: see the notebook (learnetcd lab) or the book (learnetcd book)."
-"""Where the extra `lab` is missing, and a cell needs it."""
+"""Shown in place of a cell's output if the cell needs the `lab` extra and it is missing."""
 
 
 def overview(progress: Progress | None) -> str:
@@ -115,7 +115,7 @@ def path_text(path: CoursePath, progress: Progress | None) -> str:
 
 
 def marks(chapter: Chapter, progress: Progress | None) -> str:
-    """A sign for each thing to do in a chapter: `xx.-.`."""
+    """Return a progress symbol for each exercise and quiz in a chapter: `xx.-.`."""
     return "".join(mark(progress.of(id_) if progress else Standing()) for id_ in ids_of(chapter))
 
 
@@ -125,7 +125,7 @@ def count(number: int, what: str) -> str:
 
 
 def shortened(text: str, length: int) -> str:
-    """A text that is cut where it is too long."""
+    """Truncate a text that is too long."""
     return text if len(text) <= length else f"{text[: length - 1]}…"
 
 
@@ -135,12 +135,12 @@ def kind_of(id_: str) -> str:
 
 
 def mark(standing: Standing) -> str:
-    """A sign for the progress: done, skipped, open."""
+    """Return the symbol for an exercise that is done, skipped or open."""
     return "x" if standing.done else "-" if standing.skipped else "."
 
 
 def remark(standing: Standing) -> str:
-    """Acts, first score and hints, in a few words."""
+    """Summarize the command count, the first score and the hints used."""
     words = []
     if standing.acts is not None:
         words.append(f"{standing.acts} acts")
@@ -173,7 +173,7 @@ def after_success(id_: str) -> str:
 
 
 def solution(folder: Path, id_: str) -> str:
-    """Our solution, its difference to the learner's, and a second way."""
+    """Return the reference solution, a diff against the learner's, and an alternative."""
     chapter, exercise = exercise_by_id(id_)
     if isinstance(exercise, Predict):
         return "The runs are the solution. `learnetcd lesson check` has shown them to you."
@@ -209,12 +209,12 @@ def body(exercise: Exercise, text: str) -> str:
 
 
 def chapter_text(chapter: Chapter, progress: Progress | None) -> str:
-    """A chapter as plain text, for a terminal without the stepper beside it."""
+    """Render a chapter as plain text, for use without the TUI."""
     return "\n\n".join(part_text(chapter, part, progress) for part in chapter.parts())
 
 
 def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) -> str:
-    """One part. Code that answers an exercise waits until the exercise is done."""
+    """Render one part, hiding code that solves an exercise until the exercise is done."""
     match part:
         case lesson.Prose(text):
             return filled(lesson.for_terminal(text))
@@ -242,7 +242,7 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
 
 
 def shown_below(output: Output | None) -> str:
-    """What a cell of the text shows, in words."""
+    """Render a code cell's output as text."""
     if output is None:
         return WHERE_IT_RUNS
     return f"It shows:\n\n{indented(output.text)}" if output.text else ""
@@ -254,16 +254,16 @@ def is_done(chapter: Chapter, exercise: Exercise, progress: Progress | None) -> 
 
 
 def folded(chapter: Chapter, exercise: Exercise, symbol: str) -> str:
-    """The line that stands in place of code that answers an exercise."""
+    """Return the placeholder for code that would give away an exercise."""
     id_ = chapter.id_of(exercise)
     return f"(Here stands our own code, {symbol}. You see it when exercise {id_} is done.)"
 
 
 def aside(text: str) -> str:
-    """Prose that stands further in than the text around it."""
+    """Wrap prose and indent it relative to the surrounding text."""
     return indented(filled(text, WIDTH - 4))
 
 
 def indented(text: str) -> str:
-    """As code."""
+    """Indent text like a code block."""
     return "\n".join(f"    {line}".rstrip() for line in text.split("\n"))

@@ -1,10 +1,10 @@
-"""Output: what the code cells of a chapter print and show.
+"""Compute the output of a chapter's code cells.
 
     outputs(chapter)[cell]      Output(printed="1 members stop at ...", shown=Figure(...))
 
-The cells run once, in order, in this process, and share their names as in a notebook. They are our
-own code, and play runs that are the same on every machine. A cell that needs the extra `lab` has no
-output where that is not installed; nor have the cells after it.
+The cells run once, in order, in this process, and share a namespace as they would in a notebook.
+They contain only our own code, and their runs are deterministic. If a cell needs the `lab` extra
+and it is not installed, that cell and all later ones have no output.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from learnetcd_lessons.content.lesson import Cell
 
 @dataclass(frozen=True, slots=True)
 class Output:
-    """What stands below a cell."""
+    """A cell's output."""
 
     printed: str
     shown: object = None
@@ -29,7 +29,7 @@ class Output:
 
     @property
     def text(self) -> str:
-        """All of it, as a terminal can show it."""
+        """The whole output, formatted for a terminal."""
         value = "" if self.shown is None else getattr(self.shown, "text", repr(self.shown))
         return "\n".join(filter(None, (self.printed.rstrip(), value.rstrip())))
 

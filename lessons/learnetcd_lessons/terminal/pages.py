@@ -1,12 +1,12 @@
-"""Guiding: a chapter as pages beside the stepper in the terminal.
+"""Present a chapter as pages next to the cluster in the TUI.
 
     All three may wake at once ...          the scene `split`, with its run ahead
     Who leads next?  A S1  B S2 ...         the moment of the question; after the answer, the run
     Make a term that has no winner ...      the stub; after each act the run is judged
 
-A page ends at each scene, question and exercise of the text, and opens its cluster. Answers and
-runs go to the learner's folder, if the command was started there. They become the files that an
-editor would write, so `learnetcd lesson check` finds them.
+A page ends at each scene, question or exercise, and opens the corresponding cluster. If the command
+was started in a learner's folder, answers and runs are saved there. They go to the same files that
+the learner would otherwise edit, so `learnetcd lesson check` finds them.
 """
 
 from __future__ import annotations
@@ -82,7 +82,7 @@ class Notebook:
 
 
 def pages(chapter: Chapter, notebook: Notebook) -> Iterator[Page]:
-    """Cut the text where a part opens a cluster, and where a section begins."""
+    """Split the text into pages at each section and at each part that opens a cluster."""
     title, texts = chapter.title, list[str]()
     progress = None if notebook.here is None else Progress.read(notebook.here)
     for part in chapter.parts():
@@ -126,7 +126,7 @@ def opened(scene: Scene) -> Session:
 
 
 def opened_stub(chapter: Chapter, exercise: MakeIt | BreakIt) -> Session:
-    """The cluster of an exercise at its beginning; nothing shows the rule of an unknown build."""
+    """Open an exercise's initial cluster, without revealing a hidden rule."""
     scene = parse(exercise.name, folder.stub(chapter, exercise))
     if not exercise.hidden_rule:
         return opened(scene)
@@ -152,13 +152,13 @@ def options_text(options: tuple[str, ...]) -> str:
 
 
 def place_of(words: str, count: int) -> int | None:
-    """The place of the option that a letter names."""
+    """Return the index of the option that a letter names, or None."""
     letter = words.strip().upper()
     return ascii_uppercase.index(letter) if letter and letter in ascii_uppercase[:count] else None
 
 
 def no_option(count: int) -> Answered:
-    """The reply to an answer that is no letter of an option."""
+    """Return the reply to an answer that is not an option's letter."""
     return f"Type one letter, A to {ascii_uppercase[count - 1]}.", None
 
 
@@ -214,7 +214,7 @@ def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: Notebook) -> 
 def looking(
     chapter: Chapter, exercise: MakeIt | BreakIt, notebook: Notebook
 ) -> Callable[[Session], str]:
-    """A function that judges the run after each act and saves a success."""
+    """Return a function that grades the run after each action, and saves it on success."""
     id_, seen = chapter.id_of(exercise), dict[str, int]()
 
     def looks(session: Session) -> str:
@@ -232,7 +232,7 @@ def looking(
 
 
 def round_page(title: str, id_: str, number: int, one: Round, notebook: Notebook) -> Page:
-    """A question about a run; after the answer the run lies ahead."""
+    """Return a page with a question about a run, which can be stepped through once answered."""
     options: tuple[Option, ...] = one.options
     given: list[int] = []
 

@@ -1,10 +1,11 @@
-"""Placement: a few questions, and the chapter with which a learner should begin.
+"""The placement test, which recommends a starting chapter.
 
     $ learnetcd lesson place            asks one question after the other
     $ learnetcd lesson place BAC        takes the letters at once
 
-Each chapter asks the last of its quizzes. The learner begins with the first chapter whose question
-gets a wrong answer. So a learner who knows Raft does not have to read about votes again.
+The test consists of each chapter's last quiz question, and recommends the first chapter whose
+question is answered incorrectly. A learner who already knows Raft can thus skip the basics of
+voting.
 """
 
 from __future__ import annotations
@@ -45,7 +46,7 @@ def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
 
 
 def is_right(quiz: Quiz, letter: str) -> bool:
-    """Whether this letter is that of the right answer; no letter is a wrong answer."""
+    """Whether this letter is the correct answer. A blank counts as incorrect."""
     options = dict(zip(ascii_uppercase, answer_sheet.shuffled(quiz), strict=False))
     chosen = answer_sheet.read_letter(letter, "".join(options), "An answer")
     return isinstance(options.get(chosen), Right)

@@ -1,6 +1,6 @@
-"""Filling: prose in lines that a terminal shows whole; code and headings stay as they are.
+"""Wrap prose to fit a terminal, leaving code and headings unchanged.
 
-A chapter's source has long lines. A terminal of 80 columns would cut them in the middle of words.
+A chapter's source has long lines, which an 80-column terminal would break in the middle of words.
 """
 
 from __future__ import annotations
@@ -12,13 +12,13 @@ WIDTH = 80
 """Columns of the smallest usual terminal."""
 
 ITEM = re.compile(r"- |\d+\. | *\d+ ms  ")
-"""How an item of a list begins, or a line about a moment of a run."""
+"""Matches the start of a list item or of a timestamped line from a run."""
 AS_IT_IS = re.compile(r" {4}(?! *\d+ ms  )|#|$")
-"""How code, a heading and an empty line begin."""
+"""Matches the start of code, a heading or an empty line."""
 
 
 def filled(text: str, width: int = WIDTH) -> str:
-    """A text with its paragraphs and items in new lines."""
+    """Rewrap a text's paragraphs and list items."""
     rows = [""]
     for row in text.split("\n"):
         if AS_IT_IS.match(rows[-1]) or AS_IT_IS.match(row) or ITEM.match(row):
@@ -29,14 +29,14 @@ def filled(text: str, width: int = WIDTH) -> str:
 
 
 def fitted(said: str) -> str:
-    """A verdict: its lines stay apart, and one with a command stays whole, so it can be copied."""
+    """Wrap feedback line by line, leaving lines with commands intact so they can be copied."""
     return "\n".join(
         row if "learnetcd " in row else _wrapped(row, WIDTH) for row in said.split("\n")
     )
 
 
 def _wrapped(row: str, width: int) -> str:
-    """A paragraph; the later lines of an item stand below its text."""
+    """Wrap a paragraph, giving list items a hanging indent."""
     if AS_IT_IS.match(row):
         return row
     item = ITEM.match(row)
