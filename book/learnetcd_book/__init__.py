@@ -1,15 +1,15 @@
-"""The book: the chapters as web pages. `learnetcd book` makes it.
+"""The book: the chapters as web pages, built by `learnetcd book`.
 
-    pages/    the book's own pages: the title page, the glossary, the registers
-    theme/    a style sheet and a script, added to those of the theme furo
+    pages/    the book's own pages: the title page, the glossary and the indexes
+    theme/    a style sheet and a script that extend the furo theme
 
 To change a sentence of the title page, edit `pages/index.md`; to change a chapter, edit its
 `lesson.md` in `lessons/`.
 
-Pages, in reading order: `command`, `chapter_page` (a chapter of the lessons as a page),
-`registers` (the lists of words, rules, trace events and claims), `api_reference`, `frames` (the
-recorded runs that a reader steps through in the page), `conf` (Sphinx's settings).
+Modules, in reading order: `command`, `chapter_page` (renders a chapter), `registers` (the lists of
+terms, rules, trace events and claims), `api_reference`, `frames` (recorded runs that a reader can
+step through), `conf` (the Sphinx settings).
 
-`site` adds Python to the pages: `scene_pages`, `python_runtime`, `code_editor`, `notebook_lab`;
-and what runs in the browser: `in_page`, `work_in_page`, `no_sockets`.
+`site` adds Python to the pages, using `scene_pages`, `python_runtime`, `code_editor` and
+`notebook_lab`. The modules `in_page`, `work_in_page` and `no_sockets` run in the browser.
 """

@@ -1,10 +1,10 @@
-"""A chapter as a page of the book: `lesson.md`, part for part, as a notebook for MyST-NB.
+"""Render a chapter as a book page by converting `lesson.md` to a MyST-NB notebook.
 
-    ```{scene} split            the picture of its run, the run in words, and a stepper
-    ```{quiz} who_is_needed     the question; each answer unfolds and says what is behind it
+    ```{scene} split            a picture of the run, a text description, and a stepper
+    ```{quiz} who_is_needed     the question; each answer expands to an explanation
     ```{exercise} next_leader   the task, and the command that checks it
 
-Paragraphs stay as they are. Cells come with what they print and show
+Paragraphs are copied unchanged, and code cells include their output
 (`learnetcd_lessons.terminal.output`).
 """
 
@@ -56,7 +56,7 @@ def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
 
 
 def with_pictures(output: Output) -> Output:
-    """The same, with a graph as a picture; the notebooks of the repository keep it in words."""
+    """Return the output with graphs as pictures; the repository's notebooks store them as text."""
     if isinstance(output.shown, Figure) and output.shown.svg:
         return replace(output, shown=replace(output.shown, dot=""))
     return output
@@ -98,19 +98,19 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
 
 
 def role_text(whole: str, role: str, word: str) -> str:
-    """A claim leads to its register; a term is Sphinx's own."""
+    """Link a claim to its index entry, and leave glossary terms for Sphinx to resolve."""
     return f"[[{word}]](#claim-{word.lower()})" if role == "claim" else whole
 
 
 def source_block(symbol: str) -> str:
-    """Our own code, with the place where it stands."""
+    """Return a listing of our source code, with its path and line numbers."""
     path, first_line, lines = source_of(symbol)
     options = f":lineno-start: {first_line}\n:caption: {path}"
     return f"```{{code-block}} python\n{options}\n\n" + "\n".join(lines) + "\n```"
 
 
 def figure_block(figure: Figure, claim: str, command: str) -> str:
-    """A picture as it is, with its words for those who want or need them."""
+    """Return a figure with a collapsible text description."""
     words = f"<details><summary>The same in words</summary><pre>{html.escape(figure.text)}</pre>"
     drawn = f'<div class="run">{figure.svg}</div>' if figure.svg else ""
     head = f"<figcaption>{html.escape(claim)} <code>{html.escape(command)}</code></figcaption>"
@@ -118,12 +118,12 @@ def figure_block(figure: Figure, claim: str, command: str) -> str:
 
 
 def raw(markup: str) -> str:
-    """Markup that is not Markdown's."""
+    """Wrap raw HTML in a MyST directive."""
     return f"```{{raw}} html\n{markup}\n```"
 
 
 def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
-    """A question; each answer opens, and says what is behind it."""
+    """Return a question whose answers each expand to an explanation."""
     rows = [f"<p><strong>A question.</strong> {markup(quiz.question)}</p>"]
     for option in answer_sheet.shuffled(quiz):
         if isinstance(option, Right):
@@ -141,7 +141,7 @@ def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
 
 
 def markup(text: str) -> str:
-    """A sentence where Markdown is not read: what stands in backticks is code."""
+    """Convert a sentence to HTML, turning backticks into code elements."""
     return re.sub("`([^`]+)`", r"<code>\1</code>", html.escape(text))
 
 
@@ -163,13 +163,13 @@ def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
 
 
 def work_here(id_: str, exercise: Exercise) -> str:
-    """Room for the reader's work, in pages with Python; the others do not show it."""
+    """Return the reader's work area, which is shown only in pages with Python."""
     match exercise:
         case MakeIt() | BreakIt():
             summary = f"<summary>Do exercise {id_} here</summary>"
             return f'<details class="frames work" data-tries="{id_}">{summary}</details>'
         case OwnMember():
-            return ""  # it takes the files of all chapters, and real processes
+            return ""  # it needs the files of all chapters, and real processes
         case Extension():
             return ""  # trio doesn't run in a browser
         case Code():
@@ -180,9 +180,9 @@ def work_here(id_: str, exercise: Exercise) -> str:
 
 
 def answers_block(one: Round, name: str) -> str:
-    """A button for each answer, which says whether it is right; then the run.
+    """Return a button for each answer that reveals whether it is correct, followed by the run.
 
-    `name` is the exercise and the question, for pages that remember the answer.
+    `name` identifies the exercise and question, for pages that remember the answer.
     """
     right = answer_sheet.right_option(one, answer_sheet.played(one)[0].world)
     buttons = []

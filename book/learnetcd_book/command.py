@@ -1,13 +1,13 @@
-"""`learnetcd book`: the chapters as a book of web pages, made on this machine.
+"""`learnetcd book`: build the chapters into a book of web pages on this machine.
 
     $ learnetcd book --open
 
-All pages go into one folder, which Sphinx builds: the extension MyST-NB reads the chapters, which
-are notebooks with their outputs, and the theme furo fits the pages to a phone and to a wide screen.
-Neither the build nor the finished book loads anything from the internet: no fonts, no scripts, no
-search service. A cell that fails or a link without a target stops the build.
+All pages are written to one folder and built by Sphinx. The MyST-NB extension reads the chapters,
+which are notebooks with stored outputs, and the furo theme adapts the pages to both phones and wide
+displays. Neither the build nor the finished book loads fonts, scripts, a search service or anything
+else from the internet. A failing cell or a broken link stops the build.
 
-Left out: a command to publish the book. It is a folder of files, which any web server can serve.
+Left out: a command to publish the book. It is a static folder that any web server can serve.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ Made = TypeVar("Made")
 
 
 def run(args: Namespace) -> int:
-    """Make the book, and say where it is."""
+    """Build the book, and print its location."""
     out = Path(args.folder)
     refuse_unless_ours(out)
     make(out)
@@ -49,7 +49,7 @@ def run(args: Namespace) -> int:
 
 
 def refuse_unless_ours(out: Path) -> None:
-    """Refuse to write without the extra, or into a folder with other things in it."""
+    """Check that the extra is installed and that the folder holds no unrelated files."""
     needs("book", "sphinx", "myst_nb", "furo", "anywidget", "griffe")
     if out.is_dir() and any(out.iterdir()) and not (out / ".buildinfo").is_file():
         raise UserError(f"{out} is a folder with other things in it; name another one.")
@@ -57,7 +57,7 @@ def refuse_unless_ours(out: Path) -> None:
 
 def make(out: Path, *, has_python: bool = False) -> None:
     """Write the pages to a temporary folder, and let Sphinx build the book from it."""
-    from sphinx.application import Sphinx  # of the extra `book`
+    from sphinx.application import Sphinx  # from the `book` extra
 
     warnings = io.StringIO()
     with tempfile.TemporaryDirectory(prefix="learnetcd-book-") as name:
@@ -70,13 +70,13 @@ def make(out: Path, *, has_python: bool = False) -> None:
         ).build()  # fmt: skip
         if found := warnings.getvalue().strip():
             raise UserError(f"The book has mistakes:\n{found}")
-        # Not built in place: MyST-NB leaves a folder of its own beside the book.
+        # Not built in place, because MyST-NB leaves a folder of its own next to the output.
         shutil.copytree(html, out, dirs_exist_ok=True)
 
 
 def write_source(source: Path, *, has_python: bool) -> None:
-    """A folder as Sphinx wants it: settings, pages, style sheets and scripts."""
-    from learnetcd.widgets import looks  # of the extra `book`, as what needs it
+    """Write the Sphinx source folder: settings, pages, style sheets and scripts."""
+    from learnetcd.widgets import looks  # these imports need the `book` extra
     from learnetcd_book import api_reference
 
     shutil.copytree(HERE / "pages", source)
@@ -101,14 +101,14 @@ def write_source(source: Path, *, has_python: bool) -> None:
 
 
 def on_all_cores(make: Callable[..., Made], *arguments: Iterable[object]) -> list[Made]:
-    """What a function makes of each of its arguments, in their order."""
+    """Map a function over its arguments in parallel, preserving their order."""
     with ProcessPoolExecutor() as pool:
         return [*pool.map(make, *arguments)]
 
 
 def page(number: int) -> tuple[str, str]:
-    """The file of a chapter, by its name."""
-    from learnetcd_book.chapter_page import chapter_page  # of the extra `book`, too
+    """Return the name and contents of a chapter's file."""
+    from learnetcd_book.chapter_page import chapter_page  # needs the `book` extra
 
     chapter = chapter_by_number(number)
     return f"{chapter.slug}.ipynb", chapter_page(chapter)
@@ -122,16 +122,17 @@ def recorded_runs() -> dict[str, str]:
 
 def recorded_run(name: str, number: int) -> str:
     """The script of a run that the chapter of this number shows."""
-    from learnetcd_book import frames  # of the extra `book`, too
+    from learnetcd_book import frames  # needs the `book` extra
 
     chapter = chapter_by_number(number)
     return frames.file_of(name, pages.played(chapter.scene(name)), to_open(chapter, name))
 
 
 def script(*, has_python: bool) -> str:
-    """The widget's own script, and what answers it in place of a notebook (`theme/`).
+    """Bundle the widget's script with the code that replaces a notebook kernel (`theme/`).
 
-    A page that was opened as a file may not load modules; so the module becomes a constant.
+    A page that is opened as a local file may not load modules, so the module is inlined as a
+    constant.
     """
     widget = f"const widget = {scripts.script('stage/widget.js')}.default;"
     flag = f"const HAS_PYTHON = {'true' if has_python else 'false'};"

@@ -1,4 +1,4 @@
-"""Sphinx's settings for the book. `learnetcd book` puts this file beside the pages.
+"""The book's Sphinx settings. `learnetcd book` copies this file next to the pages.
 
 Source: the Sphinx manual, "Configuration"; the manual of MyST-NB, "Configuration".
 """
@@ -17,7 +17,7 @@ toc_object_entries_show_parents = "hide"
 html_theme = "furo"
 html_title = "How etcd works"
 html_static_path = ["_static"]
-html_favicon = "_static/icon.svg"  # without one, browsers ask the server's first folder for it
+html_favicon = "_static/icon.svg"  # otherwise, browsers request one from the server's root
 html_css_files = ["widget.css", "book.css"]
 html_js_files = [("book.js", {"defer": "defer"})]
 html_copy_source = False

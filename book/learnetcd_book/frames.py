@@ -1,16 +1,17 @@
-"""Frames: a recorded run, step by step, for the widget on a page without a Python kernel.
+"""Frames: a run recorded step by step, so that the widget works without a Python kernel.
 
     recorded(session, "...")    {"walks": {"step": [frame, ...]}, "pieces": {"ring": ["<svg ..."]}}
-    packed(recorded)            the same, compressed, in letters
+    packed(recorded)            the same, compressed and base64-encoded
 
-This module presses the keys that go along the run, as a reader of a notebook would, and records
-what the widget sends to the browser. The book's page runs the widget's own script and answers it
-from this recording (`theme/book.js`). So notebooks and book have the same stepper.
+This module presses the keys that step through the run, as a notebook user would, and records what
+the widget sends to the browser. The book's page runs the widget's own script and responds to it
+from this recording (`theme/book.js`), so the notebooks and the book share one stepper.
 
-Most panes do not change in a step. Each text of a pane is stored once, and a frame refers to it by
-its place. So a run takes some tens of kilobytes.
+Most panes do not change from one step to the next. Each distinct pane text is stored once and
+referenced by index, which keeps a run to a few tens of kilobytes.
 
-Left out: keys that would change the run. They are grey, and a press says which command to type.
+Left out: keys that would change the run. They are grayed out, and pressing one shows which command
+to type instead.
 """
 
 from __future__ import annotations
@@ -29,13 +30,15 @@ from learnetcd.widgets.browser_bridge import NAMED, BrowserBridge
 from learnetcd.widgets.stage_script import recorded_script
 
 MOST = 60
-"""A walk with more stops than this is left out, to keep the book small; changes are cut there."""
+"""The most stops in a walk. Longer walks are omitted to keep the book small, except for the walk
+through changes, which is truncated.
+"""
 
 WALKS = {"step": Grain.MESSAGE, "next_change": Grain.CHANGE, "effect": Grain.EFFECT}
-"""The acts that go forward, each with the size of its steps."""
+"""The actions that step forward, and their step sizes."""
 
 SEEKS = ("back", "first", "last", "landmark_before", "landmark_after", "run", "safety")
-"""Other acts that need nothing but the frames."""
+"""Other actions that need only the recorded frames."""
 
 SPEED = "a step a second"
 
@@ -43,24 +46,24 @@ Frame = dict[str, object]
 
 
 class Pieces:
-    """The texts of each pane, each stored once and referred to by its place in the list."""
+    """The texts of each pane, each stored once and referenced by index."""
 
     def __init__(self) -> None:
         """Begin with empty lists."""
         self.places: dict[str, dict[str, int]] = {name: {} for name in panes.TITLES}
 
     def place(self, name: str, text: str) -> int:
-        """The place of a text, which is added if it is new."""
+        """Return a text's index, adding the text if it is new."""
         known = self.places[name]
         return known.setdefault(text, len(known))
 
     def listed(self) -> dict[str, list[str]]:
-        """Pane by pane: texts that follow each other are similar, so they compress well."""
+        """Return the texts grouped by pane, since similar neighbors compress well."""
         return {name: list(known) for name, known in self.places.items()}
 
 
 def recorded(session: Session, needs: str) -> dict[str, object]:
-    """From the session's step to the end of its run; `needs` is the answer to all other keys."""
+    """Record from the current step to the end. `needs` is the message for all other keys."""
     pieces, view = Pieces(), session.view()
     walks = {act: walk(session, act, pieces) for act in WALKS if stops(session, act) <= MOST}
     if "next_change" not in walks:
@@ -88,10 +91,10 @@ def recorded(session: Session, needs: str) -> dict[str, object]:
 
 
 def stops(session: Session, act: str) -> int:
-    """How many frames such a walk would have, or a few more; beyond `MOST`, it stops counting."""
+    """Return an upper bound on a walk's frames, or `MOST` + 1 if there are more than `MOST`."""
     beginning, count = session.view().step, 1
     if (at_most := session.view().length - beginning + 1) <= MOST:
-        return at_most  # each stop takes one step of the run at least
+        return at_most  # each stop advances the run by at least one step
     while count <= MOST and (view := session.view()).step < view.length:
         session.forward(WALKS[act])
         count += 1
@@ -100,7 +103,7 @@ def stops(session: Session, act: str) -> int:
 
 
 def walk(session: Session, act: str, pieces: Pieces) -> list[Frame]:
-    """At most `MOST` frames, one for each stop on the way; then the session goes back."""
+    """Record up to `MOST` frames, one per stop, and then rewind the session."""
     beginning, label = session.view().step, next(key.label for key in KEYS if key.act == act)
     bridge = BrowserBridge(session)
     frames = [frame(bridge, pieces)]
@@ -112,7 +115,7 @@ def walk(session: Session, act: str, pieces: Pieces) -> list[Frame]:
 
 
 def frame(bridge: BrowserBridge, pieces: Pieces) -> Frame:
-    """What the widget shows now, and those panes that look different while the run plays."""
+    """Capture what the widget shows now, plus the panes that differ while the run is playing."""
     state = replace(bridge.controller.view_state(), speed=SPEED)
     runs = replace(state, running=True)
     bodies = panes.panes(state, bridge.asked())
@@ -130,13 +133,13 @@ def frame(bridge: BrowserBridge, pieces: Pieces) -> Frame:
 
 
 def packed(run: dict[str, object]) -> str:
-    """Compressed, in letters."""
+    """Compress a run and encode it in base64."""
     plain = json.dumps(run, ensure_ascii=False)
     return base64.b64encode(zlib.compress(plain.encode(), 9)).decode()
 
 
 def fold(name: str, *, is_open: bool = False) -> str:
-    """A part of a page that unfolds to the stepper of the run `name`."""
+    """Return a collapsible element that contains the stepper for the run `name`."""
     summary = f"<summary>Step through <code>{name}</code> here</summary>"
     return f'<details class="frames" data-run="{name}"{" open" * is_open}>{summary}</details>'
 
@@ -151,7 +154,7 @@ def stage(name: str, invitation: str = "") -> str:
 
 
 def file_of(name: str, session: Session, command: str) -> str:
-    """The text of `runs/NAME.js`, which such a part loads; `command` opens the run elsewhere."""
+    """Return the contents of `runs/NAME.js`. `command` opens the same run elsewhere."""
     needs = (
         "This is a recording, from its first step to its last. "
         f"To do something else, or to go on: {command}, or learnetcd lab."

@@ -1,12 +1,12 @@
-"""Python in a web page: it keeps the clusters that the reader steps there, and judges exercises.
+"""The Python side of a web page, which holds the reader's clusters and grades exercises.
 
     {"cluster": 1, "code": "LE1-...", "step": 4, "title": "split"}    open the run of a share code
     {"cluster": 1, "tries": "3.2", "code": "", "step": 0}     open the cluster of an exercise
     {"cluster": 1, "hears": {"key": "n"}}                     the reader pressed a key
     {"exercise": "3.3"}                                       the reader's file (`work_in_page`)
 
-A worker of the browser calls it (`theme/worker.js`). Requests and replies are JSON: what the
-widget's script sends in a notebook, and what it shows.
+A web worker calls this module (`theme/worker.js`). Requests and replies are JSON, in the same
+format that the widget's script sends and displays in a notebook.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ Looks = Callable[[Session], str]
 clusters: dict[int, BrowserBridge] = {}
 """The clusters of the page, by the numbers that the page gives them."""
 judges: dict[int, Looks] = {}
-"""For the cluster of an exercise: the verdict on its run so far."""
+"""For each exercise's cluster, a function that grades the run so far."""
 
 
 def reply(request: str) -> str:
-    """Do what the page asks for; empty if there is nothing new to show."""
+    """Handle a request from the page; return "" if there is nothing new to show."""
     try:
         answer = answer_to(json.loads(request))
     except UserError as error:
@@ -41,7 +41,7 @@ def answer_to(request: dict[str, object]) -> dict[str, object]:
     """The reply to one request."""
     match request:
         case {"cluster": int(number), "tries": str(id_), "code": str(code), "step": int(step)}:
-            from learnetcd_book import work_in_page  # here: most pages have no exercise
+            from learnetcd_book import work_in_page  # lazy import: most pages have no exercise
 
             session, judges[number] = work_in_page.opened(id_, code)
             clusters[number] = at_step(step, session)
@@ -65,6 +65,6 @@ def answer_to(request: dict[str, object]) -> dict[str, object]:
 
 
 def at_step(step: int, session: Session, opening: int = 0) -> BrowserBridge:
-    """What answers the page for a cluster, at this step of its run or at the last."""
+    """Return a bridge to the session, positioned at this step or at the end of its run."""
     session.seek(min(step, session.view().length))
     return BrowserBridge(session, opening)

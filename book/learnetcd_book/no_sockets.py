@@ -1,8 +1,8 @@
-"""What a web page cannot do: packages for sockets and threads, which say so when they are used.
+"""Stubs for packages that cannot run in a web page, which raise a clear error when used.
 
-The lessons also have exercises with real servers. Their pages import trio and others, which no
-browser has. A file with the line `STAND_IN` has the name of such a package, so that everything else
-can be imported.
+Some exercises use real servers, so their modules import trio and other packages that need sockets
+or threads. In the browser, each such package is replaced by a file containing the line `STAND_IN`,
+so that everything else can still be imported.
 """
 
 from __future__ import annotations
@@ -10,24 +10,24 @@ from __future__ import annotations
 from learnetcd.errors import UserError
 
 MISSING = ("trio.py", "httptools.py", "yaml.py")
-"""The files of packages that are not there."""
+"""The stub files for the unavailable packages."""
 STAND_IN = "from learnetcd_book.no_sockets import something_of_it as __getattr__\n"
 
 
 class NotHere(Exception):
-    """Something of such a package: it can be named, but not used."""
+    """A placeholder for a name from such a package. It can be imported, but not called."""
 
     def __init__(self, *_: object, **__: object) -> None:
-        """Say what to do instead."""
+        """Raise an error that explains what to do instead."""
         raise UserError("This needs real servers, which no web page can start: use a terminal.")
 
     def __class_getitem__(cls, _: object) -> type:
-        """In a type: `SSLStream[SocketStream]`."""
+        """Allow subscripting in type annotations, as in `SSLStream[SocketStream]`."""
         return cls
 
 
 def something_of_it(name: str) -> type:
-    """Whatever a page imports from such a package."""
+    """Return a placeholder for any name that a module imports from such a package."""
     if name.startswith("__"):
         raise AttributeError(name)
     return type(name, (NotHere,), {})

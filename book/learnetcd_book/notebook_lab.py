@@ -1,10 +1,10 @@
-"""The notebooks of all chapters in a web page: JupyterLite, with Python in the browser.
+"""Run all chapters' notebooks in the browser with JupyterLite.
 
     add_to(out / "lab", "../_static/python", {"03_timers_and_votes.ipynb": "..."})
 
-JupyterLab runs there without a server. Its kernel is the same Pyodide as in the other pages. The
-kernel loads a package when a cell imports it, by Pyodide's list of packages. So learnetcd and the
-packages of a notebook are written into this list, with their files beside it.
+JupyterLite is JupyterLab without a server, and its kernel is the same Pyodide that the other pages
+use. The kernel consults Pyodide's lock file to load a package when a cell imports it. learnetcd and
+the notebooks' dependencies are therefore added to the lock file, with their files next to it.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from learnetcd_lessons.grading.folder import write
 
 LOCK = "pyodide-lock.json"
 LISTED = ("micropip", "ipython", "jedi", "typing-extensions")
-"""Of Pyodide's list; what they depend on comes with them."""
+"""Packages from Pyodide's lock file, whose dependencies are included automatically."""
 ADDED = {
     "comm": (),
     "psygnal": (),
@@ -33,14 +33,14 @@ ADDED = {
     "ipywidgets": ("comm", "ipython", "traitlets", "jupyterlab-widgets"),
     "anywidget": ("ipywidgets", "psygnal", "typing-extensions"),
 }
-"""What a cluster in a notebook needs beyond the list, and on what each depends."""
+"""The additional packages that a cluster widget needs, with their dependencies."""
 KERNEL = "@jupyterlite/pyodide-kernel-extension:kernel"
 
 
 def add_to(folder: Path, python: str, notebooks: dict[str, str]) -> None:
-    """Build the laboratory with some notebooks, by their names.
+    """Build JupyterLite with the given notebooks, keyed by file name.
 
-    `python` is the folder of Pyodide, as seen from the laboratory.
+    `python` is the path of the Pyodide folder, relative to `folder`.
     """
     from_its_page = f"../{python}/pyodide.mjs"  # lab/index.html in this folder
     kernel = {"pyodideUrl": from_its_page, "disablePyPIFallback": True}
@@ -69,7 +69,7 @@ def add_to(folder: Path, python: str, notebooks: dict[str, str]) -> None:
 
 
 def joined(part: Any) -> Any:  # noqa: ANN401  # any part of a notebook
-    """A notebook with whole texts: JupyterLite does not join those that are lists of lines."""
+    """Join a notebook's lists of lines into strings, because JupyterLite does not."""
     match part:
         case [str(), *_]:
             return "".join(part)
@@ -82,7 +82,7 @@ def joined(part: Any) -> Any:  # noqa: ANN401  # any part of a notebook
 
 
 def add_packages(pyodide: Path) -> None:
-    """Put the packages of a notebook into the folder of Pyodide, and into its list."""
+    """Add the notebooks' packages to the Pyodide folder and its lock file."""
     lock = json.loads((pyodide / LOCK).read_text(encoding="utf-8"))
     listed = lock["packages"]
     names = list(LISTED)
@@ -101,7 +101,7 @@ def add_packages(pyodide: Path) -> None:
 
 
 def downloaded(folder: Path, python: str, wanted: list[str]) -> dict[str, Path]:
-    """The wheels of some packages for a version of Python, by pip, as the user has set it up."""
+    """Download wheels for a given Python version, using the user's pip configuration."""
     words = ["download", "--quiet", "--no-deps", "--only-binary=:all:", "--platform=any"]
     words += [f"--python-version={python}"]
     done = subprocess.run(
@@ -116,7 +116,7 @@ def downloaded(folder: Path, python: str, wanted: list[str]) -> dict[str, Path]:
 
 
 def entry(name: str, depends: Iterable[str], *imports: str) -> dict[str, object]:
-    """A package in Pyodide's list, without its file."""
+    """Return a package's lock file entry, without its file fields."""
     return {
         "name": name, "version": "0", "install_dir": "site", "package_type": "package",
         "imports": list(imports or [name.replace("-", "_")]), "depends": list(depends),
@@ -125,6 +125,6 @@ def entry(name: str, depends: Iterable[str], *imports: str) -> dict[str, object]
 
 
 def file_entry(path: Path, *, version: str) -> dict[str, str]:
-    """The file of a package in the list."""
+    """Return the file fields of a lock file entry."""
     digest = hashlib.sha256(path.read_bytes()).hexdigest()
     return {"file_name": path.name, "sha256": digest, "version": version}

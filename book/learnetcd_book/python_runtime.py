@@ -1,12 +1,12 @@
-"""Python for web pages: Pyodide, and learnetcd's own source as a zip file.
+"""The Python runtime for web pages: Pyodide, and learnetcd's source as a zip file.
 
     add_to(out / "_static" / "python")
 
-Pyodide is CPython, compiled for browsers. It is published as a package of npm, so `npm` fetches it
-once and keeps it in its cache. A folder that has its files already can be named instead.
+Pyodide is CPython compiled for browsers. It is published as an npm package, so `npm` downloads it
+once and caches it. Alternatively, you can specify a folder that already contains its files.
 
-The simulator, the sessions and the pictures need nothing but Python's standard library. So the page
-loads no other package.
+The simulator, sessions and pictures need only the standard library, so the page loads no other
+packages.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ def add_to(folder: Path, pyodide: Path | None = None) -> None:
 
 
 def fetched(folder: Path) -> Path:
-    """Pyodide's files, by npm."""
+    """Download and unpack Pyodide with npm."""
     if shutil.which("npm") is None:
         raise UserError(
             "This needs npm, which fetches Python for web pages: install it, or name a folder with "
@@ -77,7 +77,7 @@ def copy_runtime(pyodide: Path, folder: Path) -> None:
 
 
 def pack_source(path: Path) -> None:
-    """The packages of learnetcd, as they are installed here, and what stands in for others."""
+    """Zip the installed learnetcd packages, along with stubs for the unavailable ones."""
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as packed:
         for name in no_sockets.MISSING:
             packed.writestr(name, no_sockets.STAND_IN)

@@ -1,4 +1,4 @@
-"""Registers: the lists that the book's own pages include.
+"""Generate the indexes and lists that the book's own pages include.
 
     lists/chapters.md     the chapters, with their summaries            pages/index.md
     lists/paths.md        the paths through them, with their times      pages/index.md
@@ -8,8 +8,8 @@
     lists/claims.md       the article's claims, and                     pages/claims.md
     lists/beliefs.md      common beliefs, with the chapters that discuss them
 
-Rules and events are read from the code, and references from the chapters. So the registers are
-complete without an author's help.
+Rules and events are extracted from the code, and references from the chapters, so the indexes stay
+complete without manual upkeep.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ def path_list() -> str:
 
 
 def glossary_list() -> str:
-    """The terms, in the form in which Sphinx finds them from other pages."""
+    """Return the terms as a Sphinx glossary, so that other pages can link to them."""
     lines = ["```{glossary}"]
     for word, meaning in GLOSSARY.items():
         lines += [word, f"  {meaning}", ""]
@@ -67,7 +67,7 @@ def glossary_list() -> str:
 
 
 def rule_list() -> str:
-    """Every rule, from the table by which members decide."""
+    """List every rule in the table that members use to make decisions."""
     lines = []
     broken = {(one.rule, one.clause): one for one in BROKEN_RULES.values()}
     for field, rule in rules():
@@ -105,7 +105,7 @@ def event_list() -> str:
 
 
 def first_line(thing: object) -> str:
-    """What a docstring begins with."""
+    """Return the first line of a docstring."""
     return (inspect.getdoc(thing) or "").partition("\n")[0]
 
 
@@ -127,7 +127,7 @@ def belief_list() -> str:
 
 
 def entry(kind: str, id_: str, text: str, discussed_in: list[Chapter]) -> str:
-    """One of them, with a target for links."""
+    """Format one claim or belief, with a link target."""
     where = f" See {', '.join(map(link, discussed_in))}." if discussed_in else ""
     return f"({kind}-{id_.lower()})=\n**{id_}** {text.rstrip('.')}.{where}\n\n"
 

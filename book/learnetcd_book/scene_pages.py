@@ -1,13 +1,13 @@
-"""The pages of the site that the book does not have: one for each scene, and one for shared runs.
+"""The pages that the site adds to the book: one per scene, and one for shared runs.
 
     scenes/first-leader.md      what to watch for, what it shows, and its stepper
-    scenes/index.md             all of them, by topic
-    run.md                      opens the run of a link: run.html#LE1-...
-    lists/start.md              the way in, on the title page: five scenes in order
-    lists/files.md              the reader's answers as a file, there too
+    scenes/index.md             all scenes, by topic
+    run.md                      opens the run in a link: run.html#LE1-...
+    lists/start.md              for the title page: five introductory scenes, in order
+    lists/files.md              also for the title page: the reader's answers as a file
 
-All sentences are those of the scenes: a scene's first note says what to watch for, and its claim
-is what the reader knows afterwards.
+The descriptions come from the scenes themselves: a scene's first note says what to watch for, and
+its claim states what the reader has learned.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ OPENING = f"```{{raw}} html\n{frames.stage('first-leader', 'Crash the leader')}\
 """The start page opens on a running election."""
 
 ORPHAN = "---\norphan: true\n---\n"
-"""For a page that does not stand in the menu."""
+"""The front matter for a page that does not appear in the menu."""
 FILES = """\
 You can do the exercises in these pages. Your answers stay in this browser.
 
@@ -88,7 +88,7 @@ def thumbnail_file(name: str) -> tuple[str, str]:
 
 
 def scene_page(scene: Scene) -> str:
-    """One scene; those of the title page lead to each other."""
+    """Return a scene's page. The introductory scenes link to one another."""
     watch_for = next(line.text for line in scene.body if line.sign == "#")
     return "\n\n".join(
         [
@@ -103,7 +103,7 @@ def scene_page(scene: Scene) -> str:
 
 
 def next_link(name: str) -> str:
-    """Where a reader goes on after a scene."""
+    """Return the link to what a reader should open after a scene."""
     first = list(START_HERE)
     if name not in first:
         return "[All scenes](index.md)"
@@ -123,7 +123,7 @@ def scene_list() -> Iterator[str]:
 
 
 def start_list() -> Iterator[str]:
-    """The first five."""
+    """Yield the list of the five introductory scenes."""
     yield "## Begin here\n"
     yield "Step through these five runs, in this order. You need to know nothing:\n"
     yield cards(START_HERE, "")

@@ -1,11 +1,11 @@
-"""`learnetcd site`: the whole course as one folder of web pages, for any web server.
+"""`learnetcd site`: build the whole course as a static site for any web server.
 
     $ learnetcd site etcd-course
     $ python3 -m http.server -d etcd-course
 
-The site is the book, with more: a page for each scene, a page for links to a run, the notebooks of
-all chapters, and Python in the browser, so that each stepper does all that a notebook's does. No
-request leaves the folder.
+The site extends the book with a page for each scene, a page for shared runs, every chapter's
+notebook, and Python in the browser, which makes each stepper as capable as a notebook's. The pages
+load nothing from outside the folder.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from learnetcd_lessons.jupyter.notebook import text_of
 
 
 def run(args: Namespace) -> int:
-    """Make the site, and say how to look at it."""
+    """Build the site, and print how to view it."""
     out = Path(args.folder)
     needs("site", "jupyterlite_core", "jupyterlite_pyodide_kernel")
     command.refuse_unless_ours(out)

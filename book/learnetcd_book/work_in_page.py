@@ -1,4 +1,4 @@
-"""Exercises in a web page: the learner's folder, as in the terminal, lies in the browser.
+"""Exercises in a web page, using a learner's folder that is stored in the browser.
 
     {"exercise": "3.3"}                     the text of the learner's file
     {"exercise": "3.3", "text": "..."}      keep it, and judge it
@@ -7,8 +7,8 @@
     {"folder": ""}                          the folder as a zip file, in base64
     {"folder": "UEsDB..."}                  put the files of such a zip file here
 
-The browser keeps the folder between two visits (`theme/worker.js`). It can be taken along: unpacked
-in a terminal it is a folder for `learnetcd lesson`, and the other way round.
+The browser preserves the folder between visits (`theme/worker.js`). The folder is portable: it can
+be exported and unpacked for use with `learnetcd lesson` in a terminal, and vice versa.
 """
 
 from __future__ import annotations
@@ -75,12 +75,12 @@ def file_of(id_: str) -> Path:
 
 
 def text_of(id_: str) -> str:
-    """What the learner edits: the file without the task, which the page has."""
+    """Return the editable text: the file without the task, which the page already shows."""
     return folder.without_heading(file_of(id_).read_text(encoding="utf-8")).lstrip("\n")
 
 
 def judged(id_: str, text: str) -> dict[str, object]:
-    """Keep a text in the learner's file, and judge the file."""
+    """Save a text to the learner's file, and grade it."""
     path = file_of(id_)
     whole = path.read_text(encoding="utf-8")
     heading = whole.removesuffix(folder.without_heading(whole))
@@ -89,7 +89,7 @@ def judged(id_: str, text: str) -> dict[str, object]:
 
 
 def noted(id_: str) -> dict[str, object]:
-    """Judge the learner's file, and note the result."""
+    """Grade the learner's file, and record the result."""
     verdict, known = judge(HERE, id_), progress()
     known.note(id_, verdict)
     known.save()
@@ -102,9 +102,10 @@ def noted(id_: str) -> dict[str, object]:
 
 
 def opened(id_: str, code: str) -> tuple[Session, Callable[[Session], str]]:
-    """The cluster in which something is to be made to happen, and what judges its run.
+    """Open a scene exercise's cluster, and return it with the function that grades its run.
 
-    The run of a share code goes on: the page has to start Python anew after an endless loop.
+    Given a share code, resume that run. This is needed because the page must restart Python after
+    an infinite loop.
     """
     file_of(id_)
     chapter, exercise = exercise_by_id(id_)
@@ -122,7 +123,7 @@ def opened(id_: str, code: str) -> tuple[Session, Callable[[Session], str]]:
 
 
 def packed() -> str:
-    """The learner's folder; `learnetcd lesson start` adds the files that were never opened."""
+    """Zip the learner's folder. `learnetcd lesson start` adds any files that were never opened."""
     progress()
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as files:
@@ -133,7 +134,7 @@ def packed() -> str:
 
 
 def unpack(letters: str) -> int:
-    """Put the files of a learner's folder here; returns how many."""
+    """Unpack a zipped learner's folder, and return the number of files."""
     try:
         with zipfile.ZipFile(io.BytesIO(base64.b64decode(letters))) as files:
             memory = [name for name in files.namelist() if Path(name).name == folder.MEMORY]

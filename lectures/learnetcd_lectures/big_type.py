@@ -1,12 +1,12 @@
-"""Big type: letters of four rows, which the last seat of the room can read.
+"""Large type: letters four rows high that are legible from the back of the room.
 
     ▌ ▌▌          ▜          ▌  ▞▀▖
     ▌▖▌▛▀▖▞▀▖     ▐ ▞▀▖▝▀▖▞▀▌▞▀▘▗▘
     ▙▚▌▌ ▌▌ ▌     ▐ ▛▀ ▞▀▌▌ ▌▝▀▖▘
     ▘ ▘▘ ▘▝▀       ▘▝▀▘▝▀▘▝▀▘▀▀ ▘
 
-The letters are those of FIGlet. Left out: texts with other letters, and long ones, which are easier
-to read as they are.
+The letters come from FIGlet fonts. Left out: text with characters that the font lacks, and long
+text, which is easier to read at normal size.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ def font(name: str) -> FigletFont:
 
 
 def big(text: str, width: int, most: int = 2, *, ascii_only: bool = False) -> list[str]:
-    """A text in big type; nothing if it needs more than so many rows, or letters of no font."""
+    """Render text in large type; return [] if it does not fit or has unsupported characters."""
     letters = font(ASCII if ascii_only else BLOCKS)
     if any(ord(letter) not in letters.chars for letter in text):
         return []
@@ -43,7 +43,7 @@ def big(text: str, width: int, most: int = 2, *, ascii_only: bool = False) -> li
 
 
 def set_word(letters: FigletFont, word: str) -> list[str]:
-    """One word, letter beside letter."""
+    """Render one word by joining its glyphs."""
     glyphs = [letters.chars[ord(letter)] for letter in word]
     rows = ["".join(row) for row in zip(*glyphs, strict=True)]
     return [row.replace(letters.hardBlank, " ") for row in rows]

@@ -1,4 +1,4 @@
-"""The lectures that there are: those that come with learnetcd, the chapters, and your own files."""
+"""Find the available lectures: the built-in ones, the chapters, and your own files."""
 
 from __future__ import annotations
 
@@ -41,5 +41,5 @@ def lecture_text(words: str) -> tuple[str, str, Path]:
 
 
 def lectures() -> tuple[Lecture, ...]:
-    """Those that come with learnetcd."""
+    """Return the built-in lectures."""
     return tuple(parse(name, lecture_text(name)[1]) for name in lecture_names())

@@ -1,9 +1,9 @@
-"""A chapter as a lecture of ten minutes: its scenes and its quizzes, in their order.
+"""Turn a chapter into a ten-minute lecture, using its scenes and quizzes in order.
 
-    learnetcd class 3                       give it
-    learnetcd class 3 --new votes.txt       write it to a file, to change it
+    learnetcd class 3                       present it
+    learnetcd class 3 --new votes.txt       write it to a file for editing
 
-What no longer fits into the time is left out.
+Scenes and quizzes that do not fit in the time are omitted.
 """
 
 from __future__ import annotations
@@ -18,10 +18,10 @@ from learnetcd_lessons.content.chapter import Chapter
 
 MINUTES = 10
 CARD_S, ACT_S, QUIZ_S = 20, 12, 75
-"""How long each takes in front of a class, in seconds."""
+"""How long a card, a command and a quiz each take in class, in seconds."""
 
 QUIZZES = 3
-"""So many questions come first; the scenes share the rest of the time."""
+"""The number of quizzes that get priority; the scenes share the remaining time."""
 
 CLAIM = re.compile(r"\s*\{claim\}`[^`]+`")
 ASIDE = re.compile(r"\s*\([^()]{25,}\)")
@@ -31,10 +31,10 @@ FOR_READERS = re.compile(
     r"go on|go through|play with)\b",
     re.I,
 )
-"""A sentence with such words is for a reader in front of a screen, not for a class."""
+"""Matches sentences that address a reader at a computer, and so do not suit a class."""
 
 SHORTEST = 80
-"""Letters of what is said before a scene."""
+"""The minimum length, in characters, of the spoken introduction to a scene."""
 
 
 class Block(NamedTuple):
@@ -46,7 +46,7 @@ class Block(NamedTuple):
 
 
 def chapter_text(chapter: Chapter) -> str:
-    """The file of the lecture."""
+    """Return the text of the lecture file."""
     title = chapter.title
     head = [f"title: {title}", f"minutes: {MINUTES}", "", f"card: {title}", f"- {chapter.summary}"]
     end = ["card: What you can defend now", *(f"- {one.text}" for one in chapter.statements)]
@@ -82,14 +82,14 @@ def blocks_of(chapter: Chapter) -> Iterator[Block]:
 
 
 def spoken(text: str) -> str:
-    """The end of a text, as a lecturer can say it: a paragraph, or two short ones."""
+    """Adapt the end of a text for speaking: its last paragraph, or more if that is short."""
     text, said = lesson.for_terminal(ASIDE.sub("", CLAIM.sub("", text))), ""
     for paragraph in reversed(text.split("\n\n")):
         if not paragraph[:1].isalpha() and paragraph[:1] not in '"`':
             continue  # a heading, a list or a quotation
         sentences = SENTENCE.split(" ".join(paragraph.split()))
         if said and sentences[-1].endswith(":"):
-            sentences.pop()  # it leads to a list
+            sentences.pop()  # it introduces a list
         words = " ".join(one for one in sentences if not FOR_READERS.search(one))
         said = f"{words} {said}".strip()
         if len(said) >= SHORTEST:
@@ -98,7 +98,7 @@ def spoken(text: str) -> str:
 
 
 def scene_lines(heading: str, before: str, name: str, scene: Scene) -> list[str]:
-    """A scene with the words before it, its notes and acts, and then its claim on a card."""
+    """Return a scene's introduction, notes and commands, followed by a card with its claim."""
     stop = "" if heading.endswith("?") else "."
     lines = [f"# {heading}{stop} {before}".rstrip(), f"scene: {name}"]
     for line in scene.body:

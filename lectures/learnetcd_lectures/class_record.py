@@ -1,11 +1,11 @@
-"""The record of a class: where the lecture is, how long it has lasted, and the counts of the room.
+"""A class's saved state: the position in the lecture, the elapsed time, and the vote counts.
 
     ~/.local/state/learnetcd/classes/election-20261224-101500.json
 
-The presenter's screen writes it after each step. So a restart takes up the lecture where it was,
-the notes in a second terminal follow it, and one class can be compared with the next. The record
-holds the text of the lecture, so that both open the same one after the file was changed. It holds
-counts, and no names.
+The presenter view writes the record after each step. This lets a restarted lecture resume where it
+left off, lets the notes in a second terminal follow along, and allows classes to be compared. The
+record includes the lecture's text, so both terminals use the same version even if the file has
+changed. It contains counts but no names.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.class_vote import ClassVote
 
 RECORD, RECORDING = ".json", ".recording"
-"""The ends of the names of files: `recorded` writes the recordings."""
+"""The file extensions. Recordings are written by `recorded`."""
 
 TAKEN_UP_WITHIN_S = 2 * 60 * 60
-"""An unfinished class is taken up so long; later, the lecture begins anew."""
+"""How long an unfinished class can be resumed. After that, the lecture starts over."""
 
 
 @dataclass(slots=True)
@@ -44,19 +44,19 @@ class ClassRecord:
     """The date and the time."""
     place: int = 0
     seconds: float = 0.0
-    """How long it had lasted when this was written."""
+    """The elapsed time when the record was written."""
     written: float = 0.0
-    """When that was, by the clock of the machine."""
+    """The wall-clock time when the record was written."""
     is_away: bool = False
     """Whether the lecturer has left the lecture to show something else."""
     is_open: bool = True
-    """Whether the presenter's screen is open."""
+    """Whether the presenter view is open."""
     is_over: bool = False
     """Whether the last part was reached."""
     page: str = ""
     """The address of the notes for a browser. It is secret, so the projector does not show it."""
     votes: dict[str, ClassVote] = field(default_factory=dict)
-    """By the line of the question in the lecture."""
+    """The votes, keyed by the question's line number in the lecture."""
 
     @staticmethod
     def new(lecture: str, text: str, folder: Path) -> ClassRecord:
@@ -71,17 +71,17 @@ class ClassRecord:
         return home() / f"{self.lecture}-{stamp[:8]}-{stamp[8:]}{RECORD}"
 
     def write(self) -> None:
-        """Write the file whole or not at all."""
+        """Write the file atomically."""
         self.written = time.time()
         self.path.parent.mkdir(parents=True, exist_ok=True)
         new = self.path.with_name(f"{self.path.name}.{os.getpid()}")
-        new.touch(mode=0o600)  # the secret of the notes is in it
+        new.touch(mode=0o600)  # it contains the secret URL of the notes
         new.write_text(f"{json.dumps(asdict(self), indent=1)}\n", "utf-8")
         new.replace(self.path)
 
     @staticmethod
     def read(path: Path) -> ClassRecord:
-        """Read a file; another one than ours is a `UserError`."""
+        """Read a record; raise `UserError` if the file is not a valid one."""
         try:
             kept = json.loads(path.read_text("utf-8"))
             votes = {line: ClassVote.of(vote) for line, vote in kept["votes"].items()}
@@ -123,14 +123,14 @@ def records(lecture: str = "", kind: str = RECORD) -> Iterator[Path]:
 
 
 def readable(paths: Iterable[Path]) -> Iterator[ClassRecord]:
-    """The records in these files. A damaged file is skipped, so that it hides no other class."""
+    """Yield the records in these files, skipping corrupt ones so they do not hide the others."""
     for path in paths:
         with suppress(UserError):
             yield ClassRecord.read(path)
 
 
 def unfinished(lecture: str, text: str) -> ClassRecord | None:
-    """The class that was interrupted a short time ago, with the same text."""
+    """Return a recently interrupted class with the same lecture text, if there is one."""
     record = next(readable(records(lecture)), None)
     if record is None or record.is_over or record.text != text:
         return None

@@ -1,6 +1,6 @@
 """`learnetcd class`: give a lecture in which the class votes on the run.
 
-$ learnetcd class election          the presenter's screen
+$ learnetcd class election          the presenter view
 $ learnetcd class --notes           in a second terminal: what to say, the next key, the answers
 """
 
@@ -35,7 +35,7 @@ NO_TERMINAL = "learnetcd class draws a screen, and this is no terminal."
 
 
 def run(args: argparse.Namespace) -> int:
-    """Do what was asked for; the number is the exit code."""
+    """Run the command, and return its exit code."""
     if args.new:
         write_new(args.lecture, Path(args.new))
     elif args.results is not None:
@@ -55,8 +55,8 @@ def run(args: argparse.Namespace) -> int:
 
 
 def write_new(lecture: str | None, path: Path) -> None:
-    """Write a lecture to a file that is not there yet: a skeleton, or a copy to change."""
-    path = path if path.suffix else path.with_suffix(SUFFIX)  # else it could be taken for a name
+    """Create a new lecture file from the template or as a copy of an existing lecture."""
+    path = path if path.suffix else path.with_suffix(SUFFIX)  # or it might be mistaken for a name
     template = files("learnetcd_lectures") / "template.txt"
     text = lecture_text(lecture)[1] if lecture else template.read_text(encoding="utf-8")
     try:
@@ -85,14 +85,14 @@ def compare(words: list[str]) -> None:
 
 
 def show_notes(light: bool) -> int:
-    """The second terminal."""
+    """Show the lecturer's notes in this terminal."""
     from learnetcd_lectures.notes import Notes
 
     return Notes(light=light).run() or 0
 
 
 def give(args: argparse.Namespace) -> int:
-    """The presenter's screen, and the students' pages, for this machine alone without --host."""
+    """Start the presenter view and serve the students' pages, locally unless --host is given."""
     from learnetcd_lectures.room_server import PORT, lecturers_address, projector_address, serving
 
     name, text, folder = lecture_text(args.lecture)
@@ -108,12 +108,12 @@ def give(args: argparse.Namespace) -> int:
             record.page = lecturers_address(room, address)
             students, projector = address if args.host else "", projector_address(room, address)
             return present(rehearsed, record, room, students, light=args.light, projector=projector)
-    finally:  # also if the address can't be used
+    finally:  # even if the address is unusable
         close(rehearsed, record)
 
 
 def room_of(record: ClassRecord) -> Room:
-    """The room of this class; an empty one in memory if its file is damaged or unwritable."""
+    """Open this class's room, or an empty in-memory one if its file is corrupt or unwritable."""
     try:
         record.write()
         return Room(record.path.with_suffix(".room"))
@@ -122,7 +122,7 @@ def room_of(record: ClassRecord) -> Room:
 
 
 def close(rehearsed: Rehearsed, record: ClassRecord) -> None:
-    """Save the record and the recordings, or say that nothing is kept."""
+    """Save the record and the recordings, or report that they could not be saved."""
     record.is_open = False
     try:
         record.write()
@@ -145,7 +145,7 @@ def present(
     light: bool,
     projector: str = "",
 ) -> int:
-    """Open the screen at the place of the record."""
+    """Open the presenter view at the position stored in the record."""
     from learnetcd_lectures.presenter import Presenter
 
     presentation = Presentation(rehearsed, record, room, Controller(Session.open()))

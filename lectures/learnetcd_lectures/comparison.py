@@ -1,11 +1,11 @@
-"""The comparison: how several classes answered the same questions.
+"""Compare how several classes answered the same questions.
 
 Who stands first?            24 Dec 10:15   25 Dec 08:00
 A  S1                       4   16 %       1    5 %
 ▸ B  S2                      19   76 %      17   89 %
 
-The answers stand in the recordings of the runs, also in those that the lecturer saved (`w`) or got
-from a colleague, and in the records of the classes on this machine.
+The answers are read from the class records on this machine and from recordings, including those
+that the lecturer saved (`w`) or received from a colleague.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ WORDS, COLUMN = 40, 14
 
 
 def files_named(word: str) -> list[Path]:
-    """A file with answers; or all such files of a lecture, and without a word those of all."""
+    """Resolve a word to a file of answers, to all of a lecture's files, or, if empty, to all."""
     path = Path(word)
     is_file = bool(word) and path.is_file()
     if is_file and (
@@ -68,7 +68,7 @@ def votes_in(path: Path) -> Iterator[ClassVote]:
 
 
 def comparison(votes: Sequence[ClassVote]) -> Iterator[str]:
-    """The lines: each question with its options, and a column for each class, the latest last."""
+    """Yield each question and its options, with one column per class and the latest last."""
     classes = sorted({vote.began for vote in votes})
     heads = "".join(f"{when(began):>{COLUMN}}" for began in classes)
     for question, options in dict.fromkeys((vote.question, tuple(vote.options)) for vote in votes):

@@ -1,4 +1,4 @@
-"""A lecture: a text file with title cards, scenes, keys, what to say, and questions to the class.
+"""Parse a lecture: a text file of title cards, scenes, keys, speaker notes and questions.
 
     title: Who leads?
     minutes: 6
@@ -16,15 +16,15 @@
     .
     > S2 C t1 v2 c0 []
 
-It reads like the body of a scene. A line without a sign has keys of the screen, as `learnetcd tui
---narrate` takes them, or an act of a scene. In a note (`#`) stand the words that the lecturer says
-before the next line. The other signs of a scene mark expected results, which the class then sees.
-New is the sign `-`: a point of the card above it, or an option of the question, with the condition
-that makes it right.
+The syntax resembles the body of a scene. A line without a prefix contains either TUI keys, in the
+form that `learnetcd tui --narrate` accepts, or a scene command. A note (`#`) holds what the
+lecturer says before the next line. The other scene prefixes mark expected results that the class
+will see. The only new prefix is `-`, which marks a bullet point on the preceding card, or an option
+of a question together with the condition that makes it correct.
 
-So a lecture holds no right answers. `rehearsal` plays it and finds them.
+A lecture therefore contains no correct answers; `rehearsal` runs it to find them.
 
-Left out: slides with pictures. The cluster is the picture.
+Left out: slides with images. The cluster itself is the illustration.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ WORD = re.compile(r"(\w+):(?: (.*))?")
 
 
 class BadLecture(UserError):
-    """A lecture with mistakes: for each line, what was found and what was expected."""
+    """An invalid lecture. The message says what was found and expected on each bad line."""
 
     def __init__(self, name: str, mistakes: list[tuple[int, str]]) -> None:
         """Name the wrong lines."""
@@ -59,12 +59,12 @@ class BadLecture(UserError):
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """What one press of `page down` brings."""
+    """One step of a lecture, reached by pressing `page down`."""
 
     number: int
     """Its line in the file."""
     say: str = ""
-    """What the lecturer says before."""
+    """What the lecturer says before this part."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +82,7 @@ class Option:
     number: int
     text: str
     holds: str
-    """The condition that makes it right; without one it is right if no other option is."""
+    """The condition that makes it correct. Without one, it is correct if no other option is."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +94,7 @@ class Asked(Part):
 
     @property
     def question(self) -> Question:
-        """As the class sees it."""
+        """The question as the class sees it."""
         return Question(self.text, tuple(option.text for option in self.options))
 
 
@@ -112,7 +112,7 @@ class Answered(Part):
 
 @dataclass(frozen=True, slots=True)
 class Shown(Part):
-    """Something happens to the cluster; what the class must see then."""
+    """A change to the cluster, and what the class should see afterward."""
 
     expected: tuple[scene_file.Line, ...] = ()
 
@@ -126,7 +126,7 @@ class Opened(Shown):
 
 @dataclass(frozen=True, slots=True)
 class Done(Shown):
-    """Keys, or an act of a scene."""
+    """A line of keys or a scene command."""
 
     line: str = ""
 
@@ -138,14 +138,14 @@ class Done(Shown):
 
 @dataclass(frozen=True, slots=True)
 class Lecture:
-    """A lecture, as its file says it."""
+    """A parsed lecture file."""
 
     name: str
     title: str
     minutes: int
     parts: tuple[Part, ...]
     text: str
-    """The file."""
+    """The file's contents."""
 
 
 def parse(name: str, text: str) -> Lecture:
@@ -188,7 +188,7 @@ def parse(name: str, text: str) -> Lecture:
 
 
 def read_head(word: str, value: str, *, begun: bool) -> str:
-    """A line of the head."""
+    """Validate a header line, and return its value."""
     if begun:
         raise UserError(f"`{word}:` belongs above the first card.")
     if not value:
@@ -199,7 +199,7 @@ def read_head(word: str, value: str, *, begun: bool) -> str:
 
 
 def add_point(parts: list[Part], number: int, text: str) -> None:
-    """A point of the card above, or an option of the question."""
+    """Add a bullet point to the preceding card, or an option to the preceding question."""
     match parts[-1:]:
         case [Card() as card]:
             parts[-1] = replace(card, points=(*card.points, text))
@@ -214,7 +214,7 @@ def add_point(parts: list[Part], number: int, text: str) -> None:
 
 
 def add_expected(parts: list[Part], number: int, line: str) -> None:
-    """What the class must see after the line above."""
+    """Add an expected result to the preceding part."""
     (expected,) = scene_file.body_line(number, line)
     match parts[-1:]:
         case [Opened() | Done() as shown]:
@@ -224,7 +224,7 @@ def add_expected(parts: list[Part], number: int, line: str) -> None:
 
 
 def read_parts(number: int, say: str, line: str) -> Iterator[Part]:
-    """What a line brings: one part, or the two of a quiz."""
+    """Yield the parts for a line: two for a quiz, and otherwise one."""
     word = WORD.fullmatch(line)
     if word is None:
         check_act(line)
@@ -248,7 +248,7 @@ def read_parts(number: int, say: str, line: str) -> Iterator[Part]:
 
 
 def check_act(line: str) -> None:
-    """Refuse what is neither keys nor an act."""
+    """Reject a line that is neither keys nor a scene command."""
     if key_of_label(line.split(" ")[0]) is None:
         try:
             next(scene_file.body_line(0, line))
@@ -282,5 +282,5 @@ def read_quiz(number: int, say: str, words: str) -> Iterator[Part]:
 
 
 def without_marks(text: str) -> str:
-    """A text of a chapter without the marks for code, which a slide would show as they are."""
+    """Remove backticks from chapter text, because a slide would display them literally."""
     return text.replace("`", "")

@@ -1,11 +1,11 @@
-"""The bench of a class: a full lecture hall follows a run, and votes.
+"""The class benchmark, in which a full lecture hall follows a run and votes.
 
     learnetcd bench class       500 students, on this machine's loopback
 
-The server runs on one core, the students on another. One step after the other is shown, each as
-soon as all students have the one before; so a step also waits for the server's pause (`PAUSE_S`).
+The server runs on one core and the students on another. Each step is shown as soon as all students
+have received the previous one, so its latency includes the server's pause (`PAUSE_S`).
 
-Left out: the browsers' own time, the wireless network of the hall, and the presenter's screen.
+Left out: time spent in the browsers, the hall's wireless network, and the presenter view.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ def run(args: Namespace) -> int:
     """Measure, and print the table."""
     print("Measuring; this takes some seconds.\n")
     students = client(str(STUDENTS), program="students")
-    keep_to_core(os.getpid(), SERVERS)  # after the students, who would stay on the same core
+    keep_to_core(os.getpid(), SERVERS)  # after starting the students, who would inherit it
     try:
         print_table(list(figures(students)))
     finally:
@@ -43,7 +43,7 @@ def run(args: Namespace) -> int:
 
 
 def figures(students: subprocess.Popen[bytes]) -> Iterator[Figure]:
-    """Let the students come, show them a run, and ask them."""
+    """Connect the students, show them a run, and ask them a question."""
     room = Room()
     with serving(room, port=0) as address:
         order(students, f"come {urlsplit(address).port}")
@@ -73,7 +73,7 @@ def steps(room: Room, students: subprocess.Popen[bytes]) -> Iterator[Figure]:
 
 
 def vote(room: Room, students: subprocess.Popen[bytes]) -> Figure:
-    """Let all students answer in the same moment."""
+    """Have all students vote at the same moment."""
     room.ask(Question("Who leads?", ("S1", "S2")))
     began = time.monotonic()
     took = order(students, "vote 1") - began
@@ -87,7 +87,7 @@ def vote(room: Room, students: subprocess.Popen[bytes]) -> Figure:
 
 
 def order(students: subprocess.Popen[bytes], words: str) -> float:
-    """Have the students do something; the time at which the last was done."""
+    """Send the students a command, and return the time at which the last one finished."""
     assert students.stdin is not None
     assert students.stdout is not None
     students.stdin.write(f"{words}\n".encode())

@@ -1,11 +1,11 @@
-"""The notes of the lecturer, in a second terminal: words, the next key, the time, the answers.
+"""The lecturer's notes in a second terminal: what to say, the next key, the time and answers.
 
     Who leads?                                                   4:12 left     5 of 18
 
     SAY   The first timer runs out.
     THEN  page down: the key .
 
-They follow the record that the presenter's screen writes, so both need no network.
+The notes follow the record that the presenter view writes, so no network is needed.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ class Notes(App[int]):
         super().__init__()
         self.light = light
         self.lectures: dict[str, Rehearsed] = {}
-        """By their text: each is played once."""
+        """The lectures by their text, so that each is rehearsed only once."""
         self.shown = Static()
 
     def compose(self) -> ComposeResult:
@@ -51,7 +51,7 @@ class Notes(App[int]):
         yield self.shown
 
     def on_mount(self) -> None:
-        """Look at the record again and again."""
+        """Start polling the record."""
         self.set_interval(1 / LOOKS_A_SECOND, self.look)
         self.look()
 
@@ -60,12 +60,12 @@ class Notes(App[int]):
         self.look()
 
     def action_light(self) -> None:
-        """Light or dark."""
+        """Toggle between the light and dark themes."""
         self.light = not self.light
         self.look()
 
     def look(self) -> None:
-        """Show the notes for the place where the lecture is."""
+        """Show the notes for the current position in the lecture."""
         width = self.size.width
         try:
             lines = self.lines(width)
@@ -94,7 +94,7 @@ class Notes(App[int]):
 def notes(
     rehearsed: Rehearsed, record: ClassRecord, width: int, now: Callable[[], float]
 ) -> list[Line]:
-    """What the lecturer reads at this place."""
+    """Return the notes for the record's position in the lecture."""
     parts, place = rehearsed.parts, min(record.place, len(rehearsed.parts) - 1)
     runs = record.is_open and place > 0
     seconds = record.seconds + (now() - record.written if runs else 0)
@@ -143,7 +143,7 @@ def time_left(seconds: float) -> str:
 
 
 def meaning(part: Part) -> str:
-    """What the next press brings."""
+    """Describe what the next key press will show."""
     match part:
         case Card(title=title):
             return f"the card {title!r}"
@@ -159,14 +159,14 @@ def meaning(part: Part) -> str:
 
 
 def labelled(label: str, text: str, style: str, width: int) -> list[Line]:
-    """A text beside its label."""
+    """Format a text next to its label."""
     first, *others = wrap(text, width - 7)
     rows = [Line(f"{label.upper():<7}", "dim").add(first, style)]
     return [*rows, *(Line(" " * 7).add(row, style) for row in others), Line()]
 
 
 def answers(asked: Asked, parts: tuple[Part, ...], record: ClassRecord, width: int) -> list[Line]:
-    """The last question with the counts so far; the right option has a sign."""
+    """Format the latest question with its counts so far, marking the correct option."""
     after = parts[parts.index(asked) + 1 :]
     right = next((part.right for part in after if isinstance(part, Answered)), -1)
     vote = record.votes.get(str(asked.number))

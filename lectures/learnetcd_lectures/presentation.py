@@ -1,12 +1,12 @@
-"""A presentation: a lecture, its place, and the class that it is given to.
+"""A presentation: a lecture, the current position in it, and the class that is attending.
 
-    go_on()     the next part: a card, a scene, some keys, a question, its answer
-    go_back()   the part before
-    look()      after the lecturer's own keys: does the cluster still stand where the lecture is?
+    go_on()     the next part: a card, a scene, some keys, a question or its answer
+    go_back()   the previous part
+    look()      after a manual key press: does the cluster still match the lecture?
 
-The lecturer may press the keys of the lecture by hand, and the lecture follows. Any other key
-leaves it: the lecturer shows something else. Then the next `page down` leads back, for each part
-can be reached again from the beginning of its scene.
+If the lecturer presses the lecture's keys manually, the lecture follows along. Any other key
+departs from it to show something else. The next `page down` then returns to the lecture, which is
+always possible because each part can be replayed from the start of its scene.
 """
 
 from __future__ import annotations
@@ -28,41 +28,41 @@ THE_END = "The lecture ends here. q leaves."
 
 
 class Presentation:
-    """A lecture that is given."""
+    """A lecture in progress."""
 
     def __init__(
         self, rehearsed: Rehearsed, record: ClassRecord, room: Room, controller: Controller
     ) -> None:
-        """Take it up at the place of the record."""
+        """Resume at the position stored in the record."""
         self.rehearsed = rehearsed
         self.parts, self.states = rehearsed.parts, rehearsed.states
         self.record = record
         self.room = room
         self.controller = controller
         self.open: Asked | None = None
-        """The question that the room answers now."""
+        """The question that the room is currently answering."""
         self.show: Callable[[Key], None] = show_nothing
-        """What only a screen can do for a key."""
+        """Performs a key's display-only effects."""
         self.go_to(min(record.place, len(self.parts) - 1))
 
     @property
     def place(self) -> int:
-        """The part that the class sees."""
+        """The index of the part that the class sees."""
         return self.record.place
 
     @property
     def part(self) -> Part:
-        """The same, itself."""
+        """The part that the class sees."""
         return self.parts[self.place]
 
     @property
     def is_in_place(self) -> bool:
-        """Whether the cluster stands as the lecture has it here."""
+        """Whether the cluster is in the state that the lecture expects at this position."""
         return self.states[self.place] in ("", self.digest())
 
     @property
     def stops(self) -> bool:
-        """Whether a question or its answer comes before the cluster may go on."""
+        """Whether a question or its answer must be shown before the cluster may continue."""
         coming = self.parts[self.place + 1 : self.place + 2]
         return self.is_in_place and any(isinstance(part, Asked | Answered) for part in coming)
 
@@ -73,7 +73,7 @@ class Presentation:
     # --- going ----------------------------------------------------------------------------------
 
     def go_on(self) -> None:
-        """The next part; or back to the lecture, if the lecturer has left it."""
+        """Advance to the next part, or return to the lecture if the lecturer has left it."""
         if not self.is_in_place:
             self.go_to(self.place)
         elif self.place + 1 == len(self.parts):
@@ -82,11 +82,11 @@ class Presentation:
             self.take(self.place + 1)
 
     def go_back(self) -> None:
-        """The part before; or back to the lecture, if the lecturer has left it."""
+        """Go to the previous part, or return to the lecture if the lecturer has left it."""
         self.go_to(max(0, self.place - self.is_in_place))
 
     def go_to(self, place: int) -> None:
-        """Any part: its scene is played anew up to there."""
+        """Go to any part by replaying its scene up to that point."""
         scenes = [at for at in range(place + 1) if isinstance(self.parts[at], Opened)]
         for at in range(scenes[-1] if scenes else place, place):
             if isinstance(part := self.parts[at], Opened | Done):
@@ -98,14 +98,14 @@ class Presentation:
         self.take(place)
 
     def take(self, place: int) -> None:
-        """Show a part, when all before it has happened."""
-        self.controller.notice = ""  # of the part before
+        """Show a part, assuming that all earlier parts have been played."""
+        self.controller.notice = ""  # left by the previous part
         self.record.place = place
         self.record.is_over = place + 1 == len(self.parts)
         part = self.parts[place]
         if isinstance(part, Opened | Done):
             self.play(part, self.show)
-        self.room.show(self.controller.session.full())  # first: a cluster that goes on ends a vote
+        self.room.show(self.controller.session.full())  # first, because a new step closes a vote
         if isinstance(part, Asked):
             self.open = part
             self.room.ask(part.question)
@@ -119,12 +119,12 @@ class Presentation:
         """Open a scene, or press keys."""
         if isinstance(part, Opened):
             self.controller.begin(open_scene(part.scene, Path(self.record.folder)))
-            self.controller.notice = ""  # it says what the scene shows, and the class shall guess
+            self.controller.notice = ""  # it would reveal what the class should guess
         else:
             press(self.controller, part.line, show)
 
     def look(self) -> None:
-        """Follow the lecturer's own keys, as far as they are those of the lecture."""
+        """Follow the lecturer's manual key presses as long as they match the lecture."""
         if self.is_in_place:
             return
         now = self.digest()
@@ -151,18 +151,18 @@ class Presentation:
         self.open = None
 
     def type_counts(self, counts: list[int]) -> None:
-        """Take the counts of hands."""
+        """Record the counts from a show of hands."""
         self.room.type_counts(counts)
         self.count()
 
     def count(self) -> bool:
-        """Note the counts of the open question; returns whether they are new."""
+        """Record the open question's counts, and return whether they changed."""
         if self.open is None:
             return False
         before, number = self.record.votes.get(str(self.open.number)), str(self.open.number)
         counts = list(self.room.counts())
         if before is not None and (before.counts == counts or not any(counts)):
-            return False  # the question was asked again: until the first answer, the old ones count
+            return False  # if a question is repeated, its old counts hold until the first new vote
         self.record.votes[number] = ClassVote(
             self.open.text,
             list(self.open.question.options),

@@ -1,4 +1,4 @@
-"""The presenter's screen: the stepper of `learnetcd tui`, with the slides of a lecture over it.
+"""The presenter view: `learnetcd tui` with a lecture's slides overlaid on it.
 
     page down   the next part of the lecture        page up   the part before
     b           a blank screen, and back            digits    at a question: the counts of hands
@@ -6,8 +6,8 @@
     J           open the projector page in a browser
     escape      the cluster under a slide, and back
 
-All other keys are those of the stepper, so the lecturer can leave the lecture at any moment to show
-what the class asks for.
+All other keys work as in the TUI, so the lecturer can leave the lecture at any moment to show
+something that the class asks about.
 """
 
 from __future__ import annotations
@@ -26,28 +26,28 @@ from learnetcd_tui.app import LEAVES, Application
 
 ON = ("pagedown", "full_stop", "space", "enter", "right", "down")
 BACK = ("pageup", "comma", "left", "up")
-"""On a slide. Some clickers send arrows, or a dot."""
+"""The navigation keys on a slide. Some clickers send arrows or a period."""
 
 THROUGH = ("q", "t", *LEAVES)
-"""Keys of the stepper that leave a slide where it is."""
+"""TUI keys that do not dismiss a slide."""
 
 STEPS = ("full_stop", "n", "N", "space", "e", "m")
-"""Keys with which the cluster goes on. They stop at a question of the lecture."""
+"""Keys that advance the cluster. They stop at the lecture's questions."""
 
 PAGE_WIDTH = 60
-"""Letters in a line of the notes on the lecturer's page."""
+"""The line width of the notes on the lecturer's page."""
 
 PAGES = ("pagedown", "pageup")
-"""Every clicker has these keys. They always lead on in the lecture, or back to it."""
+"""Keys that every clicker has. They always navigate the lecture or return to it."""
 
 ARROWS = ("left", "right")
 """On the stage, these follow the lecture too."""
 
 ASIDES = ("b", "Q")
-"""Keys that lay a slide over all."""
+"""Keys that cover everything with a slide."""
 
 COUNTS = Key("", "#", "counts", "ask", "type the counts", asks="hands for A, B, C ...: 4 19 2")
-"""The question for the counts. It is no row of the table of keys."""
+"""The prompt for vote counts, which is not part of the key table."""
 
 OFFER = "J opens the animated stage in a browser, for the projector."
 
@@ -55,7 +55,7 @@ NO_PAGES = "Phones reach no page: start with --host, or type the counts."
 
 
 class Presenter(Application):
-    """The screen on the projector."""
+    """The TUI that is shown on the projector."""
 
     def __init__(
         self,
@@ -68,7 +68,7 @@ class Presenter(Application):
         stage: bool = False,
         animates: bool = True,
     ) -> None:
-        """Show the place where the lecture is; first the address of the students' pages."""
+        """Show the address of the students' pages, then the current position in the lecture."""
         super().__init__(
             presentation.controller,
             light=light,
@@ -82,7 +82,7 @@ class Presenter(Application):
         self.projector = projector
         """The address of the projector page."""
         self.aside = ""
-        """The key of the last slide that was laid over the lecture."""
+        """The key of the slide that most recently covered the lecture."""
         self.preview: tuple[int, object] = (-1, None)
         """A place in the lecture, and the picture that follows it."""
         self.has_warned = False
@@ -99,26 +99,26 @@ class Presenter(Application):
 
     @property
     def side_pane(self) -> str:
-        """A question appears beside the stage, so that the class can still see the cluster."""
+        """A question appears next to the stage, so that the class can still see the cluster."""
         is_slide = isinstance(self.overlay, Slide) and not self.overlay.is_aside
         return "slide" if is_slide and isinstance(self.presentation.part, Asked) else ""
 
     def on_mount(self) -> None:
-        """Begin, and look at the answers of the room once a second."""
+        """Start polling the room's votes once per second."""
         super().on_mount()
         self.presentation.room.on_key = lambda key: self.call_later(self.take_key, key, None)
         self.note()
         self.set_interval(1.0, self.count)
 
     def draw(self) -> None:
-        """Draw the screen, and show the class the same cluster: also while it runs."""
+        """Redraw, and show the class the same cluster, even while it is running."""
         super().draw()
         self.presentation.room.show(self.controller.session.full())
 
     # --- keys -----------------------------------------------------------------------------------
 
     def take_key(self, pressed: str, character: str | None) -> None:
-        """The keys of the lecture; all others are the stepper's."""
+        """Handle the lecture's keys, and pass all others to the TUI."""
         is_typing = self.prompt.key is not None or self.gaze.jumping
         is_free = self.overlay is None and not is_typing
         if pressed == "J" and self.projector and not is_typing:
@@ -143,7 +143,7 @@ class Presenter(Application):
         self.draw()
 
     def take_on_slide(self, pressed: str, character: str | None) -> None:
-        """A key while a slide is shown."""
+        """Handle a key while a slide is shown."""
         slide = self.overlay
         assert isinstance(slide, Slide)
         if self.prompt.key is COUNTS:
@@ -162,7 +162,7 @@ class Presenter(Application):
             self.take_in_stepper(pressed, character)
 
     def put_away(self) -> None:
-        """Close an open list or line, and take the counts that were typed."""
+        """Close any open list or prompt, submitting counts that have been typed."""
         if self.prompt.key is COUNTS:
             self.answer_prompt()
             return
@@ -171,7 +171,7 @@ class Presenter(Application):
         self.turn()
 
     def take_in_stepper(self, pressed: str, character: str | None) -> None:
-        """A key of the stepper; a slide makes room for what it does."""
+        """Pass a key to the TUI, dismissing the slide so that its effect is visible."""
         slide = self.overlay if isinstance(self.overlay, Slide) else None
         if slide is not None:
             self.overlay = None
@@ -181,7 +181,7 @@ class Presenter(Application):
         self.presentation.look()
 
     def answer_prompt(self) -> None:
-        """Words were typed: the counts, or what a key of the stepper asks for."""
+        """Handle typed input: either vote counts or the argument of a TUI key."""
         if self.prompt.key is not COUNTS:
             super().answer_prompt()
             return
@@ -207,7 +207,7 @@ class Presenter(Application):
         )
 
     def lay_aside(self, pressed: str) -> None:
-        """Lay a slide over all: a blank one, or the address of the students' pages."""
+        """Cover everything with a blank slide or with the address of the students' pages."""
         self.aside = pressed
         if pressed == "b":
             self.overlay = blank()
@@ -219,7 +219,7 @@ class Presenter(Application):
     # --- the lecture ----------------------------------------------------------------------------
 
     def go(self, is_on: bool) -> None:
-        """On or back in the lecture; the panes stand as at first."""
+        """Move forward or back in the lecture, and reset the panes."""
         self.gaze.turn_to("")
         self.is_peeking = self.player.is_playing = False
         if is_on:
@@ -247,7 +247,7 @@ class Presenter(Application):
         return f"{answers} answer{'s' * (answers != 1)}" if answers else ""
 
     def show_key(self, key: Key) -> None:
-        """Do what a key of the lecture does to the screen alone."""
+        """Perform the display-only effects of one of the lecture's keys."""
         if key.act == "show":
             self.show(key.words)
         elif key.act in ("why", "compare_reads"):
@@ -258,7 +258,7 @@ class Presenter(Application):
     # --- the record -----------------------------------------------------------------------------
 
     def count(self) -> None:
-        """Show and note new answers of the room, and the time that is left."""
+        """Show and record any new votes, and update the remaining time."""
         if self.presentation.count():
             self.note()
             self.draw()
@@ -266,10 +266,10 @@ class Presenter(Application):
             self.tell_notes()
 
     def note(self) -> None:
-        """Write the record, so that the notes follow and a restart finds the place."""
+        """Write the record, so that the notes stay in sync and a restart can resume."""
         record = self.presentation.record
         if record.place == 0:
-            self.began = monotonic()  # the time runs from the first press on
+            self.began = monotonic()  # the clock starts at the first key press
         record.seconds = monotonic() - self.began
         record.is_away = not self.presentation.is_in_place
         try:
@@ -282,7 +282,7 @@ class Presenter(Application):
         self.project()
 
     def project(self) -> None:
-        """Let the projector page show the same slide as this screen."""
+        """Show the current slide on the projector page too."""
         presentation = self.presentation
         if self.preview[0] != presentation.place:
             self.preview = (presentation.place, next_picture(presentation))
@@ -297,5 +297,5 @@ class Presenter(Application):
         presentation.room.notes("\n".join(line.text.rstrip() for line in lines))
 
     def do_quit(self) -> None:
-        """Leave at once: the lecture can be taken up."""
+        """Quit immediately, since the lecture can be resumed."""
         self.exit(0)

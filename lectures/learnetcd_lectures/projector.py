@@ -1,9 +1,10 @@
-"""The projector page: what it shows besides the cluster.
+"""The content of the projector page, other than the cluster.
 
     screen_of(presentation, "")      {"kind": "card", "title": "Who leads?", "points": [...]}
 
-The page (`projector.js`) follows the room like a student's page. With the lecturer's secret it also
-receives this screen and the number of answers, and a clicker can lead the lecture from it.
+The page (`projector.js`) follows the room just as a student's page does. With the lecturer's
+secret, it also receives the current slide and the number of answers, and lets a clicker control the
+lecture.
 """
 
 from __future__ import annotations

@@ -1,12 +1,12 @@
-"""The QR code: an address that a phone reads from the projector, drawn in half blocks.
+"""QR codes, drawn with half blocks, that let a phone read an address from the projector.
 
     qr_code("http://192.168.1.23:8000/", is_dark=True)      13 lines of 25 characters
 
-A phone needs dark squares on a light ground. On a dark terminal a block is light, on a light one
-it is dark; so there are two drawings.
+A phone needs dark squares on a light background. Because a block character is light on a dark
+terminal and dark on a light one, there are two renderings.
 
-An address in capital letters needs fewer squares, so that they can be larger. In front of a path,
-capital letters mean the same.
+An uppercase address needs fewer squares, so each can be larger. URLs are case-insensitive up to the
+path, so this is safe.
 """
 
 from __future__ import annotations
@@ -18,7 +18,9 @@ import segno
 
 OTHER_WAY_ROUND = str.maketrans(" █▀▄", "█ ▄▀")
 BORDER = 2
-"""Squares around the code. The standard wants four; phones take two, and the code is larger."""
+"""The border width in squares. The standard asks for four, but phones accept two, which leaves room
+for a larger code.
+"""
 
 
 def qr_code(address: str, *, is_dark: bool) -> tuple[str, ...]:
@@ -27,7 +29,8 @@ def qr_code(address: str, *, is_dark: bool) -> tuple[str, ...]:
     code = segno.make(address.removesuffix("/").upper(), micro=False)
     code.terminal(drawing, border=BORDER, compact=True)
     lines = drawing.getvalue().splitlines()
-    # Half of the last line is below the border: the ground of a light terminal is light there.
+    # The lower half of the last line lies outside the border, where a light terminal is already
+    # light.
     return tuple(lines if is_dark else (one.translate(OTHER_WAY_ROUND) for one in lines[:-1]))
 
 

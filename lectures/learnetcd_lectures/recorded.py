@@ -1,9 +1,9 @@
-"""The recordings of a class: the run of each scene of its lecture, with what the class answered.
+"""A class's recordings: the run of each scene in the lecture, with the class's answers.
 
     ~/.local/state/learnetcd/classes/election-20261224-101500.1.recording
 
-They are written when the lecturer leaves. Without an answer there is nothing to keep: the lecture
-itself plays the same run again.
+Recordings are written when the lecturer quits. A scene without answers is not saved, because the
+lecture itself reproduces the same run.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
-"""A rehearsal: the lecture is played before the class comes, and the run answers its questions.
+"""Rehearsal: run a lecture before the class arrives, to find the answers to its questions.
 
     rehearse(lecture)      every key pressed, every expected line compared, every question decided
 
-The right option of a question is the one whose condition comes true first, after one of the lines
-below the question. A lecture that goes wrong in the rehearsal would go wrong in front of a class,
-so it does not open.
+A question's correct option is the one whose condition first becomes true after one of the lines
+that follow the question. A lecture that fails in rehearsal would also fail in front of a class, so
+it cannot be opened.
 """
 
 from __future__ import annotations
@@ -38,15 +38,15 @@ from learnetcd_lessons.terminal.pages import opened
 from learnetcd_tui.narrate import keys_in
 
 SHOWN = 3
-"""Of what was found in place of an expected line, so much is shown."""
+"""How many actual lines to show when an expected line is missing."""
 
 SPACE_MS = 1000
-"""How long the cluster runs for one `space`: the same in each class."""
+"""How long the cluster runs for one `space`. It is fixed so that every class sees the same."""
 
 
 @dataclass(frozen=True, slots=True)
 class Rehearsed:
-    """A lecture that can be given."""
+    """A lecture that is ready to be presented."""
 
     lecture: Lecture
     parts: tuple[Part, ...]
@@ -66,7 +66,7 @@ class Rehearsed:
 
 
 def open_scene(name: str, folder: Path) -> Session:
-    """A scene of the library, of a chapter (`13 first-start`), or a file beside the lecture."""
+    """Open a scene from the library, a chapter (`13 first-start`), or the lecture's folder."""
     number, _, scene = name.partition(" ")
     if number.isdigit() and scene:
         return opened(chapter_by_number(int(number)).scene(scene))
@@ -78,11 +78,11 @@ def open_scene(name: str, folder: Path) -> Session:
 
 
 def show_nothing(key: Key) -> None:
-    """Where there is no screen, a key of the screen does nothing."""
+    """Ignore a key's display-only effects when there is no display."""
 
 
 def press(controller: Controller, line: str, show: Callable[[Key], None] = show_nothing) -> None:
-    """Do a line of a lecture: keys, or an act. `show` does what only a screen can do."""
+    """Execute a lecture line of keys or a command. `show` handles display-only effects."""
     if not Done(0, line=line).is_keys:
         before = controller.session.view()
         controller.notice = ""
@@ -102,7 +102,7 @@ def press(controller: Controller, line: str, show: Callable[[Key], None] = show_
 
 
 def rehearse(lecture: Lecture, folder: Path = Path()) -> Rehearsed:
-    """Play a lecture to its end; a `BadLecture` names the lines that go wrong."""
+    """Run a lecture to its end; raise a `BadLecture` that names any lines that fail."""
     return Rehearsal(lecture, folder).play()
 
 
@@ -129,7 +129,7 @@ class Rehearsal:
         return self.controller
 
     def play(self) -> Rehearsed:
-        """From the first part to the last."""
+        """Play every part in order."""
         for part in self.lecture.parts:
             try:
                 self.take(part)
@@ -144,7 +144,7 @@ class Rehearsal:
         return Rehearsed(self.lecture, parts, states, steps, tuple(self.runs))
 
     def take(self, part: Part) -> None:
-        """The next part."""
+        """Play the next part."""
         if not isinstance(part, Done):
             self.close(part.number)
         match part:
@@ -166,14 +166,14 @@ class Rehearsal:
                 pass
 
     def add(self, part: Part) -> None:
-        """Note a part, and the state after it."""
+        """Record a part and the state after it."""
         self.parts.append(part)
         run = self.runs[-1] if self.runs else None
         self.states.append(run.digest() if run else "")
         self.steps.append(run.view().step if run else 0)
 
     def compare(self, part: Shown) -> None:
-        """The expected lines."""
+        """Check a part's expected lines."""
         for line in part.expected:
             found = self.differs(line)
             if found is not None:
@@ -184,7 +184,7 @@ class Rehearsal:
                 )
 
     def differs(self, line: Line) -> Sequence[str] | None:
-        """None if the line is as expected, else what there is."""
+        """Return None if the expectation is met, and otherwise the actual lines."""
         controller, view = self.cluster, self.cluster.session.view()
         match line.sign:
             case ">":
@@ -200,12 +200,12 @@ class Rehearsal:
                 return None if self.holds(line.text) else controller.session.state_lines()
 
     def told(self) -> tuple[Narration, ...]:
-        """The sentences of the last act."""
+        """Return the sentences that describe the last command."""
         since, view = self.cluster.since, self.cluster.session.view()
         return self.cluster.told(since + 1, view.step)
 
     def why(self) -> str:
-        """The sentence of the last act that says most: a mark of the timeline, if there is one."""
+        """Return the last command's most informative sentence, preferring a landmark."""
         told = self.told() if self.states[-1] != self.states[-2] else ()
         said = [one for one in told if one.landmark] or [one for one in told if not one.aside]
         return said[-1].text if said else ""
@@ -226,7 +226,7 @@ class Rehearsal:
     # --- questions ------------------------------------------------------------------------------
 
     def decide(self) -> None:
-        """Whether an option of the open question has come true."""
+        """Answer the open question if one of its options has become true."""
         if self.open is None:
             return
         right = [
@@ -241,7 +241,7 @@ class Rehearsal:
             self.answer(right[0], self.why())
 
     def close(self, number: int) -> None:
-        """The question ends here: an option without a condition is right if no other is."""
+        """End the open question. An option without a condition is correct if no other is."""
         if self.open is None:
             return
         rest = [place for place, one in enumerate(self.open.options) if not one.holds]

@@ -1,25 +1,25 @@
-"""The room: what the students of a class see and answer.
+"""The room: what the students in a class see, and how they vote.
 
     room = Room()                                   Room(Path("class.room")) survives a restart
     room.ask(Question("Who stands first?", ("S1", "S2", "S3")))
     room.counts()                                   (4, 19, 2) so far: no student sees them yet
     room.reveal(1, "S2's timer was the shortest.")
 
-The presenter's screen changes the room; the students' pages show it (`room_server`). Without a
-network, the lecturer counts hands and types the counts.
+The presenter view updates the room, and the students' pages display it (`room_server`). Without a
+network, the lecturer counts hands and types in the counts.
 
-The room keeps a log of *facts*, a line of JSON each, and all that it knows follows from them:
+The room keeps a log of *facts*, one JSON line each, from which all of its state is derived:
 
     {"shown": {"step": 4, "stage": {...}, "panes": {...}}}        only the panes that changed
     {"question": {"number": 1, "text": ..., "options": [...]}}
     {"vote": {"number": 1, "browser": "Yt3...", "option": 1}}
     {"result": {"number": 1, "counts": [4, 19, 2], "right": 1, "why": ...}}
 
-A student's page follows this log as a member follows its leader: it says how many lines it has, and
-gets the others. So it makes no difference whether a page is new, was asleep, or lost us in a
-restart. Votes are in the log, too, but no page gets them.
+A student's page follows this log much as a follower follows its leader: it reports how many lines
+it has and receives the rest. It therefore makes no difference whether the page is new, was asleep,
+or was disconnected by a restart. Votes are also logged, but are never broadcast to pages.
 
-The presenter's screen calls a room from one thread, the server from another.
+The presenter view and the server call the room from different threads.
 """
 
 from __future__ import annotations
@@ -42,10 +42,10 @@ from learnetcd.widgets.stage_script import script_since
 from learnetcd_lectures.room_picture import picture
 
 MOST_BROWSERS = 5_000
-"""More votes come from no lecture hall, but from a program."""
+"""More voters than this indicate a program rather than a lecture hall."""
 
 MOST_STEPS = 20
-"""How many steps are told at once, if the lecturer has gone further."""
+"""The most steps that are narrated at once when the lecturer skips ahead."""
 
 MOST_BEATS = 5
 """How many earlier beats a page gets with the current one, to play them in order."""
@@ -67,34 +67,34 @@ class Answer:
     """The right answer, which the students see after they have answered."""
 
     right: int
-    """The place of the right option: 0 is A."""
+    """The index of the correct option; 0 is A."""
     why: str
 
 
 class Room:
-    """What the students see and answer. The presenter's screen changes it."""
+    """What the students see and how they vote, as updated by the presenter view."""
 
     def __init__(self, file: Path | None = None) -> None:
-        """Begin, or go on where the file ends. Without a file, a restart forgets the room."""
+        """Start a room, or resume it from `file`. Without a file, the room is lost on restart."""
         self.lock = RLock()
         self.changed: Callable[[], None] = lambda: None
-        """Called when there is something to send; it must not wait."""
+        """Called when there is something to send. It must not block."""
         self.name = ""
-        """By this name a page knows whether it has followed this room or an earlier one."""
+        """An identifier that lets a page distinguish this room from an earlier one."""
         self.secret = ""
-        """It is in the address of the lecturer's own page."""
+        """The secret in the address of the lecturer's page."""
         self.news: list[str] = []
         """The facts that students may know."""
         self.question: Question | None = None
         """The last question."""
         self.number = 0
-        """The number of that question, from 1 on."""
+        """That question's number, starting at 1."""
         self.is_open = False
-        """Whether it can be answered: until the cluster goes on, for then all see what happens."""
+        """Whether voting is open. It closes when the cluster advances and reveals the outcome."""
         self.answer: Answer | None = None
         """None until it is revealed."""
         self.votes: dict[str, dict[int, int]] = {}
-        """For each browser the options that it has chosen, by the number of the question."""
+        """Each browser's selected options, by question number."""
         self.notes_text = ""
         self.screen: dict[str, Any] = {"kind": "stage"}
         """What the projector page shows, and the next picture: only for the lecturer's pages."""
@@ -107,12 +107,13 @@ class Room:
         self._step = 0
         """The step that the pages show."""
         self._view: ClusterView | None = None
-        """The cluster as it stands now."""
+        """The cluster's current state."""
         self._undrawn: tuple[ClusterView, tuple[Narration, ...]] | None = None
-        """The same with its story, if the pages show an earlier one. A cluster that runs takes many
-        steps a second: most of them are never drawn."""
+        """The current state and its narration, if the pages still show an earlier one. A running
+        cluster takes many steps per second, and most are never drawn.
+        """
         self.loss = ""
-        """What a restart would lose, and why; empty while all facts are in the file."""
+        """A warning about what a restart would lose, or "" while all facts are in the file."""
         self._file = file
         for fact in [] if file is None else facts_in(file):
             self._learn(fact)
@@ -124,7 +125,7 @@ class Room:
 
     @locked
     def show(self, run: Session) -> None:
-        """Show the cluster as it stands now. The presenter's screen calls this after each step."""
+        """Show the cluster's current state. The presenter view calls this after each step."""
         if (view := run.view()) is self._view:
             return
         self._view = view
@@ -150,7 +151,7 @@ class Room:
 
     @locked
     def type_counts(self, counts: Sequence[int]) -> None:
-        """Take the counts that the lecturer typed, one for each option, in place of the votes."""
+        """Replace the votes with counts that the lecturer typed, one per option."""
         if self.question is None:
             raise UserError("No question is open, so there is nothing to count.")
         options = len(self.question.options)
@@ -169,7 +170,7 @@ class Room:
 
     @locked
     def reveal(self, right: int, why: str) -> None:
-        """Close the question: all see the counts, the right answer, and why."""
+        """Close the question, and show everyone the counts, the correct answer and the reason."""
         if self.question is None:
             raise UserError("No question is open, so there is no answer to reveal.")
         assert 0 <= right < len(self.question.options), "the right answer is one of the options"
@@ -183,7 +184,7 @@ class Room:
         self.changed()
 
     def project(self, screen: dict[str, Any]) -> None:
-        """Tell the projector page what to show besides the cluster."""
+        """Set what the projector page shows in addition to the cluster."""
         self.screen = screen
         self.changed()
 
@@ -191,7 +192,7 @@ class Room:
 
     @locked
     def vote(self, browser: str, number: int, option: int) -> str:
-        """Count a vote, in place of an earlier one of this browser; or say why not."""
+        """Count a vote, replacing this browser's earlier one; return why it was rejected, or ""."""
         if self.question is None or number != self.number or not self.is_open:
             return "This question is closed: its answer is on show."
         if not 0 <= option < len(self.question.options):
@@ -203,7 +204,7 @@ class Room:
 
     @locked
     def draw(self) -> None:
-        """Make news of the cluster as it stands now, if that is new."""
+        """Publish the cluster's current state if it has changed."""
         if self._undrawn is None:
             return
         (view, told), self._undrawn = self._undrawn, None
@@ -215,7 +216,7 @@ class Room:
     # -- the log -----------------------------------------------------------------------------------
 
     def _add(self, **fact: object) -> None:
-        """Write a fact down, then act on it."""
+        """Append a fact to the log, then apply it."""
         line = json.dumps(fact, ensure_ascii=False)
         self._write(line)
         self._learn(json.loads(line))  # as it will be read after a restart
@@ -227,7 +228,7 @@ class Room:
         try:
             with self._file.open("a", encoding="utf-8") as file:
                 file.write(f"{line}\n")
-        except OSError as error:  # the lecture goes on
+        except OSError as error:  # the lecture must continue
             self.loss = f"A restart would lose what follows: {self._file}: {error.strerror}."
 
     def _learn(self, fact: Fact) -> None:
@@ -255,7 +256,7 @@ class Room:
 
 
 def facts_in(file: Path) -> list[Fact]:
-    """The facts of an earlier run. The last line may be torn: the process was killed meanwhile."""
+    """Read an earlier run's facts, discarding a torn last line left by a killed process."""
     if not file.exists():
         file.touch(mode=0o600)  # the secret will be in it
         return []

@@ -1,10 +1,10 @@
-"""The files of the students' page, and the headers that keep it safe.
+"""The files of the students' page, and the headers that secure it.
 
     contents("room.js")      as a response, compressed once
-    new_cookie()             the name by which a browser has one vote
+    new_cookie()             an ID that limits a browser to one vote
 
-The page needs nothing from any other address. Texts of a lecture can't become scripts: the pages
-insert them as text, and a browser runs only the scripts of this server.
+The page loads nothing from other origins. Lecture text cannot be executed as a script, because the
+pages insert it as text and the browser runs only scripts from this server.
 
 Source: W3C, Content Security Policy Level 3; RFC 6265 (cookies).
 """
@@ -47,7 +47,7 @@ def contents(name: str) -> HttpResponse:
 
 
 def text_of(name: str) -> str:
-    """The text of a file: of ours, or of the widget's."""
+    """Return the contents of one of this package's files or one of the widget's."""
     if name == "stage.js":
         return f"export const {{ Stage }} = {script('stage/stage.js')};"
     if name == "cluster.css":
@@ -57,17 +57,17 @@ def text_of(name: str) -> str:
 
 
 def name_of_browser(request: HttpRequest) -> str:
-    """The name that we gave this browser; empty if it has none."""
+    """Return the ID in this browser's cookie, or "" if it has none."""
     found = COOKIE.search(request.headers.get("cookie", ""))
     return found[1] if found else ""
 
 
 def new_cookie() -> tuple[str, str]:
-    """The header that gives a browser its name; no other site can make it send this."""
+    """Return the header that assigns a browser its ID, which cross-site requests do not send."""
     name = token_urlsafe(16)
     return "Set-Cookie", f"learnetcd-room={name}; Path=/; HttpOnly; SameSite=Strict; Max-Age=86400"
 
 
 def refusal(status: int, words: str) -> HttpResponse:
-    """A sentence that the page can show."""
+    """Return an error response with a message that the page can display."""
     return HttpResponse(status, (PLAIN_TEXT, *SAFE), words.encode())

@@ -1,8 +1,8 @@
-"""The picture of a cluster on a student's page: its members, its logs, and what just happened.
+"""The cluster as shown on a student's page: its members, its logs, and the latest events.
 
-The page shows the stage, and this picture under Inspect. The widget's script draws it
- (`learnetcd/widgets/cluster.js`), so it has the form that the
-script takes. Students can only look, so nothing here is a button.
+The page shows the stage, with this picture under Inspect. The picture is drawn by the widget's
+script (`learnetcd/widgets/cluster.js`), so it uses that script's data format. Students can only
+watch, so there are no buttons.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ def picture(view: ClusterView, told: Sequence[Narration]) -> dict[str, Any]:
 
 
 def story(sentences: Sequence[Narration]) -> Markup:
-    """One sentence for each thing that happened, with its place in the paper."""
+    """Return a sentence for each event, with its citation."""
     if not sentences:
         return paragraph("Nothing has happened yet.", "dim")
     return listed([

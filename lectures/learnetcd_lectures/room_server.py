@@ -1,7 +1,7 @@
-r"""The room server: the students' pages, from a thread of its own.
+r"""The room server, which serves the students' pages from a separate thread.
 
     with serving(room, "192.168.1.23", 8000) as address:      http://192.168.1.23:8000/
-        ...                                                   the presenter's screen runs here
+        ...                                                   the presenter view runs here
 
     GET  /                        the page: `room.html`, its scripts, and the widget's own
     GET  /news?room=x2Pq&after=7  the room's news after the seventh, now and for as long as it lasts
@@ -10,18 +10,19 @@ r"""The room server: the students' pages, from a thread of its own.
     GET  /stage#SECRET            the projector page
     PUT  /keys/SECRET             with the body "next": a key of the lecture, from these two pages
 
-News come as *server-sent events*: a response that never ends, with a line `data: {...}` for each.
-A page that loses it asks again, and says what it has.
+Updates are sent as *server-sent events*: an endless response with a `data: {...}` line for each
+event. A page that loses the connection reconnects and reports how many events it already has.
 
-Each piece is compressed once for all students. Usually a compressed stream can't be joined in its
-middle, because each part of it refers to those before. Here no piece does, so that pieces in any
-number, one after the other, are a valid stream.
+Each piece is compressed once for all students. A client normally cannot join a compressed stream
+midway, because each part refers to earlier ones. Here every piece is self-contained, so any
+sequence of pieces forms a valid stream.
 
-**What students can do** is to vote. The browser's cookie makes it one vote a question. All that a
-browser sends has a small limit. A browser that is slow, or gone, only costs its own connection.
+**Students can only vote.** A cookie limits each browser to one vote per question, and everything
+that a browser sends is subject to a small size limit. A slow or vanished browser affects only its
+own connection.
 
-Left out: TLS, for phones refuse a certificate that they don't know. Anyone in the same network can
-read the pages, and a program can vote as often as it asks for a cookie.
+Left out: TLS, because phones reject unknown certificates. Anyone on the same network can read the
+pages, and a program can vote repeatedly by requesting new cookies.
 
 Source: the HTML standard, §9.2 (server-sent events); RFC 1951 and 1952 (deflate, gzip).
 """
@@ -67,17 +68,17 @@ MOST_PAGES = 2_000
 """How many pages may follow at once."""
 
 MOST_UNSENT = 50
-"""Pieces that may wait for a slow browser."""
+"""The most pieces that may be queued for a slow browser."""
 
 PAUSE_S = 0.2
-"""From one piece of news to the next, so that a cluster that runs leaves time for answers."""
+"""The minimum interval between updates, so that a running cluster leaves time to handle votes."""
 BEAT_S = 15
-"""How often a page hears from us, also if there are no news."""
+"""The interval between heartbeats, which pages receive even if there are no updates."""
 LEAVE_S = 1
-"""So long we wait at the end for pages that are slow to hear of it."""
+"""How long to wait at shutdown for slow pages to receive the final event."""
 
 KEYS = {b"next": "pagedown", b"back": "pageup", b"blank": "b", b"address": "Q"}
-"""The only keys of the presenter's screen that a page can press."""
+"""The only presenter keys that a page can press."""
 
 GZIP_HEAD = bytes.fromhex("1f8b08000000000000ff")
 
@@ -90,7 +91,7 @@ ADVICE = (
 
 @contextmanager
 def serving(room: Room, host: str = "127.0.0.1", port: int = PORT) -> Iterator[str]:
-    """Serve the pages of a room; give the address that students type. Port 0: any free one."""
+    """Serve a room's pages, yielding the address for students. Port 0 selects a free port."""
     if host in ("0.0.0.0", "::") or not (is_ip_address(host) or HOST_NAME.fullmatch(host)):
         raise UserError(f"{host} is no address that students can type. {ADVICE}")
     name = f"[{host}]" if ":" in host else host
@@ -132,7 +133,7 @@ class RoomServer:
         """The news, ready to be sent."""
         self._for_lecturer = b""
         self._pages: dict[Connection, bool] = {}
-        """All pages that follow; True: the lecturer's own."""
+        """The connected pages, each mapped to whether it is the lecturer's."""
         self._has_changed = trio.Event()
 
     async def run(self, task_status: trio.TaskStatus[None]) -> None:
@@ -165,7 +166,7 @@ class RoomServer:
         self._for_lecturer = piece("lecturer", self._lecturers_view()) + screen
         for page, is_lecturer in list(self._pages.items()):
             if page.unsent > MOST_UNSENT:
-                page.close()  # if the browser is still there, it asks for what it lacks
+                page.close()  # if the browser is still there, it reconnects and catches up
             elif new:
                 page.write(b"".join(new))
             if is_lecturer and self._for_lecturer != before:
@@ -176,7 +177,7 @@ class RoomServer:
         return json.dumps({"notes": room.notes_text, "counts": room.counts(), "loss": room.loss})
 
     async def _beat(self) -> None:
-        """Let each page know that we are there."""
+        """Send periodic heartbeats to every page."""
         beat = piece("beat", "1")
         while True:
             await trio.sleep(BEAT_S)
@@ -184,7 +185,7 @@ class RoomServer:
                 page.write(beat)
 
     async def take_leave(self) -> None:
-        """Tell all pages that the class is over."""
+        """Notify all pages that the class is over."""
         over = piece("over", "1")
         for page in list(self._pages):
             page.write(over)
@@ -193,7 +194,7 @@ class RoomServer:
                 await page.taken()
 
     def _follow(self, request: HttpRequest, browser: str) -> HttpResponse | Stream:
-        """Send a page the news that it lacks, and from then on all others."""
+        """Send a page the updates that it has missed, and then all future ones."""
         if len(self._pages) >= MOST_PAGES:
             return refusal(503, f"{MOST_PAGES} pages are open, the limit.")
         asked = {name: values[0] for name, values in parse_qs(request.query).items()}
@@ -219,7 +220,7 @@ class RoomServer:
     # -- requests ----------------------------------------------------------------------------------
 
     def handle(self, request: HttpRequest) -> HttpResponse | Stream:
-        """Answer a request."""
+        """Handle a request."""
         browser = name_of_browser(request)
         match request.method, request.path.split("/")[1:]:
             case "GET", [""]:
@@ -256,20 +257,20 @@ class RoomServer:
 
 
 def wake(token: trio.lowlevel.TrioToken, task: Callable[[], None]) -> None:
-    """Wake a task of the server's thread from another thread, if that one has not ended."""
+    """Run a callback in the server's thread from another thread, unless the server has stopped."""
     with suppress(trio.RunFinishedError):
         token.run_sync_soon(task)
 
 
 def connect(server: HttpServer, connected: socket.socket) -> Connection:
-    """Make the connection of a browser; the head of a request has a smaller limit than usual."""
+    """Create a browser's connection, with a lower limit on header size than usual."""
     connection = Connection(server, connected)
     connection.reader = HttpReader(LARGEST_BODY, LARGEST_HEAD)
     return connection
 
 
 def piece(kind: str, line: str) -> bytes:
-    """One event, as a part of any compressed stream."""
+    """Compress one event so that it can be appended to any stream."""
     deflate = zlib.compressobj(wbits=-zlib.MAX_WBITS)
     return deflate.compress(f"event: {kind}\ndata: {line}\n\n".encode()) + deflate.flush(
         zlib.Z_SYNC_FLUSH

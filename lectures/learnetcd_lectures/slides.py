@@ -1,11 +1,11 @@
-"""Slides: a title card, a question, and its answer, in type as big as the screen allows.
+"""Slides for title cards, questions and answers, in the largest type that fits.
 
     Who stands first?                    in letters of four rows, if there is room
     A  S1
     B  S2
 
-A slide lies over the panes of the screen, as its lists do. Left out: colours that say something
-alone. The right answer has a sign and a word.
+Like the TUI's lists, a slide is an overlay on top of the panes. Left out: meaning conveyed by color
+alone. The correct answer is also marked with a symbol and a word.
 """
 
 from __future__ import annotations
@@ -25,16 +25,16 @@ MARGIN = 2
 
 @dataclass(slots=True)
 class Slide:
-    """One slide. The application takes the keys."""
+    """One slide. Keys are handled by the application."""
 
     drawn: Callable[[int, int], list[Line]]
-    """The lines above the foot, for a width and a height."""
+    """Draws the lines above the footer for a given width and height."""
     foot: Callable[[], str] = lambda: ""
     is_aside: bool = False
-    """Whether it is no part of the lecture: any key leads back to that."""
+    """Whether the slide is outside the lecture, in which case any key dismisses it."""
 
     def take(self, pressed: str, character: str | None) -> OverlayClosed | None:
-        """No key is for the slide itself."""
+        """Ignore the key; a slide handles none itself."""
         return None
 
     def follow(self, picked: str) -> Overlay | None:
@@ -50,12 +50,12 @@ class Slide:
 
 
 def blank() -> Slide:
-    """Nothing: the class looks at the lecturer."""
+    """Return a blank slide, which directs attention to the lecturer."""
     return Slide(lambda width, height: [], is_aside=True)
 
 
 def invitation(address: str, is_light: Callable[[], bool]) -> Slide:
-    """How the students open their pages."""
+    """Return the slide that shows students how to open their pages."""
 
     def drawn(width: int, height: int) -> list[Line]:
         words = [Line("Answer with your phone:", "strong"), Line(address, "key")]
@@ -88,7 +88,7 @@ def slide_of(
 def set_rows(
     rows: Sequence[tuple[str, str, str]], width: int, height: int, ascii_only: bool
 ) -> list[Line]:
-    """A heading and the lines below it: all in big type, or the heading, or none."""
+    """Lay out a heading and its lines, using large type for all, the heading, or neither."""
     small = [styled(wrap_below(sign + text, len(sign), width), style) for style, sign, text in rows]
     large = [
         styled(big(sign.lstrip("- ") + text, width, most, ascii_only=ascii_only), style)
@@ -104,7 +104,7 @@ def set_rows(
 def answer(
     part: Answered, counts: Sequence[int], width: int, height: int, ascii_only: bool
 ) -> list[Line]:
-    """A bar for each option, the right one with a sign and a word, and why it is right."""
+    """Draw a bar for each option, mark the correct one, and explain why it is correct."""
     total, most = sum(counts), max(counts, default=0)
     blocks = []
     for place, (option, count) in enumerate(zip(part.question.options, counts, strict=True)):
@@ -131,7 +131,7 @@ def styled(rows: Iterable[str], style: str) -> list[Line]:
 
 
 def spread(blocks: Sequence[list[Line]], height: int, *, is_last: bool = False) -> list[Line]:
-    """Blocks with empty lines between them, in the middle; none if they do not fit."""
+    """Center blocks vertically with blank lines between them; return [] if they do not fit."""
     blocks = [block for block in blocks if block]
     needed = sum(map(len, blocks)) + len(blocks) - 1
     if needed > height and not is_last:
@@ -143,6 +143,6 @@ def spread(blocks: Sequence[list[Line]], height: int, *, is_last: bool = False) 
 
 
 def wrap_below(text: str, indent: int, width: int) -> list[str]:
-    """A text whose later lines stand below its first word, after so many letters."""
+    """Wrap a text with a hanging indent of `indent` characters."""
     first, *others = wrap(text[indent:], width - indent) or [""]
     return [text[:indent] + first, *(" " * indent + line for line in others)]
