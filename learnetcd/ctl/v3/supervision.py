@@ -5,7 +5,7 @@
      0 s left    the lease may expire now, and the next client may get the lock: SIGKILL
 
 Differs: `ctl lock` stops its command before the lock can pass to another client. etcdctl lets the
-command run on, next to that of the new holder.
+command keep running alongside the new holder's.
 """
 
 from __future__ import annotations

@@ -44,30 +44,30 @@ MOST_REQUESTS = 50
 
 
 class NoAnswer(Exception):
-    """The connection broke or the time ran out: the request may have been done, or not."""
+    """The connection broke or timed out, so the request may or may not have been executed."""
 
 
 class Refused(Exception):
-    """The store refused the request; `code` is etcd's, such as 105 for a key that exists.
+    """The store rejected the request. `code` is etcd's error code, such as 105 (key exists).
 
-    The storage beside etcd has the code 0.
+    The external storage uses the code 0.
     """
 
     def __init__(self, code: int, message: str) -> None:
-        """Take over etcd's error."""
+        """Store etcd's error code and message."""
         super().__init__(message)
         self.code = code
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A key, as an answer describes it."""
+    """A key, as described in a response."""
 
     key: str
     value: str
     modified_index: int
     etcd_index: int
-    """The index of the whole store at the time of the answer."""
+    """The index of the whole store at the time of the response."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +83,7 @@ class V3Found:
 
 
 class Client:
-    """A client that asks one member, and after a failure the next one that is alive."""
+    """A client that uses one member, and fails over to the next live one."""
 
     def __init__(self, weather: Weather) -> None:
         """Start the cluster."""
@@ -92,7 +92,7 @@ class Client:
         self._balanced = weather.balanced
         self._requests = self._writes = self._saves = 0
         self.member = "S1"
-        """The member that is asked next."""
+        """The member that receives the next request."""
         self._do(weather.start)
 
     # -- writing ------------------------------------------------------------------------------
@@ -102,7 +102,7 @@ class Client:
         return found(self._write(f"put {self.member} {key}={value}{words_of(options)}"))
 
     def post(self, directory: str, value: str) -> Found:
-        """Make a key in a directory; its name is a number that grows."""
+        """Create an in-order key, named by an increasing number, in a directory."""
         return found(self._write(f"post {self.member} {directory}={value}"))
 
     def delete(self, key: str, **conditions: str | int) -> None:
@@ -112,21 +112,21 @@ class Client:
     # -- reading ------------------------------------------------------------------------------
 
     def get(self, key: str, quorum: bool = True) -> Found | None:
-        """Read a key; None if there is none. Without quorum the answer may be old."""
+        """Read a key, or return None if it is absent. Without `quorum`, the read may be stale."""
         answer = self._read(key, quorum)
         return None if answer is None else found(answer)
 
     def list(self, directory: str, quorum: bool = True) -> list[Found]:
-        """Read the keys in a directory, sorted by name; without quorum the answer may be old."""
+        """List a directory's keys, sorted by name. Without `quorum`, the read may be stale."""
         answer = self._read(directory, quorum)
         if answer is None or answer.event is None:
             return []
         return [found_node(node, answer) for node in answer.event.node.nodes]
 
     def watch(self, key: str, since: int = 0, timeout_s: int = 0) -> Found:
-        """Wait for the next change of a key, or for the first one from an etcd index on.
+        """Wait for a key's next change, or for the first at or after the etcd index `since`.
 
-        With `timeout_s`, the client stops waiting after so many seconds: `NoAnswer`.
+        If `timeout_s` is given, raise `NoAnswer` after that many seconds.
         """
         wish = f" since:{since}" if since else ""
         request_id = self._ask(f"watch {self.member} {key}{wish}")
@@ -162,9 +162,9 @@ class Client:
         return V3Found(kv.value.decode(), kv.version, kv.create_revision, kv.mod_revision)
 
     def v3_txn(self, condition: str, then: str) -> bool:
-        """Do some operations together, if a condition holds; says whether it did.
+        """Execute operations atomically if a condition holds, and return whether it held.
 
-        The words are those of scenes: `v3_txn("version(x)=0 and mod(y)=3", "put x=1, delete y")`.
+        The arguments use scene syntax: `v3_txn("version(x)=0 and mod(y)=3", "put x=1, delete y")`.
         """
         act = f"v3 txn {self.member} if {condition} then {then}"
         self._writes += 1
@@ -179,12 +179,12 @@ class Client:
             raise UserError(f"{act.partition(' S')[0]}: {answer.refused}")
         return answer.response
 
-    # -- beside etcd --------------------------------------------------------------------------
+    # -- external storage ---------------------------------------------------------------------
 
     def save(self, text: str, number: int = 0) -> None:
-        """Write to a storage that is no part of etcd; it refuses a number lower than its last one.
+        """Write to external storage, which rejects a fencing token lower than the last one.
 
-        Without a number, it has nothing to compare, and writes.
+        `number` is the token. Without one, the write is unconditional.
         """
         latest = self._stage.world.member(self._leader()).node_at(SAVED)
         last_number = int((latest.value or "").partition(":")[0]) if latest else 0

@@ -9,7 +9,7 @@ it as a notebook. The following fences are recognized between paragraphs:
     ```{strip} fig8                  the same in small pictures, with its rule and without
     ```{quiz} who_is_needed
     ```{exercise} grant_vote
-    ```{terminal} alone              commands to type and their output, beside one member or three
+    ```{terminal} alone              commands and their output, run against one member or three
     ```{form} hosts                  a form for the configurations of three hosts
 
 Within a paragraph, {claim}`A4` marks a claim from the article, and {term}`quorum` marks a glossary

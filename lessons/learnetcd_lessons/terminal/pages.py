@@ -2,7 +2,7 @@
 
     All three may wake at once ...          the scene `split`, with its run ahead
     Who leads next?  A S1  B S2 ...         the moment of the question; after the answer, the run
-    Make a term that has no winner ...      the stub; after each act the run is judged
+    Make a term that has no winner ...      the stub; the run is graded after each action
 
 A page ends at each scene, question or exercise, and opens the corresponding cluster. If the command
 was started in a learner's folder, answers and runs are saved there. They go to the same files that
