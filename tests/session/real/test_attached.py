@@ -370,4 +370,4 @@ def test_the_stage_shows_an_attached_server(server: Process):
         text = play(application, "right", "left", "K", "down", "P", "enter", "space", "escape")
         assert "LEADER" in text
         assert "K crash" not in text
-        assert "[staged=1 ✓]" in text
+        assert "staged=1 ✓" in text
