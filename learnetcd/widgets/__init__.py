@@ -3,8 +3,8 @@
     from learnetcd.widgets import Cluster, LiveCluster
 
     c = Cluster(3, profile="paper", seed=7)      # as the last line of a cell: a cluster to step
-    c.run_until("leader")                        # from another cell: the picture above moves
-    c.why("S1", 1)                               # an answer in words
+    c.run_until("leader")                        # from another cell: the widget above updates
+    c.why("S1", 1)                               # an explanation in words
 
     live = LiveCluster(3)                        # real members; curl from a cell waits for a step
 

@@ -5,7 +5,7 @@
     Cluster(recording="run.recording")          a recorded run, at its end
 
     browser   key, click, pulse  ->  bridge  ->  controller  ->  session
-    browser   <-  the page, in one message a step
+    browser   <-  the page, in one message per step
 
 The notebook delivers clicks on a separate thread, even while a cell is running, so a lock
 serializes the actions. Running a cell again creates a second cluster and leaves the first

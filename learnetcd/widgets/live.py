@@ -4,7 +4,7 @@
     live.urls                                        ["http://127.0.0.1:41379", ...]
 
     ! curl {live.urls[0]}/v2/keys/msg -XPUT -d value=hello      this cell waits ...
-                                                     ... until the picture above is stepped
+                                                     ... until the widget above is stepped
 
 The members are paused until the user steps them, so their clients have to wait. Their history is an
 ordinary run: pressing v opens it, and the user can then step backward.

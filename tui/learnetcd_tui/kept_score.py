@@ -1,6 +1,6 @@
 """Stores the prediction score in a file, so that it carries over between runs.
 
-    KeptScore(path)                     2 of 3 right: from the last time
+    KeptScore(path)                     2 of 3 right: from the previous run
 
 Because two TUIs may be open at once, the file is read again before each answer is added.
 

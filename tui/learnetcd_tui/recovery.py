@@ -1,6 +1,6 @@
 """Recovery: saves an unsaved run when a signal or a closed terminal ends the program.
 
-    kill -TERM, Ctrl-C from outside, a closed window  ->  recovery-20260412-093000.recording
+    kill -TERM, an external Ctrl-C, a closed window  ->  recovery-20260412-093000.recording
 
 Left out: deleting old recovery files, which are small and may still be needed.
 """

@@ -1,13 +1,13 @@
 """gRPC exchanges: the bytes of a v3 API call, with annotations.
 
     :path: /etcdserverpb.KV/Put              put x=1
-    content-type: application/grpc           the body holds messages of Protocol Buffers
+    content-type: application/grpc           the body holds Protocol Buffers messages
     00             compressed    no
     00 00 00 06    length        6 bytes follow
     0a 01 78       key           x
     12 01 31       value         1
 
-    :status: 200                             gRPC answers; whether it was done stands at the end
+    :status: 200                             the outcome follows in the trailers
     00             compressed    no
     ...
     grpc-status: 0                           done

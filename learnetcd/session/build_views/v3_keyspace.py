@@ -2,12 +2,12 @@
 
     revision 5, kept from 3
     x = 3                  version 3 at 4
-      = 2                  version 2 at 3        version 1 went by compaction
+      = 2                  version 2 at 3        version 1 was compacted
     lock                   deleted at 5
-    lease 7                1 of 2 s left, by the clock of the leader; has the key here
+    lease 7                1 of 2 s left, by the leader's clock; its key is `here`
     c5 watches x           has seen revision 5
     else                   - the version of lock is 1, not equal to 0
-    user ann: clerk        may do what the role clerk may
+    user ann: clerk        has the permissions of the role clerk
 
 Members that have applied the same entries have the same keys and leases. However, each member has
 its own watchers, and only the leader tracks a lease's remaining TTL.

@@ -3,8 +3,8 @@
     from learnetcd.session.figures.space_time import space_time
 
     figure = space_time(session.span(1, 17))
-    figure.svg                      # for a page, in light and in dark
-    figure.text                     # for a terminal, a mail, or a screen reader
+    figure.svg                      # for a web page, in light or dark mode
+    figure.text                     # for a terminal, an email or a screen reader
 
 Each module draws one kind of figure, as a pure function from a `Session`'s views to a `Figure`.
 These functions read no clock or file, so the same run always produces the same bytes.

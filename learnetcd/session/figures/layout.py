@@ -2,7 +2,7 @@
 
     digraph { a [width=1, height=0.5]; b [width=1, height=0.5]; a -> b }
 
-    graph 1 1 1.5                                   its plain form: inches, from the lower left
+    graph 1 1 1.5                                   plain output: inches, from the lower left
     node a 0.5 1.25 1 0.5 a solid box black lightgrey
     node b 0.5 0.25 1 0.5 b solid box black lightgrey
     edge a b 4 0.5 1 0.5 0.8 0.5 0.7 0.5 0.5 solid black

@@ -1,6 +1,6 @@
 """The store adapter: makes a member execute commands with your `apply`.
 
-    the core                            here                              your function
+    the core                            the adapter                       your function
     result_of(store, request)           Key("1", 7), Command("set", ...)  ->   apply(...)
     an event, or an error               Write("2")                        <-
 

@@ -3,7 +3,7 @@
     c7 put msg=hello → S1   201 bytes asked, 310 told
     curl -X PUT http://127.0.0.1:2379/v2/keys/msg -d value=hello
     > PUT /v2/keys/msg HTTP/1.1           put msg=hello
-    > Content-Length: 11                  so many bytes of a body follow
+    > Content-Length: 11                  the length of the body in bytes
     ...
     < HTTP/1.1 201 Created                done, and the key is new
 
