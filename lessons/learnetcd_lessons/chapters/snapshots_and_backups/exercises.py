@@ -158,7 +158,7 @@ COMPACT = Code(
     title="Forget the beginning",
     task="""
 Write `compact(log, index)`: the log without the entries up to `index`. A snapshot has their effect,
-and it is on the disk already. `index` is never behind the last entry. If all up to there is gone
+and it is on the disk already. `index` is at most the last index. If all up to there is gone
 already, the log stays as it is.
 
 The check compares your answers with ours. Then a whole cluster forgets with your function.
