@@ -189,8 +189,8 @@ def change_facts(leader: ChangingLeader) -> ChangeFacts:
 def compact(log: ShortLog, index: int) -> ShortLog:
     """Forget the entries up to `index` (Raft §7). A snapshot has their effect.
 
-    The member must still be able to check whether new entries follow on its log. `index` is never
-    behind the last entry; if all up to there is gone already, the log stays as it is.
+    The member must still be able to check whether new entries follow on its log. `index` is at most
+    the last index. If the entries up to it are already gone, the log does not change.
     """
     begin = Snapshot(log.snapshot_index, log.snapshot_term, Configuration((ME,)))
     last = log.snapshot_index + len(log.entries)
