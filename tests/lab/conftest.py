@@ -113,8 +113,8 @@ def alone_in(folder: Path) -> dict[str, str]:
     return os.environ | own | {"HOME": str(folder), "PYTHONPATH": path}
 
 
-def wait_until_it_answers(url: str) -> None:
-    end = time.monotonic() + TIMEOUT_S
+def wait_until_it_answers(url: str, timeout_s: float = TIMEOUT_S) -> None:
+    end = time.monotonic() + timeout_s
     while True:
         try:
             urllib.request.urlopen(url, timeout=5).close()

@@ -20,7 +20,8 @@ def test_the_first_page_is_the_notebook_of_chapter_1(tmp_path: Path, page: Page)
         stderr=subprocess.DEVNULL,
     )
     try:
-        wait_until_it_answers(f"http://127.0.0.1:{port}/api")
+        # The command first generates every notebook.
+        wait_until_it_answers(f"http://127.0.0.1:{port}/api", 5 * TIMEOUT_S)
         page.goto(f"http://127.0.0.1:{port}/?token=let-me-in")
         heading = page.locator(".jp-Notebook h1").first
         expect(heading).to_contain_text(chapter_by_number(1).title, timeout=TIMEOUT_S * 1000)

@@ -35,6 +35,7 @@ INSIDE = ("JUPYTER_SERVER_URL", "JPY_SESSION_NAME")
 def run(args: Namespace) -> int:
     """Prepare the folder, then exec JupyterLab so that it receives signals directly."""
     needs("lab", "jupyterlab")
+    print("Preparing the notebooks. The first time, this takes about half a minute.", flush=True)
     here = prepared(args.folder)
     if args.port is None and any(name in os.environ for name in INSIDE):
         print(f"The notebooks are in {here}. Open them in this JupyterLab.")
