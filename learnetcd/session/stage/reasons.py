@@ -119,9 +119,9 @@ REASONS: dict[str, tuple[str, str]] = {
         "Raft Figure 2",
     ),
     "crash": (
-        "The term, the vote and the log are on disk. The check marks were only in memory: the "
-        "entries stay committed, and a leader will say so again. The others only notice that "
-        "messages stop. A majority can continue alone.",
+        "The term, the vote and the log are on disk. The member forgets its check marks, but a "
+        "committed entry stays committed. The others notice only that messages stop. A majority "
+        "can continue alone.",
         "Raft §5.5",
     ),
     "restart": (
