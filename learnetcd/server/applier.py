@@ -54,7 +54,9 @@ class Applier:
         self._through = through
         if self._has_more.is_set():
             return
-        last = self._end_of_batch() if self.is_paced else through
+        # A stepped member's timer is held, and its simulated copy applies everything in one step.
+        is_paced = self.is_paced and not self._driver.gates.due.held
+        last = self._end_of_batch() if is_paced else through
         if last < through:
             self._has_more.set()
         if last >= min(through, self._driver.member.apply_queue.start):

@@ -10,6 +10,7 @@ import pytest
 
 from learnetcd.core.raft.seeded_random import draw
 from learnetcd.errors import UserError
+from learnetcd.server.applier import LARGE_PAYLOAD
 from learnetcd.server.http import connection
 from learnetcd.server.stepped import held_cluster
 from learnetcd.server.transport import link
@@ -428,3 +429,10 @@ def test_a_proxy_asks_another_member_for_a_read_when_one_crashes_but_not_for_a_w
         wait_for(session.at_the_door)
         go_until(session, lambda: not read.hangs)
         assert read.outcome() == 404
+
+
+def test_a_large_entry_is_applied_in_the_step_that_shows_it(folder):
+    with ready(folder) as session:
+        number = session.put(leader_of(session), "large", "x" * LARGE_PAYLOAD)
+        go_until(session, lambda: outcome_of(session, number) == "done")
+        assert_that_members_and_picture_are_one(session)
