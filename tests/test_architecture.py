@@ -48,6 +48,7 @@ PURE = {
     "core.store",
     "core.mvcc",
     "core.wire",
+    "core.kubernetes",
     "core.member",
     "etcd.api",
     "etcd.disk",

@@ -8,6 +8,7 @@ member. That is why a run can be recorded, replayed, rewound and searched for mi
     store/      the v2 store: keys, directories, events, watchers
     mvcc/       the v3 store: keys with all their versions, transactions, leases, watchers
     member/     all of it together: `member.step(input) -> effects`
+    kubernetes/ the keys and values of Kubernetes, decoded for display
     wire/       etcd's own messages, byte for byte
     tracing/    trace events, by which a run explains itself, and rules that explain their decisions
 

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
+from learnetcd.core.kubernetes import objects, writes
 from learnetcd.core.mvcc.key_range import end_of_prefix
 from learnetcd.core.mvcc.rules import TARGETS, shown
 from learnetcd.core.wire.proto3 import Message
@@ -69,7 +70,7 @@ def in_words(message: Message) -> str:
     """Describe a request in a few words."""
     match message:
         case PutRequest():
-            value = "" if message.ignore_value else f"={shown(message.value)}"
+            value = "" if message.ignore_value else f"={value_in_words(message.key, message.value)}"
             lease = f" (lease {id_text(message.lease)})" if message.lease else ""
             return f"put {shown(message.key)}{value}{lease}"
         case RangeRequest():
@@ -78,7 +79,7 @@ def in_words(message: Message) -> str:
         case DeleteRangeRequest():
             return f"delete {keys_in_words(message.key, message.range_end)}"
         case TxnRequest():
-            return " ".join(txn_in_words(message))
+            return str(writes.write_in(message) or " ".join(txn_in_words(message)))
         case CompactionRequest():
             return f"compact revision {message.revision}"
         case WatchCreateRequest():
@@ -236,11 +237,21 @@ def part_in_words(part: ResponseOp) -> str:
 
 def pair_in_words(kv: KeyValue) -> str:
     """A key and its value."""
-    return f"{shown(kv.key)}={shown(kv.value)}"
+    if name := objects.name_of(kv.key, kv.value):
+        return f"{name} (resourceVersion {kv.mod_revision})"
+    return f"{shown(kv.key)}={value_in_words(kv.key, kv.value)}"
+
+
+def value_in_words(key: bytes, value: bytes) -> str:
+    """A value. A Kubernetes object is named, because its bytes are unreadable."""
+    name = objects.name_of(key, value) or objects.contents(value)
+    return f"<{name}>" if name else shown(value)
 
 
 def event_in_words(event: Event) -> str:
     """An event: `put a=1`, `delete a`."""
+    if about_object := writes.event_text(event):
+        return about_object
     if event.type == EventType.DELETE:
         return f"delete {shown(event.kv.key) if event.kv else ''}"
     return f"put {pair_in_words(event.kv) if event.kv else ''}"

@@ -1,0 +1,188 @@
+r"""The three formats in which kube-apiserver stores an object.
+
+    k8s\0...                     protobuf, for built-in kinds: an envelope with the type and object
+    {"apiVersion": ...           JSON, for custom resources
+    k8s:enc:aescbc:v1:key1:...   encrypted at rest: only the provider and the key's name are visible
+
+`decode` returns a dictionary in the form of `kubectl get -o json`. Of a protobuf value, it contains
+only the fields in `schema`.
+
+    >>> hello = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "hello"}}
+    >>> encode(hello)[:4], decode(encode(hello)) == hello, decode(b"anything else")
+    (b'k8s\x00', True, None)
+
+Source: k8s.io/apimachinery pkg/runtime/serializer/protobuf; k8s.io/apiserver pkg/storage/value.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from base64 import b64decode, b64encode
+from collections.abc import Iterator
+from typing import Any, NamedTuple, TypeAlias
+
+from learnetcd.core.kubernetes.schema import SCHEMAS, ListOf, MapOf, Scalar, Schema, Type, schema_of
+from learnetcd.core.store import timestamp
+from learnetcd.core.wire import varint
+from learnetcd.core.wire.protobuf import VARINT, WITH_LENGTH
+
+Json: TypeAlias = Any
+Object: TypeAlias = dict[str, Json]
+"""Has at least the strings `apiVersion` and `kind`, and the dictionary `metadata`."""
+
+MAGIC = b"k8s\0"
+ENCRYPTED = re.compile(rb"k8s:enc:(\w{1,32}):v\d:([ -9;-~]{1,253}):")
+TYPE_META: Schema = {1: ("apiVersion", Scalar.STRING), 2: ("kind", Scalar.STRING)}
+NUMBERS = (Scalar.BOOL, Scalar.INT, Scalar.OPTIONAL_INT)
+LAST_SECOND = 253_402_300_799
+"""The end of the year 9999."""
+
+
+class Encrypted(NamedTuple):
+    """A value that kube-apiserver encrypted before it stored it."""
+
+    provider: str
+    key_name: str
+
+    def __str__(self) -> str:
+        """`encrypted with aescbc, key key1`."""
+        return f"encrypted with {self.provider}, key {self.key_name}"
+
+
+# --- decoding -------------------------------------------------------------------------------------
+
+
+def decode(value: bytes) -> Object | Encrypted | None:
+    """Decode a stored value. Return None if it is malformed or not from Kubernetes."""
+    if match := ENCRYPTED.match(value):
+        return Encrypted(match[1].decode(), match[2].decode())
+    try:
+        if value.startswith(MAGIC):
+            found = read_envelope(value[len(MAGIC) :])
+        elif value.startswith(b"{") and b'"apiVersion"' in value:
+            found = json.loads(value)
+        else:
+            return None
+    except (ValueError, RecursionError):
+        return None
+    required = {"apiVersion": str, "kind": str, "metadata": dict}
+    is_object = all(isinstance(found.get(name), kind) for name, kind in required.items())
+    return found if is_object and found["kind"] else None
+
+
+def read_envelope(data: bytes) -> Object:
+    """Decode the type, and then the object with that type's schema."""
+    envelope = dict(fields(data))
+    found: Object = read(TYPE_META, envelope.get(1, b""))
+    schema = schema_of(found.get("apiVersion", ""), found.get("kind", ""))
+    found["metadata"] = {}
+    found.update(read(schema, envelope.get(2, b"")))
+    return found
+
+
+def fields(data: int | bytes) -> Iterator[tuple[int, int | bytes]]:
+    """Yield the number and the content of each field of a protobuf message."""
+    if isinstance(data, int):
+        raise ValueError("expected a message, found a number")
+    at = 0
+    while at < len(data):
+        tag, at = varint.read(data, at, len(data))
+        number, at = varint.read(data, at, len(data))
+        if tag & 7 == VARINT:
+            yield tag >> 3, number
+        elif tag & 7 == WITH_LENGTH and at + number <= len(data):
+            yield tag >> 3, data[at : at + number]
+            at += number
+        else:
+            raise ValueError(f"field {tag >> 3} is truncated or has an unexpected wire type")
+
+
+def read(kind: Type, data: int | bytes) -> Json:
+    """Decode one value. Empty fields are stored, but left out here as they are in JSON."""
+    if isinstance(kind, Scalar):
+        return read_scalar(kind, data)
+    assert isinstance(kind, dict), "lists and maps are read item by item"
+    found: Object = {}
+    for number, content in fields(data):
+        if number not in kind:
+            continue
+        name, field = kind[number]
+        if isinstance(field, ListOf):
+            found.setdefault(name, []).append(read(field.item, content))
+        elif isinstance(field, MapOf):
+            pair = dict(fields(content))
+            key = read(Scalar.STRING, pair.get(1, b""))
+            found.setdefault(name, {})[key] = read(field.item, pair.get(2, b""))
+        elif (value := read(field, content)) or field is Scalar.OPTIONAL_INT:
+            found[name] = value
+    return found
+
+
+def read_scalar(kind: Scalar, data: int | bytes) -> object:
+    """Convert a field's content to its JSON form."""
+    match kind, data:
+        case Scalar.STRING, bytes(text):
+            return text.decode("utf-8", "backslashreplace")
+        case Scalar.BYTES, bytes(content):
+            return b64encode(content).decode()
+        case Scalar.BOOL, int(number):
+            return bool(number)
+        case Scalar.INT | Scalar.OPTIONAL_INT, int(number):
+            return number - (number >> 63 << 64)
+        case Scalar.JSON, bytes():
+            return json.loads(read(Scalar.STRING, dict(fields(data)).get(1, b"null")))
+        case Scalar.TIME, bytes():
+            time = read({1: ("s", Scalar.OPTIONAL_INT), 2: ("ns", Scalar.INT)}, data)
+            if 0 <= time.get("s", -1) <= LAST_SECOND and 0 <= time.get("ns", 0) < 10**9:
+                return timestamp.written(time["s"] * 10**9 + time.get("ns", 0))
+            return None
+    raise ValueError(f"a field of type {kind.name} has the wrong wire type")
+
+
+# --- encoding -------------------------------------------------------------------------------------
+
+
+def encode(found: Object) -> bytes:
+    """Encode an object: as protobuf if its kind has a schema, otherwise as JSON.
+
+    Raise `ValueError` for a field that the schema does not have.
+    """
+    api_version, kind = found["apiVersion"], found["kind"]
+    if (api_version, kind) not in SCHEMAS:
+        return json.dumps(found, sort_keys=True, separators=(",", ":")).encode() + b"\n"
+    body = {name: value for name, value in found.items() if name not in ("apiVersion", "kind")}
+    type_meta = write(1, TYPE_META, {"apiVersion": api_version, "kind": kind})
+    return MAGIC + type_meta + write(2, schema_of(api_version, kind), body)
+
+
+def write(number: int, kind: Type, value: Json) -> bytes:
+    """Encode one field with its tag."""
+    if isinstance(kind, ListOf):
+        return b"".join(write(number, kind.item, item) for item in value)
+    if isinstance(kind, MapOf):
+        pair: Schema = {1: ("key", Scalar.STRING), 2: ("value", kind.item)}
+        return b"".join(write(number, pair, {"key": k, "value": value[k]}) for k in sorted(value))
+    if kind in NUMBERS:
+        return varint.write(number << 3 | VARINT) + varint.write(value % (1 << 64))
+    content = write_content(kind, value)
+    return varint.write(number << 3 | WITH_LENGTH) + varint.write(len(content)) + content
+
+
+def write_content(kind: Scalar | Schema, value: Json) -> bytes:
+    """Encode the content of a length-delimited field."""
+    if isinstance(kind, dict):
+        if unknown := sorted(set(value) - {name for name, _ in kind.values()}):
+            known = ", ".join(name for name, _ in kind.values())
+            raise ValueError(f"Can't encode the field {unknown[0]!r}. Expected one of: {known}.")
+        return b"".join(
+            write(number, field, value[name])
+            for number, (name, field) in kind.items()
+            if value.get(name) is not None
+        )
+    if kind is Scalar.TIME:
+        seconds, nanoseconds = divmod(timestamp.read(value), 10**9)
+        return write(1, Scalar.INT, seconds) + write(2, Scalar.INT, nanoseconds)
+    if kind is Scalar.JSON:
+        return write(1, Scalar.STRING, json.dumps(value, separators=(",", ":")))
+    return b64decode(value) if kind is Scalar.BYTES else str(value).encode()

@@ -1,0 +1,95 @@
+"""The transactions with which kube-apiserver writes. It never sends a plain put or delete.
+
+    create    if mod(key)=0 then put key
+    update    if mod(key)=R then put key else get key
+    delete    if mod(key)=R then delete key else get key
+
+R is the object's resourceVersion, which is the revision of the key's last modification.
+
+Source: k8s.io/apiserver pkg/storage/etcd3/store.go; etcd client/v3/kubernetes/client.go.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from learnetcd.core.kubernetes import objects
+from learnetcd.core.kubernetes.keys import parse_key
+from learnetcd.core.wire.rpcpb.kv import (
+    Compare,
+    CompareResult,
+    CompareTarget,
+    DeleteRangeRequest,
+    PutRequest,
+    RangeRequest,
+    RequestOp,
+    TxnRequest,
+)
+from learnetcd.core.wire.rpcpb.values import Event, EventType
+
+
+class Write(NamedTuple):
+    """A transaction that was recognized as a write of one object."""
+
+    verb: str
+    """`create`, `update` or `delete`."""
+    name: str
+    """`ConfigMap default/hello`."""
+    resource_version: int
+    """The version that the object must still have, or 0 for a create."""
+    value: bytes
+
+    def __str__(self) -> str:
+        """`create ConfigMap default/hello`, `update Pod default/web (if resourceVersion is 7)`."""
+        if not self.resource_version:
+            return f"{self.verb} {self.name}"
+        return f"{self.verb} {self.name} (if resourceVersion is {self.resource_version})"
+
+
+def transaction(key: bytes, revision: int, value: bytes | None, lease: int = 0) -> TxnRequest:
+    """Build a create (revision 0), an update, or a delete (value None)."""
+    compare = Compare(CompareResult.EQUAL, CompareTarget.MOD, key, mod_revision=revision)
+    if value is None:
+        success = RequestOp(request_delete_range=DeleteRangeRequest(key))
+    else:
+        success = RequestOp(request_put=PutRequest(key, value, lease))
+    failure = (RequestOp(request_range=RangeRequest(key)),) if revision else ()
+    return TxnRequest((compare,), (success,), failure)
+
+
+def write_in(request: TxnRequest) -> Write | None:
+    """Recognize one of the three transactions."""
+    if len(request.compare) != 1 or len(request.success) != 1:
+        return None
+    compare, operation = request.compare[0], request.success[0]
+    if (compare.target, compare.result) != (CompareTarget.MOD, CompareResult.EQUAL):
+        return None
+    if compare.range_end or any(other.request_range is None for other in request.failure):
+        return None
+    revision = compare.mod_revision or 0
+    put, delete = operation.request_put, operation.request_delete_range
+    if put is not None and put.key == compare.key and (name := objects.name_of(put.key, put.value)):
+        return Write("update" if revision else "create", name, revision, put.value)
+    if delete is not None and delete.key == compare.key and not delete.range_end and revision:
+        return Write("delete", name, revision, b"") if (name := name_by_key(delete.key)) else None
+    return None
+
+
+def event_text(event: Event) -> str:
+    """Describe a watch event about an object. Empty for any other event."""
+    if event.kv is None:
+        return ""
+    key, value, before = event.kv.key, event.kv.value, event.prev_kv.value if event.prev_kv else b""
+    if event.type == EventType.DELETE:
+        name = objects.name_of(key, before) if before else name_by_key(key)
+        return name and f"delete {name}"
+    if not (name := objects.name_of(key, value)):
+        return ""
+    changed = objects.changes(before, value) if before else ""
+    verb = "create" if event.kv.version == 1 else "update"
+    return f"{verb} {name} ({changed})" if changed else f"{verb} {name}"
+
+
+def name_by_key(key: bytes) -> str:
+    """Name an object whose value is not at hand. Empty for a key outside `/registry`."""
+    return objects.shorten(str(parse_key(key) or ""), objects.LONGEST_NAME)
