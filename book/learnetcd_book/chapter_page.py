@@ -15,6 +15,7 @@ import re
 from dataclasses import replace
 from typing import Any
 
+from learnetcd.session.controller.glossary import ALIASES
 from learnetcd.session.figures.figure import Figure
 from learnetcd.session.sources import source_of
 from learnetcd_book import frames
@@ -99,7 +100,11 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
 
 def role_text(whole: str, role: str, word: str) -> str:
     """Link a claim to its index entry, and leave glossary terms for Sphinx to resolve."""
-    return f"[[{word}]](#claim-{word.lower()})" if role == "claim" else whole
+    if role == "claim":
+        return f"[[{word}]](#claim-{word.lower()})"
+    label, _, term = whole.split("`")[1].removesuffix(">").partition(" <")
+    headword = ALIASES.get(term or label)
+    return f"{{term}}`{label} <{headword}>`" if headword else whole
 
 
 def source_block(symbol: str) -> str:

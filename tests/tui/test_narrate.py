@@ -121,6 +121,6 @@ def test_a_file_that_does_not_exist_is_one_sentence(tmp_path):
 
 
 def test_the_glossary_and_the_first_scenes_can_be_heard():
-    assert told("g quorum")[-1].startswith("quorum: As many members")
+    assert told("g quorum")[-1].startswith("quorum: The number of members")
     assert any(line.startswith("one-write: A client writes") for line in told("s"))
     assert any("S1 C t1 v1" in line for line in told("s split", "n"))

@@ -6,7 +6,7 @@ import pytest
 
 from learnetcd.cli import entry_point
 from learnetcd.session.controller.controller import Controller
-from learnetcd.session.controller.glossary import GLOSSARY, SEE
+from learnetcd.session.controller.glossary import ALIASES, GLOSSARY, SEE
 from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.simulator.language.library import scene_names
@@ -96,11 +96,11 @@ def test_a_tilde_is_the_home_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPa
         ("scenes", "Split-Brain", "cut-leader"),
         ("scenes", "noop", "fig8-etcd"),
         ("scenes", "§5.4.2", "fig8"),
-        ("glossary", "no-op", "no-op"),
-        ("glossary", "no op", "no-op"),
+        ("glossary", "no-op", "no-op entry"),
+        ("glossary", "no op", "no-op entry"),
         ("glossary", "split brain", "split brain"),
-        ("glossary", "append entries", "append"),
-        ("glossary", "fencing token", "fencing number"),
+        ("glossary", "append entries", "AppendEntries"),
+        ("glossary", "fencing number", "fencing token"),
     ],
 )
 def test_the_terms_of_the_field_find_their_entry(kind: str, typed: str, first: str):
@@ -112,6 +112,12 @@ def test_the_terms_of_the_field_find_their_entry(kind: str, typed: str, first: s
 def test_the_terms_are_found_without_a_screen_too():
     assert "fig8-etcd" in narrated("S figure 8")
     assert GLOSSARY["no-op"] in narrated("g empty entry")
+
+
+def test_an_earlier_headword_still_resolves():
+    for alias, headword in ALIASES.items():
+        assert alias in GLOSSARY
+        assert GLOSSARY[alias] == dict(GLOSSARY)[headword]
 
 
 def test_the_indexes_lead_only_to_what_exists():

@@ -99,11 +99,11 @@ def test_the_command_line_knows_where_the_lessons_are():
 
 def test_a_word_of_the_glossary_leads_to_the_place_where_it_is_seen():
     seen = teach(plain(), 'n n n g "match" space "i"')
-    assert "What a leader knows of a follower" in seen
+    assert "The highest index that the leader knows" in seen
     assert "Here: S2, match→next" in seen
     app = plain()
     teach(app, "n n n g")
-    assert "on the screen now" in teach(plain(), "n n n g")
+    assert "visible now" in teach(plain(), "n n n g")
     assert "▸IN-FLIGHT" in teach(plain(), 'N N g "append" enter')
     app = plain()
     teach(app, 'n n n g "match" space "i" enter')
@@ -112,7 +112,7 @@ def test_a_word_of_the_glossary_leads_to_the_place_where_it_is_seen():
 
 def test_all_words_are_listed_whatever_is_on_the_screen():
     assert f"Glossary ({len(GLOSSARY)})" in teach(plain(), "g")
-    assert "in place of the log" in teach(plain(), 'g "snapshot" enter g "snapshot"')
+    assert "A copy of the whole store" in teach(plain(), 'g "snapshot" enter g "snapshot"')
 
 
 # --- the space-time picture ----------------------------------------------------------------------

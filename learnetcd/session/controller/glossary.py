@@ -12,211 +12,366 @@ from typing import NamedTuple
 
 from learnetcd.search import keywords_of
 
-GLOSSARY = {
-    "acknowledge": "To tell the leader that an entry is on the own disk, durably.",
-    "append": (
-        "The leader's message with entries for a follower's log; without entries it asks "
-        "whether the logs agree."
+ALIASES = {
+    "append": "AppendEntries",
+    "check-quorum": "CheckQuorum",
+    "election": "leader election",
+    "fencing number": "fencing token",
+    "no-op": "no-op entry",
+    "partition": "network partition",
+    "pre-vote": "PreVote",
+    "raft index": "Raft index",
+    "read index": "ReadIndex",
+}
+"""Other spellings that a lesson may cite, mapped to their headwords."""
+
+
+class Glossary(dict[str, str]):
+    """Definitions by headword. A lookup also accepts an alias."""
+
+    def __missing__(self, term: str) -> str:
+        return self[ALIASES[term]]
+
+    def __contains__(self, term: object) -> bool:
+        return super().__contains__(term) or term in ALIASES
+
+
+DEFINITIONS = {
+    "acknowledge": (
+        "To confirm a request. A follower acknowledges entries only once they are durable on its "
+        "disk; a member acknowledges a write only once it is committed and applied."
     ),
-    "apply": "To carry out a committed entry on the store. Clients see what is applied.",
+    "AppendEntries": (
+        "The Raft message with which a leader replicates entries to a follower. It names the "
+        "preceding entry, so that the follower can check that their logs match."
+    ),
+    "apply": "To execute a committed entry against the store. Clients see only applied entries.",
+    "asymmetric partition": (
+        "A network failure in one direction only: a member can send messages but not receive them, "
+        "or the reverse."
+    ),
+    "bbolt": (
+        "The embedded B+ tree database in which etcd keeps its v3 keys: the file member/snap/db."
+    ),
     "candidate": (
-        "A member that asks for votes, because it has heard no leader for an election timeout."
+        "A member that has started an election and is requesting votes, because it heard from no "
+        "leader for an election timeout."
     ),
-    "check-quorum": (
-        "A leader that has heard no majority for an election timeout steps down. Not in "
-        "the paper; on in etcd since 3.0."
+    "CheckQuorum": (
+        "An extension of Raft, enabled in etcd: a leader steps down if it has not heard from a "
+        "majority within an election timeout."
     ),
-    "client": "A program that sends requests to the cluster over HTTP: curl, etcdctl, your own.",
-    "cluster": "Several members that work as one: they agree on one log, and so on one store.",
+    "client": (
+        "A program that sends requests to the cluster, such as etcdctl, curl or the Kubernetes API "
+        "server."
+    ),
+    "cluster": "A group of members that replicate one log, and so appear to clients as one store.",
     "commit": (
-        "To decide an entry. The leader does it when a majority has it durably and it is "
-        "of the leader's own term (earlier entries come along). What is committed is "
-        "never removed."
+        "To make an entry permanent. The leader commits an entry from its own term once a majority "
+        "has it on disk, which also commits all earlier entries."
     ),
-    "commit index": "Up to this index a member knows the log to be committed.",
+    "commit index": "The index of the highest entry that a member knows to be committed.",
     "compaction": (
-        "To forget the past of the v3 store before a revision. What a read at that revision finds "
-        "stays."
+        "Discarding the v3 store's history before a revision. Older revisions can no longer be "
+        "read or watched. For compaction of the Raft log, see snapshot."
     ),
-    "durable": "On disk for sure: it survives a crash. Written is not yet durable; synced is.",
-    "election": "The try to win a term: a candidate asks all members for their votes.",
+    "compare-and-swap": (
+        "A write that succeeds only if the key still has the expected value or version. The "
+        "comparison and the write are atomic."
+    ),
+    "consensus": (
+        "Getting several machines to agree on a sequence of values, even though some of them crash "
+        "and messages are lost or delayed."
+    ),
+    "defragmentation": (
+        "Rewriting a member's database file to release the space that compaction freed. The member "
+        "serves no requests while it runs."
+    ),
+    "durable": (
+        "Certain to survive a crash or power failure. A write to a file is not durable until fsync "
+        "returns."
+    ),
     "election timeout": (
-        "How long a member waits for a leader before it stands. Drawn anew each time: in "
-        "etcd from 10 to 19 ticks, by default."
+        "How long a follower waits without hearing from a leader before it starts an election. It "
+        "is randomized to avoid split votes: 10 to 19 ticks by default."
     ),
-    "entry": "One place of the log: an index, the term in which it was proposed, and a command.",
+    "entry": (
+        "One record in the log: an index, the term in which the leader appended it, and a command."
+    ),
     "etcd index": (
-        "How many changes the v2 store has seen. The header X-Etcd-Index. Not the Raft "
-        "index: entries that change no key do not count."
+        "The v2 store's change counter, returned in the X-Etcd-Index header. Unlike the Raft "
+        "index, it does not count entries that change no key."
     ),
-    "event": "What the v2 store says about one change: the action, the key now, the key before.",
-    "fencing number": (
-        "A number that is higher for each new holder of a lock, and travels with each write. A "
-        "storage that compares it refuses the writes of an old holder."
+    "event": (
+        "The record of one change to a key, as watchers receive it: the action, the new value and "
+        "the previous value."
+    ),
+    "fault tolerance": (
+        "The number of members that can fail while the rest still form a quorum: one of three, or "
+        "two of five."
+    ),
+    "fencing token": (
+        "A number that increases each time a lock is acquired. The holder sends it with every "
+        "write, so that the protected resource can reject a former holder."
     ),
     "follower": (
-        "A member that takes entries from a leader, and votes. All members begin as "
-        "followers; most have never lost an election."
+        "A member that accepts entries from the leader and votes in elections. Every member starts "
+        "as a follower."
     ),
-    "forward": "A follower that is asked for a write hands it to its leader.",
+    "forward": (
+        "To pass a request on to the leader. A follower forwards the writes that it receives."
+    ),
+    "fsync": (
+        "The system call that waits until a file's data has reached the disk. Every commit waits "
+        "for it, so disk latency limits write latency."
+    ),
     "hard state": (
-        "Term, vote and commit index: what a member must find on its disk after a crash."
+        "The Raft state that a member persists along with its log: its current term, its vote and "
+        "its commit index."
     ),
     "heartbeat": (
-        "The leader's message that it is there. It holds elections off, and carries the "
-        "commit index."
+        "A periodic message from the leader that keeps followers from starting an election. It "
+        "also carries the commit index."
+    ),
+    "idempotent": (
+        "Having the same effect whether it is executed once or several times. Only an idempotent "
+        "request is safe to retry after a timeout."
     ),
     "index": (
-        "The place of an entry in the log, from 1. In the store's answers it means the "
-        "etcd index, which is another number."
+        'The position of an entry in the log, starting at 1. In v2 responses, "index" means the '
+        "etcd index, which is a different counter."
+    ),
+    "informer": (
+        "A Kubernetes client's local cache of objects. It lists them once, then stays current by "
+        "watching from the list's resourceVersion."
+    ),
+    "InstallSnapshot": (
+        "The Raft message with which a leader sends its snapshot to a follower that needs entries "
+        "that the leader has already discarded."
     ),
     "invariant": (
-        "A sentence that must be true after every step of a run. A judge checks them all."
+        'A property that must always hold, such as "at most one leader per term". The simulator '
+        "checks all invariants after every step."
     ),
     "joint consensus": (
         "A membership change in two phases. In between, elections and commits need a majority of "
         "both the old and the new members (Raft §6)."
     ),
     "leader": (
-        "The one member of a term that decides the order of entries. It was elected by a majority."
+        "The member that orders all writes and replicates them to the others. A majority elects "
+        "it, and each term has at most one."
+    ),
+    "leader election": (
+        "How a cluster chooses a leader: a candidate increments the term and requests votes, and "
+        "wins if a majority grants them."
     ),
     "learner": (
-        "A member that gets the log and does not count: it makes no majority. A new member may "
-        "begin as one."
+        "A non-voting member. It receives the log but does not count toward a quorum, so a new "
+        "member can catch up without affecting availability."
     ),
     "lease": (
-        "A time to live that many keys of the v3 store share. A client renews it; when it ends, "
-        "its keys go."
+        "A TTL to which v3 keys can be attached. A client renews it with keep-alive requests; when "
+        "it expires or is revoked, its keys are deleted."
     ),
     "linearizable": (
-        "As if there were one machine that does one thing at a time: each request takes "
-        "effect at one moment between its beginning and its end."
+        "Behaving like a single copy of the data: each request takes effect at one instant between "
+        "its start and its response. A linearizable read reflects every write that completed "
+        "before it began."
     ),
-    "log": "The list of all entries, the same at all members as far as it is committed.",
-    "majority": "More than half of the voting members. Two majorities share at least one member.",
-    "match index": "What a leader knows of a follower: up to here their logs agree, durably.",
-    "member": "One etcd: a Raft node, a store, a disk, and ports for clients and peers.",
+    "local read": (
+        "A v2 read that a member serves from its own store, without consulting the others. It is "
+        "the v2 default, and can be stale."
+    ),
+    "log": (
+        "The ordered sequence of entries that Raft replicates. Its committed entries are identical "
+        "on all members."
+    ),
+    "majority": (
+        "More than half of the voting members. Any two majorities have at least one member in "
+        "common."
+    ),
+    "match index": "The highest index that the leader knows to be replicated on a given follower.",
+    "member": (
+        "One etcd server in a cluster, with its own log, store and disk. The Raft paper calls it a "
+        "server."
+    ),
+    "membership change": (
+        "Adding or removing a member. The change is itself a log entry, and etcd allows only one "
+        "at a time."
+    ),
+    "MVCC": (
+        "Multi-version concurrency control. The v3 store keeps earlier versions of each key, so "
+        "that clients can read or watch from a past revision."
+    ),
+    "network partition": (
+        "A network failure that splits the cluster into groups that cannot reach each other. Only "
+        "a group with a majority can elect a leader and commit."
+    ),
     "next index": (
-        "Where a leader will go on sending to a follower. A guess; a wrong one costs time."
+        "The index of the next entry that the leader will send to a given follower. It starts as a "
+        "guess, and moves back if the follower rejects it."
     ),
-    "no-op": (
+    "no-op entry": (
         "The empty entry that a new leader appends. Committing it also commits the entries of "
         "earlier terms, which cannot be committed by counting replicas (Raft §8 and Figure 8)."
     ),
     "node": (
-        "For the article: one state machine of Raft. In the v2 store: a file or a "
-        "directory of the key space. Here it always means the second."
+        "A key or directory in the v2 store. Other texts also use the word for a server, which "
+        "etcd calls a member."
     ),
-    "partition": (
-        "A network failure that splits the cluster into groups that cannot reach each other. Only "
-        "a group with a majority can elect a leader and commit."
+    "peer": "Another member of the same cluster.",
+    "PreVote": (
+        "An extension of Raft: a member checks that it could win an election before it increments "
+        "its term, so it cannot disrupt a healthy leader. Optional in etcd 3.4, and the default "
+        "since 3.5."
     ),
-    "peer": "Another member of the same cluster, as one member sees it.",
-    "pre-vote": (
-        "To ask first whether an election could be won, without raising the term. An "
-        "option of etcd 3.4, the default from 3.5."
+    "proposal": "A command that has been submitted to Raft. It can be lost until it is committed.",
+    "proxy": (
+        "A mode in which etcd forwards v2 requests to a cluster and stores no data. It was removed "
+        "in etcd 3.6."
     ),
-    "proposal": "A command on its way into the log. It may be lost before it is an entry.",
-    "proxy": "A mode of etcd 2 and 3 that passes requests on and holds no data. Removed in 3.6.",
-    "quorum": "As many members as must agree: a majority of the voters.",
-    "Raft": "The algorithm by which members agree on one log (Ongaro and Ousterhout, 2014).",
-    "raft index": (
-        "The index of the last committed entry that a member knows of. The header X-Raft-Index."
+    "quorum": (
+        "The number of members needed to elect a leader or commit an entry: a majority of the "
+        "voting members."
     ),
-    "read index": (
-        "The commit index of the leader when a read began. A member whose store has applied "
-        "that much gives a fresh answer, if a majority has confirmed that the leader still leads."
+    "quota": (
+        "The size limit of a member's database, 2 GiB by default. Exceeding it raises the NOSPACE "
+        "alarm, and the cluster then accepts only reads and deletes."
     ),
-    "revision": "The number of changes of the v3 store. It has nothing to do with the v2 store.",
-    "snapshot": "The whole store at one index, in place of the log that led to it.",
+    "Raft": (
+        "The consensus algorithm with which members agree on one log (Ongaro and Ousterhout, 2014)."
+    ),
+    "Raft index": (
+        "A member's position in the Raft log, returned in the X-Raft-Index header: the last entry "
+        "that it knows to be committed."
+    ),
+    "ReadIndex": (
+        "How etcd serves a linearizable read without a log entry. The leader notes its commit "
+        "index and confirms its leadership with a majority; the member responds once it has "
+        "applied that index."
+    ),
+    "replicated state machine": (
+        "Several copies of a deterministic program that apply the same commands in the same order, "
+        "and so reach the same state. In etcd, that program is the store."
+    ),
+    "replication": (
+        "Copying the leader's log entries to the followers, so that the data survives the loss of "
+        "a member."
+    ),
+    "RequestVote": (
+        "The Raft message with which a candidate requests a vote. It carries the candidate's term, "
+        "and the index and term of its last entry."
+    ),
+    "resourceVersion": (
+        "The version that Kubernetes reports for an object or a list. It is an etcd revision: for "
+        "an object, the revision that last modified its key."
+    ),
+    "revision": (
+        "The v3 store's logical clock. Each transaction that changes a key increments it by one. "
+        "It is independent of the v2 store's etcd index."
+    ),
+    "serializable": (
+        "A v3 read option: the member responds from its own store, without consulting the others. "
+        "Such a read is faster and needs no quorum, but can be stale."
+    ),
+    "snapshot": (
+        "A copy of the whole store at one log index. It replaces the entries up to that index, "
+        "which can then be discarded (log compaction)."
+    ),
     "split brain": (
         "Two parts of a cluster that both accept writes and diverge. Raft prevents it: an isolated "
         "leader may still believe that it leads, but cannot commit without a majority."
     ),
     "split vote": (
-        "A term in which all votes are given and no candidate has a majority. The next term "
-        "follows."
+        "An election in which the votes are divided so that no candidate wins a majority. A new "
+        "election follows in the next term."
     ),
     "stale read": (
         "A read that misses a completed write, because it was served from a lagging member's own "
         "store. Local (v2) and serializable (v3) reads can be stale; linearizable reads cannot."
     ),
+    "step down": (
+        "To become a follower again. A leader or candidate steps down when it sees a higher term."
+    ),
     "store": (
-        "The tree of keys that clients read and write. All members reach the same one, by "
-        "applying the same entries."
+        "The key-value data that clients read and write. Each member builds its own copy by "
+        "applying the committed entries in order."
     ),
-    "term": (
-        "Raft's logical clock: each new election increments it. A term has at most one leader."
+    "term": "Raft's logical clock: each new election increments it. A term has at most one leader.",
+    "tick": "The unit of a member's timers. It equals the heartbeat interval, 100 ms by default.",
+    "timer": (
+        "A member's countdown to its next action. A follower's timer starts an election, and a "
+        "leader's timer sends heartbeats."
     ),
-    "tick": "The unit of a member's timers: the heartbeat interval, 100 ms by default.",
-    "timer": "What lets a member stand for election, or a leader send heartbeats.",
+    "torn write": (
+        "A write that only partly reached the disk before a crash. etcd detects it by its "
+        "checksum, and truncates the WAL there."
+    ),
     "transaction": (
-        "Comparisons, and what to do if all of them hold, or if not. All that it does to the v3 "
-        "store is one revision."
+        "An atomic if/then/else in the v3 API: comparisons select one of two lists of operations. "
+        "All of its changes share one revision."
     ),
     "TTL": (
-        "Time to live: after so many seconds a key goes, when the leader says so through the log."
+        "Time to live: the number of seconds until a key or lease expires. The leader decides when "
+        "that is, and replicates the deletion through the log."
     ),
     "up to date": (
-        "Of two logs that one whose last entry has the later term; of equal terms the longer one."
+        "How voters compare logs: the one whose last entry has the higher term is more up to date. "
+        "If the terms are equal, the longer log is (Raft §5.4.1)."
     ),
-    "vote": "A member's yes to a candidate. One in each term, on the disk before it is sent.",
+    "vote": (
+        "A member's support for a candidate. A member grants at most one vote per term, and saves "
+        "it to disk before it responds."
+    ),
     "WAL": (
-        "The write-ahead log: the file to which entries and hard state go before anything "
-        "rests on them."
+        "The write-ahead log: append-only files to which a member saves its entries and hard state "
+        "before it acts on them. It replays them after a crash."
     ),
-    "watch": "A client's wish to be told of changes of a key.",
+    "watch": "A request to be notified of changes to a key or a range of keys.",
 }
 """In alphabetical order, as the book shows them."""
 
+GLOSSARY = Glossary(DEFINITIONS)
+
 SEE = {
     "ack": ("acknowledge",),
-    "AppendEntries": ("append", "heartbeat"),
-    "asymmetric partition": ("partition",),
-    "atomic": ("transaction",),
+    "atomic": ("transaction", "compare-and-swap"),
+    "backend": ("bbolt",),
     "ballot": ("vote",),
-    "CAS": ("transaction",),
+    "BoltDB": ("bbolt",),
+    "CAS": ("compare-and-swap",),
     "commitIndex": ("commit index",),
     "committed": ("commit",),
-    "compare-and-swap": ("transaction",),
-    "configuration change": ("joint consensus",),
-    "consensus": ("Raft",),
+    "configuration change": ("membership change", "joint consensus"),
     "currentTerm": ("term",),
     "durability": ("durable",),
     "election restriction": ("up to date",),
-    "empty entry": ("no-op",),
+    "empty entry": ("no-op entry",),
     "epoch": ("term",),
-    "failover": ("election",),
-    "fault tolerance": ("majority", "quorum"),
-    "fencing token": ("fencing number",),
-    "Figure 8": ("no-op", "commit"),
-    "fsync": ("durable", "WAL"),
-    "InstallSnapshot": ("snapshot",),
+    "failover": ("leader election",),
+    "Figure 8": ("no-op entry", "commit"),
     "keep-alive": ("lease",),
     "key-value store": ("store",),
+    "Kubernetes": ("informer", "resourceVersion"),
     "lastApplied": ("apply",),
-    "leader election": ("election",),
     "linearizability": ("linearizable",),
     "log compaction": ("snapshot",),
     "log entry": ("entry",),
-    "log replication": ("append",),
+    "log replication": ("replication", "AppendEntries"),
     "master": ("leader",),
-    "membership change": ("joint consensus", "learner"),
-    "MVCC": ("revision", "compaction"),
-    "netsplit": ("partition",),
-    "network partition": ("partition",),
+    "netsplit": ("network partition",),
     "non-voting member": ("learner",),
+    "NOSPACE": ("quota",),
     "persistent state": ("hard state",),
     "primary": ("leader",),
     "randomized timeout": ("election timeout",),
     "replica": ("member", "follower"),
-    "replicated state machine": ("store", "log"),
-    "RequestVote": ("vote", "election"),
-    "RPC": ("append", "vote", "snapshot"),
+    "retry": ("idempotent",),
+    "RPC": ("AppendEntries", "RequestVote", "InstallSnapshot"),
     "safety property": ("invariant",),
-    "serializable read": ("stale read",),
+    "serializable read": ("serializable",),
     "server": ("member",),
-    "state machine": ("store",),
+    "state machine": ("replicated state machine", "store"),
     "strong consistency": ("linearizable",),
     "two leaders": ("split brain",),
     "txn": ("transaction",),
@@ -235,4 +390,6 @@ class Entry(NamedTuple):
     keywords: tuple[str, ...]
 
 
-ENTRIES = tuple(Entry(name, text, keywords_of(name, SEE)) for name, text in GLOSSARY.items())
+_INDEX = SEE | {alias: (headword,) for alias, headword in ALIASES.items()}
+
+ENTRIES = tuple(Entry(name, text, keywords_of(name, _INDEX)) for name, text in GLOSSARY.items())

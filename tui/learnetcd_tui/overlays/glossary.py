@@ -1,10 +1,10 @@
 """The glossary overlay: each term, and where an example of it is currently visible.
 
-    on the screen now
-      next index     Where a leader will go on sending to a follower. ...
+    visible now
+      next index     The index of the next entry that the leader will send ...
                      Here: S2, match→next S1:3→4
-    all other words
-      snapshot       The whole store at one index, in place of the log that led to it.
+    other terms
+      snapshot       A copy of the whole store at one log index. ...
 
 Enter jumps to that example, so users learn each term in the context of their own run.
 """
@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from learnetcd.session.controller.glossary import ENTRIES, GLOSSARY, Entry
+from learnetcd.session.controller.glossary import ALIASES, ENTRIES, Entry
 from learnetcd.session.controller.lists import Row
 from learnetcd.session.views import MemberView
 from learnetcd_tui.canvas import Target
@@ -22,7 +22,7 @@ from learnetcd_tui.overlays.picking import Picking
 from learnetcd_tui.panes import flight
 from learnetcd_tui.picture import Picture
 
-HERE, ELSEWHERE = "on the screen now", "all other words"
+HERE, ELSEWHERE = "visible now", "other terms"
 
 
 class Place(NamedTuple):
@@ -36,7 +36,7 @@ class Place(NamedTuple):
 
 def glossary(picture: Picture, go: Callable[[Place], None]) -> Picking:
     """List all terms, starting with those that are currently visible."""
-    places = {word: place for word, place in places_of(picture) if word in GLOSSARY}
+    places = {ALIASES.get(term, term): place for term, place in places_of(picture)}
 
     def follow(word: str) -> None:
         if word in places:
@@ -58,10 +58,11 @@ def places_of(picture: Picture) -> Iterator[tuple[str, Place]]:
         yield from of_member(picture, member)
     for packet in view.packets:
         words = f"the message {picture.name_of(packet.link[0])}→{picture.name_of(packet.link[1])}"
-        place = Place("flight", flight.target_of(packet), f"{words} under way")
+        place = Place("flight", flight.target_of(packet), f"{words} in flight")
         yield packet.kind, place
         if packet.kind == "vote request":
-            yield "election", place
+            yield "leader election", place
+            yield "RequestVote", place
         if packet.kind == "append reply":
             yield "acknowledge", place
     for client in view.clients:
@@ -71,7 +72,7 @@ def places_of(picture: Picture) -> Iterator[tuple[str, Place]]:
             yield "watch", Place("clients", target, f"c{client.id} {client.text}")
     if picture.invariants:
         count = len(picture.invariants)
-        yield "invariant", Place("safety", None, f"{count} of them, checked after each step")
+        yield "invariant", Place("safety", None, f"{count} are checked after each step")
     everyone = ", ".join(member.name for member in view.members)
     yield "cluster", Place("members", None, everyone)
 
@@ -105,8 +106,8 @@ def of_member(picture: Picture, member: MemberView) -> Iterator[tuple[str, Place
         yield "log", at(f"entries {member.first_index} to {last}", "entry", index=last)
         yield "entry", at(f"entry {last}", "entry", index=last)
         yield "index", at(f"the number {last} above its last entry", "entry", index=last)
-        yield "WAL", at("the records of its disk", pane="disk")
-        yield "hard state", at("the records of its disk", pane="disk")
+        yield "WAL", at("the records on its disk", pane="disk")
+        yield "hard state", at("the records on its disk", pane="disk")
     if member.durable_index:
         yield (
             "durable",
@@ -119,7 +120,7 @@ def of_member(picture: Picture, member: MemberView) -> Iterator[tuple[str, Place
     if member.applied_index:
         yield "apply", at(f"█ at entry {member.applied_index}", "entry", index=member.applied_index)
         yield "store", at("its keys", pane="keys")
-        yield "etcd index", at("the first line of its keys", pane="keys")
+        yield "etcd index", at("the first line of the keys pane", pane="keys")
     v3_store = member.v3_store(1)
     if v3_store.revision > 1:
         revision = v3_store.revision
