@@ -166,9 +166,10 @@ def begun(
                 sock.recv(1)  # read the TLS alert: in TLS 1.3 it comes after our handshake
             raise
         sock.settimeout(left(limit))
-        response = connection.getresponse()
-        found = {name.lower(): value for name, value in response.getheaders()}
-        yield BegunAnswer(response.status, found, pieces(response, sock, deadline), endpoint)
+        # A response that is left open is closed by its finalizer, which would discard a Ctrl+C.
+        with connection.getresponse() as response:
+            found = {name.lower(): value for name, value in response.getheaders()}
+            yield BegunAnswer(response.status, found, pieces(response, sock, deadline), endpoint)
     except (OSError, http.client.HTTPException) as broken:
         is_late = isinstance(broken, TimeoutError)
         if is_late and deadline is not None and time.monotonic() >= deadline:

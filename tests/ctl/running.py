@@ -2,9 +2,11 @@
 
 import io
 import os
+import signal
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import NamedTuple
 from unittest import mock
 
@@ -46,6 +48,22 @@ def run_alone(*words: str | bytes, stdin: bytes = b"", **variables: str) -> Ende
         check=False,
     )
     return Ended(ended.returncode, ended.stdout.decode(), ended.stderr.decode())
+
+
+def interrupt(process: subprocess.Popen) -> None:
+    """Press Ctrl+C, and wait until the process has exited.
+
+    Python runs a handler only between two instructions, so a signal that arrives just as a blocking
+    read begins has no effect until the next one. A user would press Ctrl+C a second time.
+    """
+    for _ in range(2):
+        process.send_signal(signal.SIGINT)
+        with suppress(subprocess.TimeoutExpired):
+            process.wait(TIMEOUT_S)
+            return
+    process.kill()
+    process.wait()
+    raise AssertionError(f"Ctrl+C did not stop {process.args}")
 
 
 def in_this_process(

@@ -1,7 +1,6 @@
 """`learnetcd ctl` with ETCDCTL_API=3: recorded command lines on our server, and its own words."""
 
 import shutil
-import signal
 import subprocess
 from importlib import import_module
 
@@ -13,7 +12,7 @@ from tests.certificates import SecureCluster, pki
 from tests.conformance.clusters import Cluster
 from tests.ctl import running
 from tests.ctl.player import in_a_process
-from tests.ctl.running import CTL, environment, in_this_process
+from tests.ctl.running import CTL, environment, in_this_process, interrupt
 from tests.ctl.v3_player import CASES, Player
 from tests.processes import OURS, free_ports
 
@@ -165,7 +164,7 @@ def test_a_watch_survives_the_end_of_its_member(ours):
         assert run("--endpoints", url, "put", "w", "1").out == "OK\n"
         assert [watching.stdout.readline() for _ in range(3)] == ["PUT\n", "w\n", "1\n"]
     finally:
-        watching.send_signal(signal.SIGINT)
+        interrupt(watching)
         watching.communicate()
     assert watching.returncode == 130
 

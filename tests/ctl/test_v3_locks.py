@@ -15,7 +15,7 @@ from learnetcd.ctl.failures import Trouble
 from learnetcd.ctl.v3 import grpc
 from learnetcd.ctl.v3.explain import QUEUE
 from learnetcd.ctl.v3.settings import settings
-from tests.ctl.running import CTL, environment, run
+from tests.ctl.running import CTL, environment, interrupt, run
 from tests.processes import TIMEOUT_S
 
 
@@ -78,7 +78,7 @@ def test_a_client_that_leaves_the_queue_gives_up_its_place(url):
         assert holder.stdout.readline().startswith("q/")
         with started(url, "lock", "q") as waiting:
             wait_for_clients(url, "q", 2)
-            waiting.send_signal(signal.SIGINT)
+            interrupt(waiting)
             assert waiting.communicate(timeout=TIMEOUT_S) == ("", "Error: context canceled\n")
             assert waiting.returncode == 1
             wait_for_clients(url, "q", 1)
@@ -91,7 +91,7 @@ def test_an_observer_sees_one_leader_after_the_other(url):
         assert observer.stdout.readline() == "a\n"
         with started(url, "elect", "e", "b"):
             wait_for_clients(url, "e", 2)
-            a.send_signal(signal.SIGINT)
+            interrupt(a)
             assert observer.stdout.readline().startswith("e/")
             assert observer.stdout.readline() == "b\n"
 

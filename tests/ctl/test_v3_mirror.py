@@ -1,13 +1,13 @@
 """Verbs of the v3 API that write many keys: mirrors and checks."""
 
-import signal
+import http.client
 import subprocess
 import time
 
 import pytest
 
 from learnetcd.ctl.v3.commands import check
-from tests.ctl.running import CTL, environment, run
+from tests.ctl.running import CTL, environment, interrupt, run
 from tests.processes import TIMEOUT_S
 
 
@@ -43,8 +43,19 @@ def test_a_mirror_has_all_keys_and_follows_each_change(url):
         ctl(url, "del", "a/1")
         assert has(url, "copy/", "copy/2", "two")
     finally:
-        mirror.send_signal(signal.SIGINT)
-    assert mirror.wait(TIMEOUT_S) == 130
+        interrupt(mirror)
+    assert mirror.returncode == 130
+
+
+def test_ctrl_c_is_not_lost_while_a_response_is_closed(url, monkeypatch):
+    close = http.client.HTTPResponse.close
+
+    def interrupted(response):
+        close(response)
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(http.client.HTTPResponse, "close", interrupted)
+    assert ctl(url, "put", "a", "1").code == 130
 
 
 def test_a_mirror_needs_one_place_for_the_keys(url):

@@ -19,7 +19,7 @@ from tests.conformance.clusters import Cluster, wait_until
 from tests.conformance.normalise import named_addresses
 from tests.conformance.templates import Templates
 from tests.ctl.player import Runner, in_a_process
-from tests.ctl.running import CTL
+from tests.ctl.running import CTL, interrupt
 from tests.places import ROOT
 from tests.processes import TIMEOUT_S, Process, free_ports
 
@@ -153,7 +153,7 @@ class Player:
         count = max(step.get("lines", 0), step["expect"]["stdout"].count("\n"))
         lines = [process.stdout.readline() for _ in range(count)]
         if "signal" in step:
-            process.send_signal(signal.SIGINT)
+            interrupt(process)
         rest, err = process.communicate(timeout=TIMEOUT_S)
         return process.returncode, "".join(lines) + rest, err
 
