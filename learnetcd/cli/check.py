@@ -205,6 +205,7 @@ def crash_line(tally: runner.CrashTally) -> str:
 
 def run_scenes(args: Namespace) -> int:
     """`learnetcd check scenes`: does every scene show its claim?"""
+    from learnetcd.cli.simulate import warn_of_stale_quotes
     from learnetcd.simulator.language.library import load_scene, scene_names
     from learnetcd.simulator.language.scene_runner import play
 
@@ -218,6 +219,7 @@ def run_scenes(args: Namespace) -> int:
         print(f"{'ok   ' if result.ok else 'WRONG'} {scene.name:<24} {scene.claim}")
         for mismatch in result.mismatches:
             print("      " + str(mismatch).replace("\n", "\n      "))
+        warn_of_stale_quotes(result, name)
         wrong += not result.ok
     if wrong:
         print(f"\n{wrong} of {len(names)} scenes do not show their claim.")

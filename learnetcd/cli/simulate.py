@@ -15,6 +15,8 @@ commands are run as far as possible.
 
 from __future__ import annotations
 
+import shlex
+import sys
 from argparse import Namespace
 from dataclasses import replace
 from pathlib import Path
@@ -22,7 +24,8 @@ from time import monotonic
 
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
-from learnetcd.simulator.language.library import load_scene
+from learnetcd.simulator.language import quotes
+from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_file import Line, Scene
 from learnetcd.simulator.language.scene_runner import Result, SceneRunner, improvise, play
 from learnetcd.simulator.recording import BREAKS_OFF, Recording
@@ -32,12 +35,14 @@ from learnetcd.simulator.statelines import state_lines
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.words import client_line
 from learnetcd.simulator.world import World
-from learnetcd.text import harmless, printable, printable_lines
+from learnetcd.text import harmless, printable, printable_lines, user_path
 from learnetcd.verification.jobs.progress_line import ProgressLine
 
 
 def run_simulate(args: Namespace) -> int:
     """`learnetcd simulate`: play a scene; the exit code is 1 if it does not show its claim."""
+    if args.refresh:
+        return refresh_quotes(args.scene)
     if args.record is not None:
         refuse_to_write_over(Path(args.record))
     written = load_scene(args.scene)
@@ -48,7 +53,9 @@ def run_simulate(args: Namespace) -> int:
     result = (play if is_as_written else improvise)(scene, teller.watch)
     if args.record is not None:
         record(result, Path(args.record))
-    return conclude(result, teller, is_as_written)
+    code = conclude(result, teller, is_as_written)
+    warn_of_stale_quotes(result, args.scene)
+    return code
 
 
 def run_replay(args: Namespace) -> int:
@@ -80,6 +87,27 @@ def run_replay(args: Namespace) -> int:
 
 
 # --- the scene ------------------------------------------------------------------------------------
+
+
+def refresh_quotes(name: str) -> int:
+    """`--refresh`: update the quoted sentences in a scene file whose other lines are right."""
+    if name in scene_names():
+        raise UserError(f"{name} is a built-in scene. --refresh updates a scene file of your own.")
+    result = play(load_scene(name))
+    if not result.ok:
+        print("The file was not changed, because more than its quotes differ from the run:")
+        print(printable_lines("\n".join(map(str, result.mismatches))))
+        return 1
+    print(quotes.refresh(user_path(name), result.stale_quotes))
+    return 0
+
+
+def warn_of_stale_quotes(result: Result, name: str) -> None:
+    """Print a warning if a user's scene quotes sentences that are not in the trace."""
+    if result.stale_quotes and not result.scene.strict:
+        sys.stdout.flush()
+        command = f"learnetcd simulate {shlex.quote(name)}"
+        print(quotes.warning(result.stale_quotes, command), file=sys.stderr)
 
 
 def varied(setup: Setup, members: int | None, profile: str | None, seed: int | None) -> Setup:
@@ -183,7 +211,7 @@ class Teller:
         records = [client_line(record) for record in runner.world.clients.values()]
         lines += [(words.split(" ")[0], f"client {words}") for words in records]
         lines += [
-            (one.invariant, f"VIOLATED: {one.name}: {one}.") for one in runner.judge.violations
+            (one.invariant, f"VIOLATED: {one.title}: {one}.") for one in runner.judge.violations
         ]
         for name, line in lines:
             if everything or self._shown.get(name) != line:
@@ -209,6 +237,9 @@ def conclude(result: Result, teller: Teller, is_as_written: bool) -> int:
     if result.ok and not result.checked:
         print("The scene was played. It has no expected lines, so nothing was compared.")
         return 0
+    if result.ok and result.stale_quotes:
+        print("The scene shows its claim: all expected lines are right, apart from quotes.")
+        return 0
     if result.ok:
         print(f"The scene shows its claim: all {result.checked} expected lines are right.")
         return 0
@@ -225,5 +256,5 @@ def verdict(runner: SceneRunner) -> str:
     judge = runner.judge
     if not judge.violations:
         return f"All {len(judge.invariants)} rules that must always hold did hold."
-    names = ", ".join(violation.name for violation in judge.violations)
+    names = ", ".join(violation.title for violation in judge.violations)
     return f"{judge.safe} of {len(judge.invariants)} rules held. Violated: {names}."

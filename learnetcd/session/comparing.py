@@ -82,7 +82,7 @@ def compare(left: History, left_branch: str, right: History, right_branch: str) 
 
 def _verdict(end: World) -> str:
     violations = end.judge.violations if end.judge else ()
-    names = ", ".join(violation.name for violation in violations)
+    names = ", ".join(violation.title for violation in violations)
     return f"breaks {names}" if names else "breaks nothing"
 
 

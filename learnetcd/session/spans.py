@@ -213,7 +213,7 @@ class Walk:
 
     def _violated(self) -> list[str]:
         judge = self.world.judge
-        return [broken.name for broken in judge.violations] if judge else []
+        return [broken.title for broken in judge.violations] if judge else []
 
 
 def label_of(message: Message) -> str:

@@ -299,7 +299,7 @@ def invariants(all_of_them: Sequence[InvariantView]) -> Markup:
     broken = [one for one in all_of_them if one.violation]
     lines = [
         element("p", joined(
-            span(f"VIOLATED {one.name}", "bad"), one.violation,
+            span(f"VIOLATED {one.title}", "bad"), one.violation,
             button(f"at step {one.violated_at}", data_target=f"step {one.violated_at}"),
         ))
         for one in broken
@@ -308,7 +308,7 @@ def invariants(all_of_them: Sequence[InvariantView]) -> Markup:
         lines.append(paragraph(f"All {len(all_of_them)} held after every step so far.", "commit"))
     held = [one for one in all_of_them if not one.violation]
     return Markup("".join(lines) + listed([
-        joined(span("✓", "commit"), element("strong", one.name), span(one.sentence, "dim"))
+        joined(span("✓", "commit"), element("strong", one.title), span(one.sentence, "dim"))
         for one in held
     ]))  # fmt: skip
 

@@ -7,6 +7,7 @@ $ learnetcd class --notes           in a second terminal: what to say, the next 
 from __future__ import annotations
 
 import argparse
+import shlex
 import sys
 from importlib.resources import files
 from pathlib import Path
@@ -14,8 +15,9 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
+from learnetcd.simulator.language import quotes
 from learnetcd.text import printable
-from learnetcd_lectures.catalogue import SUFFIX, lecture_text, lectures
+from learnetcd_lectures.catalogue import SUFFIX, lecture_names, lecture_text, lectures
 from learnetcd_lectures.class_record import ClassRecord, unfinished
 from learnetcd_lectures.comparison import collect_votes, comparison, files_named
 from learnetcd_lectures.lecture import parse
@@ -38,6 +40,8 @@ def run(args: argparse.Namespace) -> int:
     """Run the command, and return its exit code."""
     if args.new:
         write_new(args.lecture, Path(args.new))
+    elif args.refresh:
+        refresh_quotes(args.lecture)
     elif args.results is not None:
         compare([*filter(None, [args.lecture]), *args.results])
     elif args.notes or args.lecture:
@@ -69,6 +73,14 @@ def write_new(lecture: str | None, path: Path) -> None:
     print(f"Written: {path}. `learnetcd class {path}` opens it, or names the lines that are wrong.")
 
 
+def refresh_quotes(lecture: str | None) -> None:
+    """Update the quoted sentences in a lecture file."""
+    if not lecture or lecture.isdigit() or lecture in lecture_names():
+        raise UserError("--refresh needs a lecture file: `learnetcd class FILE --refresh`.")
+    name, text, folder = lecture_text(lecture)
+    print(quotes.refresh(Path(lecture), rehearse(parse(name, text), folder).stale_quotes))
+
+
 def compare(words: list[str]) -> None:
     """Print how the classes answered, the latest class on the right."""
     answered, unreadable = collect_votes(
@@ -97,6 +109,9 @@ def give(args: argparse.Namespace) -> int:
 
     name, text, folder = lecture_text(args.lecture)
     rehearsed = rehearse(parse(name, text), folder)
+    if rehearsed.stale_quotes:
+        command = f"learnetcd class {shlex.quote(args.lecture)}"
+        print(quotes.warning(rehearsed.stale_quotes, command), file=sys.stderr)
     record = None if args.anew else unfinished(name, text)
     record = record or ClassRecord.new(name, text, folder)
     record.is_open = True

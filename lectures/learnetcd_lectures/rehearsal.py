@@ -4,7 +4,7 @@
 
 A question's correct option is the one whose condition first becomes true after one of the lines
 that follow the question. A lecture that fails in rehearsal would also fail in front of a class, so
-it cannot be opened.
+it cannot be opened. A quoted sentence that has since been reworded causes only a warning.
 """
 
 from __future__ import annotations
@@ -20,9 +20,9 @@ from learnetcd.session.controller.keys import Key
 from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd.session.views import Narration
-from learnetcd.simulator.language import library
+from learnetcd.simulator.language import library, quotes
 from learnetcd.simulator.language.scene_file import Line
-from learnetcd.simulator.language.scene_runner import absent
+from learnetcd.simulator.language.scene_runner import absent, wrong_verdict
 from learnetcd_lectures.lecture import (
     Answered,
     Asked,
@@ -57,6 +57,7 @@ class Rehearsed:
     """After each part, the step of its run."""
     runs: tuple[Session, ...]
     """The run of each scene, to its end."""
+    stale_quotes: tuple[quotes.StaleQuote, ...] = ()
 
     @property
     def scenes(self) -> tuple[slice, ...]:
@@ -120,6 +121,7 @@ class Rehearsal:
         self.open: Asked | None = None
         """The question that the run has not answered yet."""
         self.mistakes: list[tuple[int, str]] = []
+        self.stale_quotes: list[quotes.StaleQuote] = []
 
     @property
     def cluster(self) -> Controller:
@@ -141,7 +143,8 @@ class Rehearsal:
         if self.mistakes:
             raise BadLecture(self.lecture.name, sorted(self.mistakes))
         parts, states, steps = tuple(self.parts), tuple(self.states), tuple(self.steps)
-        return Rehearsed(self.lecture, parts, states, steps, tuple(self.runs))
+        stale = tuple(self.stale_quotes)
+        return Rehearsed(self.lecture, parts, states, steps, tuple(self.runs), stale)
 
     def take(self, part: Part) -> None:
         """Play the next part."""
@@ -176,7 +179,10 @@ class Rehearsal:
         """Check a part's expected lines."""
         for line in part.expected:
             found = self.differs(line)
-            if found is not None:
+            if found and line.sign == "|":
+                current = quotes.closest(line.text, found)
+                self.stale_quotes.append(quotes.StaleQuote(line.number, line.text, current))
+            elif found is not None:
                 nearest = get_close_matches(line.text, found, SHOWN, cutoff=0.0)
                 words = " / ".join(nearest) or "nothing of the kind"
                 self.mistakes.append(
@@ -195,7 +201,7 @@ class Rehearsal:
                 return absent(line.text, [one.text for one in self.told()])
             case "!":
                 verdicts = [f"violated: {name}" for name in view.violated]
-                return absent(line.text, verdicts or ["safe"])
+                return wrong_verdict(line.text, verdicts or ["safe"])
             case _:
                 return None if self.holds(line.text) else controller.session.state_lines()
 

@@ -7,6 +7,8 @@ import pytest
 from learnetcd import cli
 from learnetcd.simulator.decisions import Campaign
 from learnetcd.simulator.language.library import scene_text
+from learnetcd.simulator.language.scene_file import parse
+from learnetcd.simulator.language.scene_runner import SHOWN, play
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.share import code_of
@@ -66,15 +68,11 @@ def test_members_are_named_as_everywhere(learnetcd):
     assert "voters=" not in said
 
 
-def test_a_wrong_sentence_is_answered_with_the_few_that_are_most_like_it(learnetcd, tmp_path):
-    mine = tmp_path / "mine.txt"
-    text = scene_text("no-check-quorum").replace("| S1 gives up on", "| S1 lets go of")
-    mine.write_text(text, encoding="utf-8")
-    code, said, _ = learnetcd("simulate", mine)
-    assert code == 1
-    assert "found: S1 gives up on client c2 (put x=2) after 5000 ms" in said
-    assert said.count("    found: ") == 5
-    assert "    and " in said
+def test_a_mismatch_shows_only_the_closest_of_many_sentences():
+    text = scene_text("no-check-quorum").replace("| S1 ", "| S1 never ")
+    shown = str(play(replace(parse("mine", text), strict=True)).mismatches[0])
+    assert shown.count("    found: ") == SHOWN
+    assert "    and " in shown
 
 
 def test_a_recording_without_a_name_is_refused(learnetcd):

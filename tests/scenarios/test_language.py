@@ -1,5 +1,7 @@
 """The scenario language: its forms, and the messages about mistakes."""
 
+from dataclasses import replace
+
 import pytest
 
 from learnetcd.errors import UserError
@@ -246,12 +248,12 @@ def test_empty_lines_and_spaces_mean_nothing():
         ("> S1 F t0 v. c0 []", "S1 L t1 v1 c0 []"),
         ("| S1 leads term 2: …", "S1 leads term 1: it has the votes of S1, S2."),
         ("? S2 leads", "it does not hold"),
-        ("= c1 done", "nothing of the kind"),
+        ("= c1 done", "found: nothing"),
         ("! violated: election safety", "safe"),
     ],
 )
 def test_what_is_not_so_is_shown_with_what_is(line, found):
-    result = play(scene(f"elect S1\n{line}"))
+    result = play(replace(scene(f"elect S1\n{line}"), strict=True))
     assert not result.ok
     assert found in str(result.mismatches[0])
 

@@ -425,7 +425,7 @@ def test_a_long_verdict_keeps_its_words():
     controller = Controller(Session.open("fig8"))
     controller.do("play")
     seen = teach(Application(controller), "end")
-    assert "off: own-term   VIOLATED: same content and 3 more" in seen
+    assert "off: own-term   VIOLATED: store consistency and 3 more" in seen
 
 
 def test_the_invariants_are_told_to_the_last():

@@ -233,7 +233,7 @@ def test_the_command_finds_tells_and_writes_a_recording_that_opens_before_the_en
     assert not session.view().violated
     code = next(word for word in told.split() if word.startswith("LE1-"))
     assert main(["replay", code]) == 0
-    assert "Violated: steady vote" in capsys.readouterr().out
+    assert "Violated: vote stability" in capsys.readouterr().out
 
 
 def test_a_rule_that_does_not_exist_is_answered_by_a_sentence(capsys: pytest.CaptureFixture[str]):

@@ -85,16 +85,16 @@ def test_a_process_that_has_imported_the_core_is_not_patched_any_more():
 @pytest.mark.parametrize(
     ("mutant", "expected"),
     [
-        ("B02", "L5 steady vote"),
-        ("B06", "L2 votes are durable"),
+        ("B02", "L5 vote stability"),
+        ("B06", "L2 vote durability"),
         ("B13", "G2 monotonic terms"),
         ("B33", "progress"),
         ("S01", "readable disk"),
         ("S05", "G2 monotonic terms"),
         ("S07", "readable disk"),
-        ("S09", "G9 same content"),
-        ("S33", "L11 complete watches"),
-        ("V08", "L11 complete watches"),
+        ("S09", "G9 store consistency"),
+        ("S33", "L11 watch completeness"),
+        ("V08", "L11 watch completeness"),
     ],
 )
 def test_a_run_of_chance_notices(mutant: str, expected: str):

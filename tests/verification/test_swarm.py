@@ -43,7 +43,7 @@ def test_the_same_seed_tells_the_same_story():
 def test_a_planted_bug_is_found_and_its_recording_shows_it_again():
     one = run(plan_of(1, broken_rules=("one-vote",)))
     assert one.finding is not None
-    assert one.finding.what == "L5 steady vote"
+    assert one.finding.what == "L5 vote stability"
     recording = Recording.parse(one.recording().text())
     judge = Judge()
     timeline = recording.play(judge)

@@ -87,7 +87,7 @@ def test_workers_find_the_run_that_a_broken_rule_allows(
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(runner, "SHORT_S", 1.0)
     assert main(["check", "model", "--broken", "own-term", "--on", cluster.scheduler_address]) == 0
-    assert "L1 own-term commit" in Path("search-own-term.recording").read_text()
+    assert "L1 current-term commit" in Path("search-own-term.recording").read_text()
 
 
 @pytest.mark.parametrize("check", ["swarm", "model"])

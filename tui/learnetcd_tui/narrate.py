@@ -141,7 +141,7 @@ def tell_state(controller: Controller, say: Callable[[str], None]) -> None:
         say(line)
     if view.proxy is not None:
         say(proxy_words(view.proxy))
-    for violation in view.violated:
+    for violation in view.violated_titles:
         say(f"VIOLATED: {violation}")
 
 
@@ -170,4 +170,4 @@ def say_pane(controller: Controller, name: str, say: Callable[[str], None]) -> N
 def say_invariants(controller: Controller, say: Callable[[str], None]) -> None:
     """Print whether each invariant holds, with the details of any violation."""
     for one in controller.session.invariants():
-        say(f"VIOLATED {one.name}: {one.violation}" if one.violation else f"holds: {one.name}")
+        say(f"VIOLATED {one.title}: {one.violation}" if one.violation else f"holds: {one.title}")

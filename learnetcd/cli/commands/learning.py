@@ -136,6 +136,11 @@ def add_class_options(parser: ArgumentParser) -> None:
         help="write a skeleton, or the lecture that you named, to this file (default: lecture.txt)",
     )
     parser.add_argument(
+        "--refresh",
+        action="store_true",
+        help="update the quoted sentences (| lines) in your lecture file to the current wording",
+    )
+    parser.add_argument(
         "--results",
         nargs="*",
         metavar="FILE",

@@ -20,6 +20,11 @@ def add_simulate_options(parser: ArgumentParser) -> None:
     add_cluster_options(parser)
     add_narrate_option(parser)
     parser.add_argument("--record", metavar="FILE", help="write a recording of the run to FILE")
+    parser.add_argument(
+        "--refresh",
+        action="store_true",
+        help="update the quoted sentences (| lines) in your scene file to the current wording",
+    )
 
 
 def add_replay_options(parser: ArgumentParser) -> None:

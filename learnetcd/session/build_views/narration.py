@@ -148,7 +148,7 @@ class Listener:
                 step=self.world.step,
                 at_ms=self.world.now,
                 member=0,
-                text=f"VIOLATED: {broken.name}: {broken}.",
+                text=f"VIOLATED: {broken.title}: {broken}.",
                 citation="",
                 source="",
                 landmark=True,
@@ -171,7 +171,7 @@ class Listener:
                 marks.append(mark(landmark_kind(event), event_sentence(event, member)))
         if world.judge:
             new = world.judge.violations[violations:]
-            marks += [mark("violation", f"{broken.name}: {broken}") for broken in new]
+            marks += [mark("violation", f"{broken.title}: {broken}") for broken in new]
         return marks
 
 

@@ -89,7 +89,7 @@ def rule_rows(controller: Controller) -> list[Row]:
         Row(
             rule.name,
             "on" if rule.on else "OFF",
-            f"when off: {rule.sentence} Breaks: {rule.breaks}",
+            f"when off: {rule.sentence} Breaks: {rule.breaks_title}",
         )
         for rule in controller.session.rules()
     ]

@@ -94,7 +94,7 @@ def corners(view: ClusterView) -> Markup:
     """Draw the time and the status of the invariants in the top corners."""
     troubles = [f"cut {cut_in_words(view)}"] if view.cuts else []
     if view.violated:  # short lines on both sides leave room for the top member
-        troubles += ["VIOLATED:", view.violated[-1]]
+        troubles += ["VIOLATED:", view.violated_titles[-1]]
         troubles += [f"and {len(view.violated) - 1} more"] if len(view.violated) > 1 else []
     parts = [words(14, 20, f"t = {milliseconds(view.now_ms)}", size=14)]
     parts += [
@@ -115,7 +115,7 @@ def safety(view: ClusterView) -> str:
     if not view.violated:
         return "not judged" if view.is_part else f"safe {view.safe}/{view.invariants}"
     others = len(view.violated) - 1
-    return f"VIOLATED: {view.violated[-1]}" + (f" and {others} more" if others else "")
+    return f"VIOLATED: {view.violated_titles[-1]}" + (f" and {others} more" if others else "")
 
 
 # --- the same in words ----------------------------------------------------------------------------

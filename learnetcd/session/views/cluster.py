@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from learnetcd.session.views.member import MemberView
 from learnetcd.session.views.pieces import ExchangeView, WireView
+from learnetcd.simulator.invariants.titles import title_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,6 +94,11 @@ class InvariantView:
     checked: int
     """How often it was checked in this run."""
 
+    @property
+    def title(self) -> str:
+        """The name for display."""
+        return title_of(self.name)
+
 
 @dataclass(frozen=True, slots=True)
 class RuleView:
@@ -102,6 +108,12 @@ class RuleView:
     sentence: str
     on: bool
     breaks: str
+    """The name of the invariant that can be violated while the rule is off."""
+
+    @property
+    def breaks_title(self) -> str:
+        """That invariant's name for display."""
+        return title_of(self.breaks)
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,9 +151,15 @@ class ClusterView:
     safe: int
     invariants: int
     violated: tuple[str, ...]
+    """The stable names of the violated invariants. Display `violated_titles` instead."""
     is_part: bool = False
     """Whether the view covers only members, without messages or partitions. If so, the cluster-wide
     invariants cannot be checked.
     """
     proxy: ProxyView | None = None
     """A proxy that clients can use instead of contacting a member directly."""
+
+    @property
+    def violated_titles(self) -> tuple[str, ...]:
+        """The violated invariants' names for display."""
+        return tuple(map(title_of, self.violated))

@@ -34,11 +34,22 @@ Each broken rule in `learnetcd.core.raft.rules` names the invariant that it can 
 Source: Raft Figure 3; L1 to L10 are Raft's rules as seen by an outside observer. Lamport 1977 for
 safety and liveness.
 
-Modules, in reading order: `invariant`, `step`, `disk`, `history`, `elections`, `logs`, `commits`,
-`promises`, `membership`, `reads`, `v3`, `stores`, `judge`.
+Modules, in reading order: `invariant`, `titles`, `step`, `disk`, `history`, `elections`, `logs`,
+`commits`, `promises`, `membership`, `reads`, `v3`, `stores`, `judge`.
 """
 
 from learnetcd.simulator.invariants.invariant import Invariant, Violation
 from learnetcd.simulator.invariants.judge import ALL, GLOBAL, LOCAL, Judge, catalogue
+from learnetcd.simulator.invariants.titles import name_of, title_of
 
-__all__ = ["ALL", "GLOBAL", "LOCAL", "Invariant", "Judge", "Violation", "catalogue"]
+__all__ = [
+    "ALL",
+    "GLOBAL",
+    "LOCAL",
+    "Invariant",
+    "Judge",
+    "Violation",
+    "catalogue",
+    "name_of",
+    "title_of",
+]

@@ -30,6 +30,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Self
 from learnetcd.core.raft.chunks import Chunks
 from learnetcd.core.tracing import member_name
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.invariants.titles import title_of
 
 if TYPE_CHECKING:
     from learnetcd.simulator.invariants.step import Step
@@ -42,12 +43,18 @@ class Violation:
     invariant: str
     """Its id, such as "G1"."""
     name: str
+    """The invariant's stable name. Display `title` instead."""
     sentence: str
     """What was found, in one sentence."""
     member: int
     """The member whose step broke it."""
     at: int
     """The step of the run, as the driver counts."""
+
+    @property
+    def title(self) -> str:
+        """The invariant's name for display."""
+        return title_of(self.name)
 
     def __str__(self) -> str:
         """The sentence, with the member's name in place of "it"."""
@@ -70,7 +77,7 @@ class Invariant(ABC):
     id: ClassVar[str]
     """G1 to G9 are about the whole cluster, L1 to L11 about the steps of one member."""
     name: ClassVar[str]
-    """Its name in the literature."""
+    """The stable name that files and programs compare. `titles` has the name for display."""
     sentence: ClassVar[str]
     """What must hold."""
     citation: ClassVar[str]

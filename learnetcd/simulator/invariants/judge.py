@@ -58,6 +58,7 @@ from learnetcd.simulator.invariants.step import (
     picture,
 )
 from learnetcd.simulator.invariants.stores import CompleteWatches, SameContent
+from learnetcd.simulator.invariants.titles import title_of
 
 if TYPE_CHECKING:
     from learnetcd.core.member.member import Member
@@ -104,6 +105,11 @@ class Described:
     name: str
     sentence: str
     citation: str
+
+    @property
+    def title(self) -> str:
+        """The name for display."""
+        return title_of(self.name)
 
 
 def catalogue() -> tuple[Described, ...]:

@@ -2,5 +2,6 @@
 
 Modules, in reading order: `conditions`, `form`; the commands in `client_acts`, `v3_acts`,
 `account_acts`, `network_acts`, `member_acts` and `time_acts`; `acts`, `scene_file`, `scene_runner`,
-`library`, `scene_index`. Input validation: `limits`, `free_text`, `corrections`, `setup_lines`.
+`quotes`, `library`, `scene_index`. Input validation: `limits`, `free_text`, `corrections`,
+`setup_lines`.
 """

@@ -21,6 +21,7 @@ from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries as queries
+from learnetcd.simulator.invariants import name_of
 from learnetcd.simulator.language import limits
 from learnetcd.simulator.language.corrections import Grammar, correction, keywords_in, wrong_word
 from learnetcd.simulator.language.free_text import without_comment
@@ -118,7 +119,7 @@ FORMS = (
          _always(queries.has_violation)),
     Form("violated log matching", "the invariant of this name was broken",
          r"violated (?P<name>[a-z -]+)",
-         lambda found: lambda world: found["name"] in queries.violated(world)),
+         lambda found: lambda world: name_of(found["name"]) in queries.violated(world)),
     Form("S2 leads", "S2 is the leader of its term", f"{MEMBER} leads",
          lambda found: lambda world: queries.role_name(world, _member(found)) == "leader"),
     Form("S2 is candidate", f"the role of S2: {ROLES.replace('|', ', ')}",

@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import cache
 from importlib.resources import files
 
@@ -50,7 +51,7 @@ def scene_text(name: str) -> str:
 def load_scene(name: str) -> Scene:
     """Find a scene by name, or by the path of a file; `UserError` if there is none."""
     if name in scene_names():
-        return parse(name, scene_text(name))
+        return replace(parse(name, scene_text(name)), strict=True)
     path = user_path(name)
     if path.suffix or "/" in name or path.is_file():
         return parse(path.stem, read_text(path, "scene"))

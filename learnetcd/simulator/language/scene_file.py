@@ -111,6 +111,8 @@ class Scene:
     """The lines of the file."""
     watch: str = ""
     """An expression whose value is displayed after each step."""
+    strict: bool = False
+    """Whether a stale quote is an error rather than a warning, as it is in the library."""
 
     @property
     def acts(self) -> tuple[Act, ...]:

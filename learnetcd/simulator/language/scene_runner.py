@@ -3,6 +3,7 @@
     result = play(parse("first-leader", text))
     result.ok              whether the scene shows its claim
     result.mismatches      what was expected, and what was found, line by line
+    result.stale_quotes    `|` lines that the trace no longer contains; see `quotes`
     result.decisions       the whole run: with the setup, a recording
 
 Invariants are checked in every run, so a scene that never says `! violated` must not violate any.
@@ -25,8 +26,8 @@ from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.grains import Grain
-from learnetcd.simulator.invariants import Judge
-from learnetcd.simulator.language import conditions
+from learnetcd.simulator.invariants import Judge, title_of
+from learnetcd.simulator.language import conditions, quotes
 from learnetcd.simulator.language.acts import Act
 from learnetcd.simulator.language.scene_file import Line, Scene, render
 from learnetcd.simulator.sentences import act_sentence, arrival_sentence, event_sentence
@@ -72,6 +73,8 @@ class Result:
     """Whether an impossible command ended the run, invalidating the remaining lines."""
     updated: list[str] = field(default_factory=list)
     """The scene's lines with the results in place of the expected ones."""
+    stale_quotes: list[quotes.StaleQuote] = field(default_factory=list)
+    """These are also mismatches only if the scene is strict."""
 
     @property
     def ok(self) -> bool:
@@ -205,7 +208,12 @@ def _play_line(runner: SceneRunner, line: Line, result: Result, watch: Watch) ->
     found = compare(runner, line)
     if found is None:
         return []
-    result.mismatches.append(Mismatch(line, tuple(found) or ("nothing of the kind",)))
+    is_stale_quote = bool(line.sign == "|" and line.text and found)
+    if is_stale_quote:
+        current = quotes.closest(line.text, found)
+        result.stale_quotes.append(quotes.StaleQuote(line.number, line.text, current))
+    if result.scene.strict or not is_stale_quote:
+        result.mismatches.append(Mismatch(line, tuple(found) or ("nothing",)))
     return [f"{line.sign} {text}" for text in _rewritten(line, found)]
 
 
@@ -215,7 +223,7 @@ def _judge_the_end(runner: SceneRunner, result: Result) -> None:
         return
     end = Line(len(result.scene.source) + 1, "!", "safe")
     for violation in runner.judge.violations:
-        found = f"violated: {violation.name}. {violation.sentence}"
+        found = f"violated: {violation.title}. {violation}."
         result.mismatches.append(Mismatch(end, (found,)))
 
 
@@ -235,7 +243,7 @@ def compare(runner: SceneRunner, line: Line) -> Sequence[str] | None:
             holds = conditions.parse(line.text, runner.world.member_ids).holds(runner.world)
             return None if holds else ["it does not hold", *state_lines(runner.world)]
         case _:
-            return absent(line.text, verdicts(runner.judge))
+            return wrong_verdict(line.text, verdicts(runner.judge))
 
 
 def absent(expected: str, found: Sequence[str]) -> Sequence[str] | None:
@@ -258,8 +266,14 @@ def _client_of(world: World, expected: str) -> Sequence[str]:
 
 
 def verdicts(judge: Judge) -> list[str]:
-    """The verdict on a run: `safe`, or each invariant that was broken."""
+    """The verdict on a run: `safe`, or the name of each violated invariant."""
     return [f"violated: {one.name}" for one in judge.violations] or ["safe"]
+
+
+def wrong_verdict(expected: str, found: Sequence[str]) -> Sequence[str] | None:
+    """Like `absent`, for a `!` line, which may give an invariant's name or its title."""
+    titled = [re.sub("(?<=violated: ).*", lambda name: title_of(name[0]), one) for one in found]
+    return None if absent(expected, [*titled, *found]) is None else titled
 
 
 # --- rewriting ------------------------------------------------------------------------------------
@@ -270,8 +284,7 @@ def _rewritten(line: Line, found: Sequence[str]) -> Iterable[str]:
     if line.sign == "?" or not found:
         return [line.text]
     if line.sign == "|" and line.text:
-        begun = [text for text in found if text.startswith(line.text.rstrip("…. "))]
-        return begun[:1] or get_close_matches(line.text, found, n=1, cutoff=0.0)
+        return [quotes.closest(line.text, found)]
     return found if not line.text or line.sign == ">" else found[:1]
 
 

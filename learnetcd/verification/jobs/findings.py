@@ -2,7 +2,7 @@
 
     $ learnetcd check model --broken own-term
     ...
-    L1 own-term commit was broken, by 16 decisions (found with 41, in 0.9 s):
+    L1 current-term commit was broken, by 16 decisions (found with 41, in 0.9 s):
 
        1  S1 stands ...
        ...
@@ -62,7 +62,7 @@ class Shrunk:
     @property
     def what(self) -> str:
         """The invariant."""
-        return f"{self.broken.violation.invariant} {self.broken.violation.name}"
+        return f"{self.broken.violation.invariant} {self.broken.violation.title}"
 
 
 def run_search(args: Namespace) -> int:

@@ -43,7 +43,7 @@ def search(words: Sequence[str], own: StudentCode | None = None) -> Iterator[Rep
     if one.found is not None:
         found = one.found
         report |= {
-            "found": f"{found.violation.invariant} {found.violation.name}",
+            "found": f"{found.violation.invariant} {found.violation.title}",
             "invariant": found.violation.invariant,
             "sentence": str(found.violation),
             "setup": found.setup.lines(),

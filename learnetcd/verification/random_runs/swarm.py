@@ -155,7 +155,7 @@ class Run:
         self.decisions.append(decision)
         if self.judge.violations:
             violation = self.judge.violations[0]
-            raise Broken(f"{violation.invariant} {violation.name}", violation.sentence)
+            raise Broken(f"{violation.invariant} {violation.title}", violation.sentence)
 
     # -- telling ------------------------------------------------------------------------------
 

@@ -107,14 +107,14 @@ def stands_still(runner: SceneRunner, complaint: str) -> Fall:
 def broken(runner: SceneRunner) -> Fall:
     """Report a cluster that violated an invariant."""
     violation = runner.judge.violations[0]
-    recording = recorded(runner.world.setup, runner.decisions, violation.name)
+    recording = recorded(runner.world.setup, runner.decisions, violation.title)
     return Fall(f"In a cluster of three of your members, {with_promise(violation)}", recording)
 
 
 def with_promise(violation: Violation) -> str:
     """What a member did, and the invariant that it broke."""
     promises = (one.sentence for one in catalogue() if one.id == violation.invariant)
-    broken = [f"That breaks {violation.invariant}, {violation.name}: {one}" for one in promises]
+    broken = [f"That breaks {violation.invariant}, {violation.title}: {one}" for one in promises]
     return "\n".join([f"{violation}.", *broken])
 
 
@@ -195,7 +195,7 @@ def searched(own: StudentCode) -> Fall | None:
     return Fall(
         f"The search found a run of {len(found.decisions)} steps, and then "
         f"{with_promise(found.violation)}",
-        recorded(found.setup, found.decisions, found.violation.name),
+        recorded(found.setup, found.decisions, found.violation.title),
     )
 
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.errors import UserError
 from learnetcd.simulator.decisions import SetRule
-from learnetcd.simulator.invariants import catalogue
+from learnetcd.simulator.invariants import catalogue, name_of, title_of
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.setup import HOLD_PROPOSALS
 from learnetcd.simulator.share import code_of
@@ -167,7 +167,7 @@ def found_out(rule: str, run: Run) -> str:
     """Reveal the hidden rule, once the learner has exposed its absence."""
     violation = run.judge.violations[0]
     says = BROKEN_RULES[rule].sentence
-    return f"Found: {violation.name}. {violation}.\nThe build lacks the rule {rule}. {says}"
+    return f"Found: {violation.title}. {violation}.\nThe build lacks the rule {rule}. {says}"
 
 
 def acts_text(acts: int) -> str:
@@ -225,11 +225,11 @@ def not_broken(exercise: BreakIt, run: Run, acts: int) -> str:
     """Return a message if the invariant still holds, or took too many commands to violate."""
     if exercise.unknown and not run.violated():
         return f"All {len(catalogue())} invariants still hold. Try another fault."
-    if exercise.breaks not in run.violated() and not exercise.unknown:
-        others = ", ".join(run.violated())
+    if name_of(exercise.breaks) not in run.violated() and not exercise.unknown:
+        others = ", ".join(map(title_of, run.violated()))
         also = f" (Broken was: {others}.)" if others else ""
-        says = next(one.sentence for one in catalogue() if one.name == exercise.breaks)
-        name = exercise.breaks.capitalize()
+        says = next(one.sentence for one in catalogue() if one.name == name_of(exercise.breaks))
+        name = title_of(exercise.breaks).capitalize()
         return f"{name} still holds after {acts_text(acts)}. It says: {says}{also}"
     if acts > exercise.most_acts:
         return f"Broken, but in {acts} acts; {exercise.most_acts} are enough."

@@ -155,7 +155,7 @@ def test_what_breaks_is_told_where_it_breaks_and_by_whom():
     told = session.narration(1, session.view().length)
     broken = [one for one in told if one.text.startswith("VIOLATED: ")]
     assert [one.text.split(": ")[1] for one in broken] == list(session.view().violated)
-    assert "VIOLATED: own-term commit: S1 leads term 3, and moved its commit index to 1@1." in {
+    assert "VIOLATED: current-term commit: S1 leads term 3, and moved its commit index to 1@1." in {
         one.text for one in broken
     }
     marks = [mark.step for mark in session.landmarks() if mark.kind == "violation"]

@@ -211,15 +211,15 @@ BROKEN_WALS = {
         wal_with("bool(entries) or", ""),
     ),
     "forgets votes": (
-        "L2 votes are durable",
+        "L2 vote durability",
         wal_with(" or (before.term, before.vote) != (after.term, after.vote)", ""),
     ),
     "loses its tail": (
-        "L4 durable log",
+        "L4 log durability",
         wal_with("(tuple(records), at, False)", "(tuple(records[:-1]), at, False)"),
     ),
     "takes a torn record for whole": (
-        "P1 possible states",
+        "P1 internal assertions",
         wal_with(" or crc32c.extend(running, record.data) != record.crc", ""),
     ),
     "leaves what was torn where it is": (
@@ -227,7 +227,7 @@ BROKEN_WALS = {
         wal_with("at, True)", "len(log), True)"),
     ),
     "sums up each record alone": (
-        "L4 durable log",
+        "L4 log durability",
         wal_with("checksum = crc32c.extend(running", "checksum = crc32c.extend(0"),
     ),
     "writes each record with the next one": (
@@ -237,7 +237,7 @@ BROKEN_WALS = {
         .replace("bytes(padding)\n\n\n", "bytes(padding))\n    return late.pop(0)\n\n\n"),
     ),
     "fails at the end of its file": (
-        "P1 possible states",
+        "P1 internal assertions",
         wal_with("return ReadLog(tuple(records), at, True)", "raise EOFError('too early')"),
     ),
 }

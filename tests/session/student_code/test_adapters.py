@@ -54,7 +54,7 @@ def test_a_wrong_file_breaks_an_invariant_in_a_run_of_chance():
     plan.own = own_of(files.A_MINORITY_COMMITS)
     found = run(plan).finding
     assert found is not None
-    assert found.what == "G6 committed is durable"
+    assert found.what == "G6 commit durability"
 
 
 def test_a_mistake_stops_the_member_and_is_a_violation_with_its_sentence():

@@ -37,7 +37,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 def safety(picture: Picture, room: int) -> Line:
     """Draw the disabled rules, and either the count of invariants that hold or the violations."""
     view = picture.view
-    off, broken = view.broken_rules, view.violated
+    off, broken = view.broken_rules, view.violated_titles
     rules = (f"off: {', '.join(off)}", f"off: {len(off)} rule{'s'[: len(off) - 1]}", "")
     verdicts: tuple[str, ...] = (f"safe {view.safe}/{view.invariants}",)
     if view.is_part:

@@ -20,12 +20,12 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     lines: list[Line] = []
     for one in broken:
         target = Target("step", index=one.violated_at)
-        lines.append(Line(fit(f" VIOLATED {one.name}", width), "bad", target))
+        lines.append(Line(fit(f" VIOLATED {one.title}", width), "bad", target))
         lines += [Line(f"   {row}", "wall", target) for row in wrap(one.violation, width - 4)]
         lines.append(Line(f"   at step {one.violated_at}   {one.citation}", "dim", target))
     if not broken:
         lines.append(Line(f" All {len(picture.invariants)} held after every step so far.", "good"))
-    longest = max((len(one.name) for one in picture.invariants), default=0)
+    longest = max((len(one.title) for one in picture.invariants), default=0)
     for one in picture.invariants:
         if not one.violation:
             lines += draw_held(one, longest, width)
@@ -36,7 +36,7 @@ def draw_held(one: InvariantView, longest: int, width: int) -> list[Line]:
     """Draw an invariant's name and description, side by side if they fit."""
     margin = longest + 5 if width >= 64 else 3
     rows = wrap(one.sentence, width - margin - 1)
-    head = Line(" ✓ ", "good").add(one.name)
+    head = Line(" ✓ ", "good").add(one.title)
     if width < 64:
         return [head, *(Line(" " * margin + row, "dim") for row in rows)]
     lines = [head.to(margin).add(rows[0], "dim")]

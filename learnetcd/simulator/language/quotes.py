@@ -1,0 +1,86 @@
+"""Stale quotes: `|` lines that no longer match a trace sentence, and how to refresh them.
+
+    | S2 leads term 1: it has the votes of S1, S2.                   quoted by an older scene
+    | S2 becomes leader of term 1 with votes from S1, S2.            what the trace says today
+
+The wording of the trace may change between versions, while the run stays the same. A stale quote
+in a user's scene or lecture is therefore a warning, not an error, and `--refresh` replaces it with
+the most similar sentence. State lines, conditions and results are always checked.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from difflib import SequenceMatcher
+from pathlib import Path
+
+from learnetcd.errors import UserError
+from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.text import count, printable
+
+SHOWN = 3
+"""The maximum number of stale quotes that a warning lists."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class StaleQuote:
+    """A `|` line that matches none of the sentences of its command."""
+
+    number: int
+    """The line number in the file, starting at 1."""
+    quoted: str
+    current: str
+    """The most similar sentence in the trace."""
+
+    def __str__(self) -> str:
+        """The old and the new line, as in a diff."""
+        lines = (f"line {self.number}:", f"  - {self.quoted}", f"  + {self.current}")
+        return "\n".join(map(printable, lines))
+
+
+def closest(quoted: str, sentences: Sequence[str]) -> str:
+    """The sentence that most probably describes the same event as `quoted`."""
+    start = quoted.rstrip("…. ")
+    continued = (sentence for sentence in sentences if sentence.startswith(start))
+    return next(continued, "") or max(sentences, key=lambda one: _similarity(quoted, one))
+
+
+def _similarity(quoted: str, sentence: str) -> float:
+    """Score a sentence. Rewording keeps the subject, and the members and numbers mentioned."""
+    old, new = _stems(quoted), _stems(sentence)
+    facts = ([word for word in words if re.search(r"\d", word)] for words in (old, new))
+    shared = len({*old} & {*new}) / len({*old, *new, ""})
+    return (old[:1] == new[:1]) + SequenceMatcher(None, *facts).ratio() + 2 * shared
+
+
+def _stems(sentence: str) -> list[str]:
+    """The words of a sentence, shortened so that `commits` equals `committed`."""
+    return [word if word.isdigit() else word[:4] for word in re.findall(r"\w+", sentence.lower())]
+
+
+def warning(stale: Sequence[StaleQuote], command: str) -> str:
+    """Describe the stale quotes. `command` is what the user ran, without `--refresh`."""
+    verb = "does" if len(stale) == 1 else "do"
+    lines = [f"Warning: {count(len(stale), 'quoted sentence')} {verb} not appear in the trace."]
+    lines += map(str, stale[:SHOWN])
+    lines += [f"... and {len(stale) - SHOWN:,} more."] if len(stale) > SHOWN else []
+    advice = f"If only the wording changed, update the file with `{command} --refresh`."
+    return "\n".join([*lines, printable(advice)])
+
+
+def refresh(path: Path, stale: Sequence[StaleQuote]) -> str:
+    """Replace the stale quotes in a file, leave all else as it is, and describe the changes."""
+    if not stale:
+        return "All quoted sentences are up to date."
+    try:
+        lines = path.read_bytes().splitlines(keepends=True)
+        for quote in stale:
+            start, _, rest = lines[quote.number - 1].partition(b"|")
+            ending = rest[len(rest.rstrip(b"\r\n")) :]
+            lines[quote.number - 1] = start + f"| {quote.current}".encode() + ending
+        path.write_bytes(b"".join(lines))
+    except OSError as error:
+        raise UserError(f"Cannot update {path}: {error.strerror}.") from None
+    summary = f"Updated {count(len(stale), 'quoted sentence')} in {path}."
+    return "\n".join([*map(str, stale), printable(summary)])

@@ -1,0 +1,103 @@
+"""Stored scenes and lectures do not depend on wording, while the shipped ones quote it exactly.
+
+LEARNETCD_UPDATE_SCENES=1 python -m pytest tests/scenarios/test_quotes.py     refreshes the latter
+"""
+
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+import learnetcd_lectures
+import learnetcd_lessons
+from learnetcd.cli import main
+from learnetcd.simulator.invariants import catalogue, name_of, title_of
+from learnetcd.simulator.invariants.titles import TITLES
+from learnetcd.simulator.language import quotes
+from learnetcd.simulator.language.library import load_scene, scene_text
+from learnetcd.simulator.language.scene_file import parse
+from learnetcd.simulator.language.scene_runner import play
+from learnetcd_lectures import lecture
+from learnetcd_lectures.rehearsal import rehearse
+
+OLD_QUOTE = "| S2 has won term 1, thanks to S1, S2."
+SCENE = f"claim: S2 wins.\n\ntime out S2\nrun until S2 leads\n{OLD_QUOTE}\n? S2 leads\n"
+LECTURE = f"title: Mine\nscene: first-leader\nrun until S2 leads\n{OLD_QUOTE}\n"
+
+
+def with_quotes(paths):
+    return sorted(path for path in paths if "\n|" in path.read_text(encoding="utf-8"))
+
+
+CHAPTER_SCENES = with_quotes(Path(learnetcd_lessons.__file__).parent.glob("**/scenes/*.txt"))
+LECTURES = with_quotes(Path(learnetcd_lectures.__file__).parent.glob("**/*.txt"))
+
+
+@pytest.mark.parametrize("path", CHAPTER_SCENES + LECTURES, ids=lambda path: path.stem)
+def test_a_shipped_file_quotes_the_trace_exactly(path):
+    if path in LECTURES:
+        stale = rehearse(lecture.parse(path.stem, path.read_text(encoding="utf-8"))).stale_quotes
+    else:
+        stale = play(load_scene(str(path))).stale_quotes
+    if os.environ.get("LEARNETCD_UPDATE_SCENES"):
+        quotes.refresh(path, stale)
+    assert not stale, "\n".join(["", *map(str, stale)])
+
+
+def test_a_stale_quote_fails_only_a_strict_scene():
+    scene = parse("mine", SCENE)
+    assert play(scene).ok
+    assert [quote.number for quote in play(scene).stale_quotes] == [5]
+    assert not play(replace(scene, strict=True)).ok
+    assert load_scene("first-leader").strict
+
+
+def test_a_stale_quote_is_a_warning_until_it_is_refreshed(tmp_path, capsys):
+    path = tmp_path / "mine.txt"
+    before = ("\ufeff" + SCENE.replace("\n", "\r\n")).encode()
+    path.write_bytes(before)
+    for command in (["simulate"], ["check", "scenes"]):
+        assert main([*command, str(path)]) == 0
+        assert f"learnetcd simulate {path} --refresh" in capsys.readouterr().err
+    assert main(["simulate", str(path), "--refresh"]) == 0
+    pairs = zip(before.split(b"\r\n"), path.read_bytes().split(b"\r\n"), strict=True)
+    (changed,) = (new for old, new in pairs if old != new)
+    assert changed.startswith(b"| S2 ")
+    assert b"S1, S2" in changed
+    assert main(["simulate", str(path)]) == 0
+    assert not capsys.readouterr().err
+
+
+def test_a_scene_with_other_mismatches_is_not_refreshed(tmp_path):
+    path = tmp_path / "mine.txt"
+    path.write_text(SCENE + "? S1 leads\n", encoding="utf-8")
+    assert main(["simulate", str(path), "--refresh"]) == 1
+    assert OLD_QUOTE in path.read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize("command", [["simulate", "split"], ["class", "election"], ["class"]])
+def test_only_a_file_can_be_refreshed(command, capsys):
+    assert main([*command, "--refresh"]) != 0
+    assert "file" in capsys.readouterr().err
+
+
+def test_a_lecture_with_a_stale_quote_opens_and_can_be_refreshed(tmp_path):
+    assert [quote.number for quote in rehearse(lecture.parse("mine", LECTURE)).stale_quotes] == [4]
+    path = tmp_path / "mine.txt"
+    path.write_text(LECTURE, encoding="utf-8")
+    assert main(["class", str(path), "--refresh"]) == 0
+    assert not rehearse(lecture.parse("mine", path.read_text(encoding="utf-8"))).stale_quotes
+
+
+@pytest.mark.parametrize("name", ["fresh reads", "linearizable reads"])
+def test_an_invariant_is_found_by_its_name_and_by_its_title(name):
+    text = scene_text("lease-pause") + f"! violated: {name}\n? violated {name}\n"
+    assert play(parse("mine", text)).ok
+    assert not play(parse("mine", f"{SCENE}! violated: {name}\n")).ok
+
+
+def test_titles_and_names_correspond():
+    names = [one.name for one in catalogue()]
+    assert set(TITLES) - set(names) == {"possible states"}  # not an invariant, but reported as one
+    assert [name_of(title_of(name)) for name in names] == names
