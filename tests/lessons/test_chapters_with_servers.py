@@ -15,8 +15,8 @@ from tests.lessons.test_chapters import starts_servers
 from tests.warm import WarmProcess
 
 
-def begin_warm(words: list[str], folder: Path, said: Path) -> WarmProcess:
-    return WarmProcess(words, said, servers.environment(), folder=folder)
+def begin_warm(words: list[str], folder: Path, said: Path, api: int = 2) -> WarmProcess:
+    return WarmProcess(words, said, servers.environment(api), folder=folder)
 
 
 @pytest.mark.parametrize(

@@ -13,6 +13,9 @@ from learnetcd_lessons.checks.servers import Servers
     [
         ("touch x", "A command begins with 'learnetcd serve', .*; found 'touch x'"),
         ("learnetcd ctl --endpoints x get y", "A command begins with"),
+        ("etcdctl get y --endpoints=localhost", "Leave out --endpoints"),
+        ("etcdctl make-mirror x", "A command begins with"),
+        ("ETCDCTL_API=3 etcdctl snapshot save /x", "Use files of the exercise"),
         ("learnetcd serve --name 'm1", "can't be read: No closing quotation"),
         (
             "learnetcd serve --listen-client-urls http://127.0.0.2:1",
@@ -39,6 +42,13 @@ def test_a_server_gets_free_ports_and_ends_with_the_block():
         assert said == "set"
     with pytest.raises(OSError, match="refused"):
         servers.ask(0, "/version")
+
+
+def test_etcdctl_uses_the_v3_api_unless_told_otherwise():
+    commands = "learnetcd serve\netcdctl put a 1\nETCDCTL_API=2 etcdctl set b 2"
+    with Servers(commands) as servers:
+        assert servers.complaint == ""
+        assert (servers.v3_value(0, "a"), servers.v3_value(0, "b")) == ("1", None)
 
 
 def test_a_server_that_can_not_start_is_told_with_its_last_line():

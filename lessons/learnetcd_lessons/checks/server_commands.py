@@ -22,7 +22,18 @@ ADDRESS = re.compile(r"//([^\s,/]*)|([\w.\-\]]+:\d+)")
 ELSEWHERE = re.compile(r"(^|=)[/~]|\.\.")
 FLAGS_OF_OTHERS = ("config-file", "environment-file", "discovery", "proxy")
 """Prefixes of the flags that refer to other files or machines."""
+DESTINATION_FLAGS = ("--endpoints", "--discovery", "-d")
+"""The etcdctl flags that choose a server."""
 VERBS = {"backup", "restore", "member", "cluster-health", "set", "mk", "update", "rm", "get", "ls"}
+V3_VERBS = {"put", "get", "del", "member", "endpoint", "snapshot", "compaction"}
+SPELLINGS = {
+    ("ETCDCTL_API=2", "etcdctl"): ("learnetcd", "ctl"),
+    ("ETCDCTL_API=2", "learnetcd", "ctl"): ("learnetcd", "ctl"),
+    ("ETCDCTL_API=3", "etcdctl"): ("etcdctl",),
+    ("ETCDCTL_API=3", "learnetcd", "ctl"): ("etcdctl",),
+    ("etcdutl",): ("etcdctl",),
+}
+"""Other names of the two clients: `learnetcd ctl` uses the v2 API, and `etcdctl` v3."""
 FILES = {"cp", "mv", "rm"}
 DEFAULTS = {
     "listen-client-urls": "http://127.0.0.1:2379",
@@ -87,7 +98,17 @@ def words_of(line: str) -> list[str]:
         words = shlex.split(line)
     except ValueError as error:
         raise UserError(f"{line!r} can't be read: {error}.") from None
+    for spelling, usual in SPELLINGS.items():
+        if tuple(words[: len(spelling)]) == spelling:
+            words = [*usual, *words[len(spelling) :]]
     match words:
+        case ["etcdctl", *rest] if any(word.startswith(DESTINATION_FLAGS) for word in rest):
+            raise UserError(
+                "Leave out --endpoints and --discovery-srv: the check sends each etcdctl command "
+                "to the first running server."
+            )
+        case ["etcdctl", verb, *_] if verb in V3_VERBS:
+            pass
         case ["learnetcd", "serve", *_]:
             words = with_defaults(words)
         case ["learnetcd", "ctl", verb, *_] if verb in VERBS:
@@ -98,7 +119,8 @@ def words_of(line: str) -> list[str]:
             pass
         case _:
             raise UserError(
-                "A command begins with 'learnetcd serve', 'learnetcd ctl' and one of "
+                "A command begins with 'learnetcd serve', with 'etcdctl' (v3) and one of "
+                f"{', '.join(sorted(V3_VERBS))}, with 'learnetcd ctl' (v2) and one of "
                 f"{', '.join(sorted(VERBS))}, or with stop, cp, mv or rm; found "
                 f"{' '.join(words[:3])!r}."
             )

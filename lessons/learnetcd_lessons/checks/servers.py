@@ -2,6 +2,7 @@
 
     learnetcd serve --name m1 ...       starts a server in the background
     learnetcd ctl member remove $m3     is sent to the first server; $m3 is the ID of member m3
+    etcdctl put x 1                     the same with the v3 API; `learnetcd ctl` executes it
     stop m1                             stops a server
     cp, mv, rm                          operate on the files
 
@@ -25,6 +26,7 @@ import subprocess
 import sys
 import time
 import urllib.request
+from base64 import b64decode, b64encode
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
@@ -41,8 +43,10 @@ from learnetcd_lessons.checks import server_commands
 
 TIMEOUT_S = 40
 """How long to wait for the servers to agree. On an idle machine, they take three seconds."""
-NOT_READY = "has no leader"
-"""The wording that etcd's client uses for every 503 response."""
+NOT_READY = ("no leader", "not capable", "etcdserver: unhealthy cluster", "in sync with leader")
+"""Excerpts of the errors that go away once the cluster is ready."""
+OFFLINE = (["backup"], ["restore"], ["snapshot", "restore"], ["snapshot", "status"])
+"""The client commands that work on files, without a server."""
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -113,16 +117,24 @@ class Servers:
         """GET a path from a server, or set a key; raise `OSError` if there is no response."""
         return asked(self.running[number].url + path, value)
 
+    def v3_value(self, number: int, key: str) -> str | None:
+        """Read a v3 key from one server's own store; raise `OSError` if there is no response."""
+        body = {"key": b64encode(key.encode()).decode(), "serializable": True}
+        url = f"{self.running[number].url}/v3/kv/range"
+        with DIRECT.open(url, json.dumps(body).encode(), timeout=5) as response:
+            found = json.load(response).get("kvs", ())
+        return b64decode(found[0].get("value", "")).decode(errors="replace") if found else None
+
     def members(self, number: int = 0) -> list[dict[str, Any]]:
         """The members, as a server lists them."""
         found = self.ask(number, "/v2/members")["members"]
         assert isinstance(found, list), "a list of members"
         return found
 
-    def ctl(self, *words: str) -> tuple[int, str]:
+    def ctl(self, *words: str, api: int = 2) -> tuple[int, str]:
         """Run a `learnetcd ctl` command, and return its exit code and output."""
         with NamedTemporaryFile("r", prefix="learnetcd-ctl-", errors="replace") as said:
-            process = begin(["ctl", *words], self.folder, Path(said.name))
+            process = begin(["ctl", *words], self.folder, Path(said.name), api)
             try:
                 return process.wait(TIMEOUT_S), said.read()
             except subprocess.TimeoutExpired:
@@ -157,18 +169,23 @@ class Servers:
         match words:
             case ["learnetcd", "serve", *flags]:
                 return self._start(flags)
-            case ["learnetcd", "ctl", verb, *_]:
-                endpoints = list[str]()
-                if verb not in ("backup", "restore"):
-                    if not self.running:  # without a server, it would ask the usual port
-                        return "no server runs that it could ask."
-                    self._wait_for_health()
-                    endpoints = ["--endpoints", self.running[0].url]
-                return self._ask_again([*endpoints, *self._with_ids(words[2:])])
+            case ["learnetcd", "ctl", *command]:
+                return self._client(command, api=2)
+            case ["etcdctl", *command]:
+                return self._client(command, api=3)
             case ["stop", name]:
                 return self._stop(name)
             case _:
                 return self._run(words)
+
+    def _client(self, command: list[str], api: int) -> str:
+        endpoints = list[str]()
+        if not any(command[: len(verbs)] == verbs for verbs in OFFLINE):
+            if not self.running:  # without a server, it would ask the usual port
+                return "no server runs that it could ask."
+            self._wait_for_health()
+            endpoints = ["--endpoints", self.running[0].url]
+        return self._ask_again([*endpoints, *self._with_ids(command)], api)
 
     def _start(self, flags: Sequence[str]) -> str:
         given = from_command_line(flags)
@@ -204,16 +221,18 @@ class Servers:
             return f"it has not ended after {TIMEOUT_S} s."
         return trouble_of(done.returncode, done.stderr or done.stdout)
 
-    def _ask_again(self, words: Sequence[str]) -> str:
+    def _ask_again(self, words: Sequence[str], api: int) -> str:
         """Retry a `learnetcd ctl` command until the cluster is ready for it.
 
         A cluster rejects a new member until all existing members have been connected for five
         seconds.
         """
         end = time.monotonic() + TIMEOUT_S
-        while NOT_READY in (trouble := trouble_of(*self.ctl(*words))) and time.monotonic() < end:
+        while True:
+            trouble = trouble_of(*self.ctl(*words, api=api))
+            if not any(excerpt in trouble for excerpt in NOT_READY) or time.monotonic() > end:
+                return trouble
             time.sleep(0.5)
-        return trouble
 
     def _wait_for_health(self) -> None:
         """Wait for a healthy majority. If none forms, the next command reports the error."""
@@ -233,18 +252,20 @@ class Servers:
             end(server.process)
 
 
-def begin(words: Sequence[str], folder: Path, said: Path) -> subprocess.Popen[bytes]:
-    """Start `learnetcd` in a folder, appending its output to a file."""
-    return begin_any([sys.executable, "-m", "learnetcd", *words], folder, said)
+def begin(words: Sequence[str], folder: Path, said: Path, api: int = 2) -> subprocess.Popen[bytes]:
+    """Start `learnetcd` in a folder, appending its output to a file. `ctl` uses the given API."""
+    return begin_any([sys.executable, "-m", "learnetcd", *words], folder, said, api)
 
 
-def begin_any(command: Sequence[str], folder: Path, said: Path) -> subprocess.Popen[bytes]:
+def begin_any(
+    command: Sequence[str], folder: Path, said: Path, api: int = 2
+) -> subprocess.Popen[bytes]:
     """Start any program in a folder, appending its output to a file."""
     with said.open("ab") as file:
         return subprocess.Popen(
             command,
             cwd=folder,
-            env=environment(),
+            env=environment(api),
             stdin=subprocess.DEVNULL,
             stdout=file,
             stderr=file,
@@ -277,13 +298,15 @@ def asked(url: str, value: str | None) -> dict[str, object]:
         return found
 
 
-def environment() -> dict[str, str]:
-    """Our environment, without settings of etcd and of proxies."""
+def environment(api: int = 2) -> dict[str, str]:
+    """Our environment, without settings of etcd and of proxies, except for the client's API."""
     kept = {
         name: value
         for name, value in os.environ.items()
         if not name.startswith("ETCD") and not name.lower().endswith("_proxy")
     }
+    if api == 3:
+        kept["ETCDCTL_API"] = "3"
     return kept | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))}
 
 
