@@ -15,6 +15,7 @@ events, replay it, try a different outcome, and inspect it without disturbing it
 | `disks` | simulated disks and their faults |
 | `invariants` | what must hold after every step |
 | `histories` | client histories and the linearizability checker |
+| `kubernetes` | a small apiserver and its controllers |
 | `language` | typed commands, conditions and scene files |
 
 Modules, in reading order: `request_words`, `setup`, `network`, `machine`, `clients`, `world`,

@@ -42,6 +42,7 @@ from learnetcd.simulator.decisions import (
     Hold,
     HoldGate,
     LoseNext,
+    MeasureDatabase,
     OpenGate,
     PassTime,
     Pause,
@@ -55,6 +56,7 @@ from learnetcd.simulator.decisions import (
     SetWallClock,
     SetWeather,
     Skew,
+    SlowDisk,
     StartMember,
     Submit,
 )
@@ -155,6 +157,13 @@ def act_sentence(world: World, decision: Decision) -> str:
             return f"Client c{number} of {member_name(member)} goes away."
         case FailDisk(member=member, fault=fault):
             return fault_sentence(member, fault)
+        case SlowDisk(member=member, low=low, high=high):
+            duration = f"{low:,}" if low == high else f"{low:,} to {high:,}"
+            return f"From now on, an fsync on {member_name(member)} takes {duration} ms."
+        case MeasureDatabase(member=member, size=size):
+            quota = world.config(member).quota_bytes
+            full = f" (quota: {quota:,})" if 10 * size > quota else ""
+            return f"{member_name(member)}'s database file has {size:,} bytes{full}."
         case LoseNext(sender=sender, receiver=receiver, count=count, kind=kind):
             what = f"{kind.replace('-', ' ')}{'s' * (count > 1)}"
             sent = f" from {member_name(sender)}" if sender else ""

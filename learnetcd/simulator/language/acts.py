@@ -28,13 +28,27 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Decision
 from learnetcd.simulator.grains import Grain, plan_after_act
-from learnetcd.simulator.language import client_acts, member_acts, network_acts, time_acts
+from learnetcd.simulator.language import (
+    client_acts,
+    kubernetes_acts,
+    maintenance_acts,
+    member_acts,
+    network_acts,
+    time_acts,
+)
 from learnetcd.simulator.language.corrections import Grammar, explain, keywords_in
 from learnetcd.simulator.language.form import Form, Plan
 from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.world import World
 
-FORMS = (*client_acts.FORMS, *network_acts.FORMS, *member_acts.FORMS, *time_acts.FORMS)
+FORMS = (
+    *client_acts.FORMS,
+    *network_acts.FORMS,
+    *member_acts.FORMS,
+    *time_acts.FORMS,
+    *maintenance_acts.FORMS,
+    *kubernetes_acts.FORMS,
+)
 """Every kind of command, with its help text."""
 
 
@@ -50,6 +64,10 @@ class Act:
 
     def plan(self, world: World, grain: Grain = Grain.MESSAGE) -> list[Decision]:
         """List the command's decisions in this world, or raise `UserError` if it is impossible."""
+        decisions = self._with_local_work(world, grain)
+        return decisions + maintenance_acts.growth(world, decisions)
+
+    def _with_local_work(self, world: World, grain: Grain) -> list[Decision]:
         decisions = self.makes(world)
         if self.goes_on:
             return decisions

@@ -22,7 +22,7 @@ from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries as queries
 from learnetcd.simulator.invariants import name_of
-from learnetcd.simulator.language import limits
+from learnetcd.simulator.language import kubernetes_acts, limits
 from learnetcd.simulator.language.corrections import Grammar, correction, keywords_in, wrong_word
 from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.world import World
@@ -149,6 +149,8 @@ FORMS = (
          rf"told c?{NUMBER}(?: (?P<times>\d+))?", _notified),
     Form("time 3 s", "the cluster's clock has reached 3 seconds (or: time 300 ms)",
          r"time (?P<amount>\d+(?:\.\d+)?) ?(?P<unit>s|ms)", _time),
+    Form("S1 has pod web-1", "its store has this Kubernetes object (also: S1 has 2 pods, S1 has "
+         "deployment web replicas=3; cache has ...)", kubernetes_acts.HAS, kubernetes_acts.has),
 )  # fmt: skip
 """All conditions."""
 

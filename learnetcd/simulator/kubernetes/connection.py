@@ -1,0 +1,102 @@
+"""A blocking etcd client for a simulated cluster.
+
+    etcd = Connection(world)
+    etcd.call(RangeRequest(b"a"))       runs the cluster until the response arrives
+    etcd.decisions                      everything that happened meanwhile
+
+Left out: concurrent requests, and authentication.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import TypeVar
+
+from learnetcd.core.member.api_v3.v3_request import Logged, Unlogged, V3Request
+from learnetcd.core.member.request import V3Answer
+from learnetcd.core.wire.proto3 import Message
+from learnetcd.core.wire.rpcpb.watch import WatchResponse
+from learnetcd.errors import UserError
+from learnetcd.simulator.decisions import Cancel, Decision, PassTime, Submit
+from learnetcd.simulator.kubernetes.errors import InternalError, Timeout
+from learnetcd.simulator.world import World
+
+REQUEST_TIMEOUT_MS = 34_000
+"""kube-apiserver's limit for a write. A running member gives up long before that."""
+WATCH_TIMEOUT_MS = 200
+"""A watch closes after this long without an event. Real watches last five to ten minutes."""
+MOST_DECISIONS = 100_000
+
+Response = TypeVar("Response", bound=Message)
+
+
+class Connection:
+    """Sends requests to one member, and fails over to the next when that one does not respond."""
+
+    def __init__(self, world: World, member: int = 1) -> None:
+        """Connect to a member of the world, which every call then advances."""
+        self.world = world
+        self.member = member
+        self.decisions: list[Decision] = []
+
+    def call(self, request: Logged | Unlogged, kind: type[Response]) -> Response:
+        """Send a request and return its response, or raise `Timeout` or `InternalError`."""
+        request_id = self.send(request)
+        clients = self.world.clients
+        if not self.run(REQUEST_TIMEOUT_MS, until=lambda: clients[request_id].answer is not None):
+            self.decide(Cancel(self.member, request_id))
+        answer = clients[request_id].answer
+        if not isinstance(answer, V3Answer):
+            self._fail_over()
+            raise Timeout("etcdserver: request timed out")
+        if answer.refused is not None:
+            raise InternalError(str(answer.refused))
+        assert isinstance(answer.response, kind), f"{request} was answered by {answer.response}"
+        return answer.response
+
+    def send(self, request: Logged | Unlogged) -> int:
+        """Send a request without waiting, and return its ID."""
+        if not self.world.alive(self.member):
+            self._fail_over()
+        request_id = self.world.clients.last_id + 1
+        self.decide(Submit(self.member, request_id, V3Request(request)))
+        return request_id
+
+    def responses(self, watch_id: int) -> Iterator[WatchResponse]:
+        """Yield a watch's responses, until it has been idle for a while or its member crashes."""
+        clients, seen = self.world.clients, 0
+
+        def has_news() -> bool:
+            return len(clients[watch_id].notices) > seen or not clients[watch_id].watches
+
+        while self.run(WATCH_TIMEOUT_MS, until=has_news):
+            if len(clients[watch_id].notices) == seen:
+                return
+            response = clients[watch_id].notices[seen]
+            assert isinstance(response, WatchResponse), "this is a v3 watch"
+            seen += 1
+            yield response
+        self.decide(Cancel(clients[watch_id].member, watch_id))
+
+    def run(self, ms: int, until: Callable[[], bool] = lambda: False) -> bool:
+        """Run the cluster for at most `ms`, and return whether `until` came true."""
+        end = self.world.now + ms
+        while not until():
+            decision = self.world.next_decision()
+            if decision is None or (self.world.next_at() or 0) > end:
+                self.decide(PassTime(end))
+                return False
+            self.decide(decision)
+        return True
+
+    def decide(self, decision: Decision) -> None:
+        """Execute one decision and record it."""
+        if len(self.decisions) >= MOST_DECISIONS:
+            raise UserError(f"The run was stopped after {MOST_DECISIONS:,} decisions.")
+        self.world.decide(decision)
+        self.decisions.append(decision)
+
+    def _fail_over(self) -> None:
+        running = [one for one in self.world.alive_ids if not self.world.paused(one)]
+        later = [one for one in running if one > self.member]
+        self.member = (later or running or [self.member])[0]

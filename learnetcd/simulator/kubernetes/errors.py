@@ -1,0 +1,50 @@
+"""The errors of the Kubernetes API, each with its HTTP status code.
+
+Source: k8s.io/apimachinery pkg/api/errors.
+"""
+
+from __future__ import annotations
+
+
+class ApiError(Exception):
+    """A request failed."""
+
+    code = 500
+
+    def __str__(self) -> str:
+        """`409 Conflict: ...`."""
+        return f"{self.code} {type(self).__name__}: {self.args[0]}"
+
+
+class NotFound(ApiError):
+    """The object does not exist."""
+
+    code = 404
+
+
+class AlreadyExists(ApiError):
+    """A create failed, because the name is taken."""
+
+    code = 409
+
+
+class Conflict(ApiError):
+    """An update failed, because the object has changed since the given resourceVersion."""
+
+    code = 409
+
+
+class Gone(ApiError):
+    """A watch failed, because the changes after the given resourceVersion were compacted."""
+
+    code = 410
+
+
+class InternalError(ApiError):
+    """etcd rejected the request, for example because its database is full."""
+
+
+class Timeout(ApiError):
+    """etcd did not respond. A write may or may not have taken effect."""
+
+    code = 504

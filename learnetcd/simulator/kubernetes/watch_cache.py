@@ -1,0 +1,66 @@
+"""The apiserver's watch cache: its copy of the objects of a kind, filled by list-and-watch.
+
+    watch_cache(world, "Pod")       the Pods that the cache holds, and its resourceVersion
+
+The cache is not stored anywhere. It is computed from the responses that the run's clients have
+received, so it rewinds with the run: the last list that was followed by a watch, plus all events
+since.
+
+Source: k8s.io/apiserver pkg/storage/cacher.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import V3Answer
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
+from learnetcd.core.wire.rpcpb.values import EventType, KeyValue
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.kubernetes.apiserver import revision_of
+from learnetcd.simulator.kubernetes.objects import key_of
+from learnetcd.simulator.world import World
+
+
+@dataclass(slots=True)
+class WatchCache:
+    """A copy of the keys under one prefix."""
+
+    kvs: dict[bytes, KeyValue]
+    resource_version: int
+    """The revision of the list, or of the last event since."""
+    watch_id: int
+    """The latest watch that fed it."""
+
+
+def watch_cache(world: World, kind: str) -> WatchCache | None:
+    """Return the cache of a kind, or None if nothing has listed and watched that kind."""
+    prefix = key_of(kind)
+    cache, listed = None, None
+    for record in world.clients.values():
+        message = record.request.message if isinstance(record.request, V3Request) else None
+        if isinstance(message, WatchCreateRequest) and message.key == prefix:
+            if listed is not None and message.start_revision == revision_of(listed) + 1:
+                cache = WatchCache({kv.key: kv for kv in listed.kvs}, revision_of(listed), 0)
+            if cache is not None:
+                apply_events(cache, record)
+        response = record.answer.response if isinstance(record.answer, V3Answer) else None
+        is_list = isinstance(message, RangeRequest) and message.key == prefix
+        listed = response if is_list and isinstance(response, RangeResponse) else None
+    return cache
+
+
+def apply_events(cache: WatchCache, watch: ClientRecord) -> None:
+    """Update the cache with everything that one watch has received."""
+    cache.watch_id = watch.request_id
+    for response in watch.notices:
+        assert isinstance(response, WatchResponse), "this is a v3 watch"
+        for event in response.events:
+            assert event.kv is not None, "every event has a key"
+            cache.resource_version = event.kv.mod_revision
+            if event.type == EventType.DELETE:
+                cache.kvs.pop(event.kv.key, None)
+            else:
+                cache.kvs[event.kv.key] = event.kv
