@@ -15,7 +15,6 @@ import re
 from dataclasses import replace
 from typing import Any
 
-from learnetcd.session.controller.glossary import ALIASES
 from learnetcd.session.figures.figure import Figure
 from learnetcd.session.sources import source_of
 from learnetcd_book import frames
@@ -67,11 +66,12 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
     """One part that is text."""
     match part:
         case lesson.Prose(text):
-            return lesson.ROLE.sub(lambda found: role_text(found[0], found[1], found[2]), text)
+            return lesson.without_claims(text)
         case lesson.Cell():
             raise AssertionError("a cell is more than text")
         case lesson.Typed(_, text):
-            return f"```console\n{text}\n```"
+            caption = f":caption: {part.label}\n" if part.label else ""
+            return f"```{{code-block}} console\n{caption}\n{text}\n```"
         case lesson.FilledIn(name):
             return configurations.table(name)
         case lesson.Source(symbol):
@@ -96,15 +96,6 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             return quiz_block(chapter, chapter.quiz(name))
         case lesson.Tried(name):
             return exercise_block(chapter, chapter.exercise(name))
-
-
-def role_text(whole: str, role: str, word: str) -> str:
-    """Link a claim to its index entry, and leave glossary terms for Sphinx to resolve."""
-    if role == "claim":
-        return f"[[{word}]](#claim-{word.lower()})"
-    label, _, term = whole.split("`")[1].removesuffix(">").partition(" <")
-    headword = ALIASES.get(term or label)
-    return f"{{term}}`{label} <{headword}>`" if headword else whole
 
 
 def source_block(symbol: str) -> str:

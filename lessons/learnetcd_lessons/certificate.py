@@ -7,6 +7,9 @@ A certificate is a printable web page. Because it embeds the solutions, anyone's
 can grade them again, regenerate the page from the results, and compare the two line by line. This
 also detects lines that were edited by hand.
 
+Titles are embedded too, so a certificate stays valid when a chapter or an exercise is renamed. The
+first format did not embed them, and is verified with the first edition's titles.
+
 Left out: proof of identity. There is no way to compute who wrote a solution.
 """
 
@@ -14,8 +17,8 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Mapping
-from dataclasses import asdict, dataclass
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import asdict, dataclass, field, replace
 from datetime import date
 from html import escape, unescape
 from itertools import groupby, zip_longest
@@ -34,6 +37,7 @@ from learnetcd_lessons.content.chapter import (
     chapter_by_id,
     chapters,
     exercise_by_id,
+    first_edition_ids,
     ids_of,
     title_of,
 )
@@ -43,10 +47,6 @@ from learnetcd_lessons.grading.progress import Progress
 
 FILE = "certificate.html"
 WORK = re.compile(r'^<script type="application/json" id="work">(.*)</script>$', re.M)
-PROVES = (
-    "This page holds the solutions. <code>learnetcd lesson verify FILE</code> checks them again. "
-    "That proves that they are right, not who wrote them, or when."
-)
 STYLE = """\
 body { font: 11pt/1.4 Georgia, serif; margin: 2cm auto; max-width: 17cm; padding: 0 1em; }
 h1 { border-bottom: 2px solid; font-size: 24pt; font-weight: normal; }
@@ -61,6 +61,34 @@ footer { border-top: 1px solid; font-size: 9pt; margin-top: 2em; padding-top: .5
 
 
 @dataclass(frozen=True, slots=True)
+class Wording:
+    """The fixed text of one certificate format. Issued certificates depend on every character."""
+
+    solved: str
+    test: str
+    commands: str
+    footer: str
+
+
+FORMATS = {
+    1: Wording(
+        "Exercises of the learnetcd lessons, solved by {date}: {count}.",
+        "Right answers in the test: {}.",
+        " (acts: {})",
+        "This page holds the solutions. <code>learnetcd lesson verify FILE</code> checks them "
+        "again. That proves that they are right, not who wrote them, or when.",
+    ),
+    2: Wording(
+        "Exercises completed in the learnetcd course as of {date}: {count}.",
+        "Correct answers in the test: {}.",
+        "",
+        "The solutions are embedded in this page, and <code>learnetcd lesson verify FILE</code> "
+        "regrades them. This proves that they are correct, but not who wrote them or when.",
+    ),
+}
+
+
+@dataclass(frozen=True, slots=True)
 class Work:
     """The data embedded in a certificate."""
 
@@ -72,6 +100,9 @@ class Work:
     date: str
     version: str = __version__
     """The learnetcd version that wrote the certificate."""
+    format: int = max(FORMATS)
+    titles: dict[str, str] = field(default_factory=dict)
+    """The titles of the chapters and exercises when the certificate was written, by ID."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +114,8 @@ class Report:
     """The number of solutions skipped because the reader did not allow programs to run."""
     untrue: str = ""
     """The first line that failed verification, and why."""
+    renamed: tuple[str, ...] = ()
+    """A note on each title on the page that the course does not use."""
 
 
 # --- writing --------------------------------------------------------------------------------------
@@ -91,9 +124,9 @@ class Report:
 def write(here: Path, name: str, out: Path, tell: Callable[[str], None]) -> int:
     """Regrade completed exercises, write the page, and return the number that passed."""
     if out.exists() and not WORK.search(read_text(out, "certificate")):
-        raise UserError(f"{out} is there already, and is no certificate. Name another file.")
+        raise UserError(f"{out} already exists and is not a certificate. Use another name.")
     if not out.resolve().parent.is_dir():
-        raise UserError(f"There is no folder {out.parent} for the certificate.")
+        raise UserError(f"Cannot write the certificate: the folder {out.parent} does not exist.")
     progress, solutions, lines = Progress.read(here), dict[str, dict[str, str]](), dict[str, str]()
     for id_ in all_ids():
         if progress.of(id_).done and (verdict := judge(here, id_)).passed:
@@ -101,10 +134,30 @@ def write(here: Path, name: str, out: Path, tell: Callable[[str], None]) -> int:
             lines[id_] = line_of(id_, verdict)
             tell(lines[id_])
     if not lines:
-        raise UserError("Nothing is done yet: `learnetcd lesson` says what comes next.")
+        raise UserError("No exercise is complete yet. Run `learnetcd lesson` to see what is next.")
     work = Work(solutions, Answers.read(here).given, printable(name), date.today().isoformat())
+    work = replace(work, titles=current_titles(solutions))
     out.write_text(page(work, lines), encoding="utf-8")
     return len(lines)
+
+
+def current_titles(ids: Iterable[str]) -> dict[str, str]:
+    """Return the titles of some exercises and of their chapters, by ID."""
+    titles = {}
+    for id_ in ids:
+        chapter = chapter_by_id(id_)
+        titles |= {str(chapter.number): chapter.title, id_: title_of(id_)}
+    return titles
+
+
+def first_edition_titles() -> dict[str, str]:
+    """Return the first edition's titles by ID, in the order in which it listed them."""
+    titles = {}
+    for chapter in chapters():
+        names = [*chapter.released.exercises.values(), "Quiz"]
+        titles[str(chapter.number)] = chapter.released.title
+        titles |= dict(zip(first_edition_ids(chapter), names, strict=False))
+    return titles
 
 
 def all_ids() -> list[str]:
@@ -126,12 +179,14 @@ def is_program(id_: str) -> bool:
     )
 
 
-def line_of(id_: str, verdict: ExerciseResult) -> str:
+def line_of(id_: str, verdict: ExerciseResult, work: Work | None = None) -> str:
     """Return the line that lists a correct solution under its chapter's title."""
     if id_.endswith(QUIZ):
         return f"{id_.partition('.')[0]} Quiz"
-    acts = "" if verdict.acts is None else f" (acts: {verdict.acts})"
-    return f"{id_} {title_of(id_)}{acts}"
+    if work is None:
+        return f"{id_} {title_of(id_)}"
+    commands = "" if verdict.acts is None else FORMATS[work.format].commands.format(verdict.acts)
+    return f"{id_} {work.titles[id_]}{commands}"
 
 
 def page(work: Work, lines: Mapping[str, str]) -> str:
@@ -141,25 +196,29 @@ def page(work: Work, lines: Mapping[str, str]) -> str:
     `STYLE`, add a new format and keep this one.
     """
     found = marks_of([Answers(Path(), work.answers)])
-    test = [f"<p>Right answers in the test: {right_answers(found)}.</p>"] if found else []
+    wording = FORMATS[work.format]
+    test = [f"<p>{wording.test.format(right_answers(found))}</p>"] if found else []
     chapters_done = []
     for chapter, ids in groupby(lines, chapter_by_id):
-        title = escape(f"{chapter.number} {chapter.title}")
+        title = escape(f"{chapter.number} {work.titles[str(chapter.number)]}")
         items = [f"<li>{escape(lines[id_])}</li>" for id_ in ids]
         chapters_done += ["<section>", f"<h2>{title}</h2>", "<ul>", *items, "</ul>", "</section>"]
-    held = json.dumps(asdict(work), ensure_ascii=False).replace("<", "\\u003c")
+    data = asdict(work)
+    if work.format == 1:
+        del data["format"], data["titles"]
+    held = json.dumps(data, ensure_ascii=False).replace("<", "\\u003c")
     return "\n".join(
         [
             '<!DOCTYPE html>\n<html lang="en">\n<head>\n<meta charset="utf-8">',
             f"<title>How etcd works: a certificate</title>\n<style>\n{STYLE}\n</style>\n</head>",
             "<body>\n<h1>How etcd works</h1>",
             *([f'<p class="name">{escape(work.name)}</p>'] if work.name else []),
-            f"<p>Exercises of the learnetcd lessons, solved by {work.date}: {len(lines)}.</p>",
+            f"<p>{wording.solved.format(date=escape(work.date), count=len(lines))}</p>",
             *test,
             '<div class="chapters">',
             *chapters_done,
             "</div>",
-            f"<footer>{PROVES}</footer>",
+            f"<footer>{wording.footer}</footer>",
             f'<script type="application/json" id="work">{held}</script>',
             "</body>\n</html>\n",
         ]
@@ -174,7 +233,7 @@ def verify(path: Path, runs_programs: bool) -> Report:
     text = read_text(path, "certificate")
     work, lines, not_run = read(path, text), dict[str, str](), 0
     with TemporaryDirectory(prefix="learnetcd-certificate-") as name:
-        for id_ in (one for one in all_ids() if one in work.solutions):
+        for id_ in work.solutions:
             if is_program(id_) and not runs_programs:
                 verdict = ExerciseResult(True, "")
                 not_run += 1
@@ -183,12 +242,18 @@ def verify(path: Path, runs_programs: bool) -> Report:
             if not verdict.passed:
                 why = verdict.sentence.partition("\n")[0]
                 return Report(0, 0, f"{id_} {title_of(id_)}: {why}{writer(work)}")
-            lines[id_] = line_of(id_, verdict)
+            lines[id_] = line_of(id_, verdict, work)
     for found, wanted in zip_longest(text.split("\n"), page(work, lines).split("\n"), fillvalue=""):
         if found != wanted:
-            said = f"{in_words(found)}\nThe solutions say: {in_words(wanted)}"
+            said = f"{in_words(found)}\nExpected: {in_words(wanted)}"
             return Report(0, 0, f"{said}{writer(work)}")
-    return Report(len(lines) - not_run, not_run)
+    earlier = first_edition_titles()
+    renamed = (
+        f"The page calls {id_} {printable(work.titles[id_])!r}, but the course calls it {title!r}."
+        for id_, title in current_titles(lines).items()
+        if work.titles[id_] not in (title, earlier.get(id_))
+    )
+    return Report(len(lines) - not_run, not_run, renamed=tuple(renamed))
 
 
 def read(path: Path, text: str) -> Work:
@@ -204,11 +269,17 @@ def read(path: Path, text: str) -> Work:
         known = [id_ for id_ in all_ids() if id_ in solutions]
         if len(known) < len(solutions):
             raise ValueError("it has exercises that are not in these lessons")
-        return Work(solutions, answers, *(str(held[one]) for one in ("name", "date", "version")))
+        name, day, version = (str(held[one]) for one in ("name", "date", "version"))
+        format_ = held.get("format", 1)
+        titles = first_edition_titles() if format_ == 1 else held["titles"]
+        titles = {id_: str(titles[id_]) for id_ in current_titles(solutions)}
+        if format_ not in FORMATS:
+            raise ValueError("it has a newer format")
+        return Work(solutions, answers, name, day, version, format_, titles)
     except (ValueError, TypeError, AttributeError, LookupError):
         raise UserError(
-            f"{path} holds no solutions that this learnetcd can read. Is it the whole file, as "
-            "`learnetcd lesson certificate` wrote it?"
+            f"{path} contains no solutions that this version can read. Expected a complete file "
+            "written by `learnetcd lesson certificate`."
         ) from None
 
 
@@ -226,9 +297,9 @@ def writer(work: Work) -> str:
     if work.version == __version__:
         return ""
     by = printable(work.version)
-    return f"\nIt is of learnetcd {by}, and this is {__version__}: an exercise may have changed."
+    return f"\nlearnetcd {by} wrote it, and this is {__version__}. An exercise may have changed."
 
 
 def in_words(line: str) -> str:
     """Return the visible text of a line of HTML."""
-    return printable(unescape(re.sub("<[^>]*>", "", line)))[:200] or "nothing here"
+    return printable(unescape(re.sub("<[^>]*>", "", line)))[:200] or "(empty line)"

@@ -15,7 +15,7 @@ def run_certificate(args: argparse.Namespace) -> int:
     here = folder.find(Path())
     out = args.file or here / certificate.FILE
     right = certificate.write(here, args.name, out, lambda line: print(f"  {line}", flush=True))
-    print(f"\n{count(right, 'solution')}. The page about them: {out}")
+    print(f"\nWrote a certificate for {count(right, 'solution')} to {out}")
     return 0
 
 
@@ -23,14 +23,16 @@ def run_verify(args: argparse.Namespace) -> int:
     """Verify a certificate. The exit code is 0 only if all of it was verified."""
     report = certificate.verify(args.file, args.run_programs)
     if report.untrue:
-        print(f"Not true: {report.untrue}")
+        print(f"Invalid: {report.untrue}")
         return 1
+    for note in report.renamed:
+        print(f"Warning: {note}")
     if not report.not_run:
-        print(f"All of it is true: {count(report.checked, 'solution')} checked.")
+        print(f"The certificate is valid: {count(report.checked, 'solution')} checked.")
         return 0
     print(
-        f"True as far as it was checked: {count(report.checked, 'solution')}.\nNot checked: "
-        f"{count(report.not_run, 'program')}, which would run on this machine with your rights.\n"
+        f"Valid so far: {count(report.checked, 'solution')} checked.\nNot checked: "
+        f"{count(report.not_run, 'program')}, which would run with your privileges.\n"
         f"If you trust the author: learnetcd lesson verify --run-programs {args.file}"
     )
     return 1

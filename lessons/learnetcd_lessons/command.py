@@ -23,6 +23,8 @@ from learnetcd_lessons.certificate_command import run_certificate, run_verify
 from learnetcd_lessons.content.chapter import (
     MEMBER,
     QUIZ,
+    Chapter,
+    chapter_by_id,
     chapter_by_number,
     chapters,
     exercise_by_id,
@@ -209,13 +211,20 @@ def run_check(args: argparse.Namespace) -> int:
     if args.watch:
         return watch(here, progress, args.id)
     if args.all:
-        ids = [id_ for chapter in chapters() for id_ in ids_of(chapter)]
+        ids = [id_ for chapter in chapters() for id_ in to_check(progress, chapter)]
     elif args.id is not None and args.id.isdigit():
-        ids = ids_of(chapter_by_number(int(args.id)))
+        ids = to_check(progress, chapter_by_number(int(args.id)))
     else:
         ids = [known_id(args.id, progress)]
-    passed = [check(here, progress, id_) for id_ in ids]
-    return 0 if all(passed) else 1
+    failed = [id_ for id_ in ids if not check(here, progress, id_)]
+    required = [id_ for id_ in failed if id_ in progress.required(chapter_by_id(id_))]
+    return 1 if (required if len(ids) > 1 else failed) else 0
+
+
+def to_check(progress: Progress, chapter: Chapter) -> list[str]:
+    """Return a chapter's IDs. Retired exercises count only if the learner has their files."""
+    listed, here = progress.listed(chapter), progress.folder
+    return [id_ for id_ in ids_of(chapter) if id_ in listed or folder.path_of(here, id_).is_file()]
 
 
 def check(here: Path, progress: Progress, id_: str) -> bool:

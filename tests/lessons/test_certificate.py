@@ -43,17 +43,18 @@ def test_a_program_of_another_person_runs_only_if_allowed(
     assert "Not checked: 1 program" in capsys.readouterr().out
     assert not (here / "ran").exists()
     assert verify(page, "--run-programs") == 0
-    assert "All of it is true: 2 solutions checked." in capsys.readouterr().out
+    assert "valid: 2 solutions checked." in capsys.readouterr().out
     assert (here / "ran").exists()
 
 
 @pytest.mark.parametrize(
     ("line", "changed", "told"),
     [
-        ("(acts: 3)", "(acts: 2)", "The solutions say: 3.2 A vote without a winner (acts: 3)"),
+        (": 2.</p>", ": 9.</p>", "Expected: Exercises completed"),
+        ("<li>3.2 ", "<li>3.2 Not ", "Invalid: 3.2 Not "),
         ("</ul>", "<li>3.9 All of Raft</li>\n</ul>", "3.9 All of Raft"),
-        (r"time out S2\ntime out S3", r"run 1 s", "Not true: 3.2 A vote without a winner: In each"),
-        ("<body>", "<body onload='alert()'>", "Not true: "),
+        (r"time out S2\ntime out S3", r"run 1 s", "Invalid: 3.2 "),
+        ("<body>", "<body onload='alert()'>", "Invalid: "),
     ],
 )
 def test_the_first_line_that_is_not_true_is_told(
@@ -80,4 +81,4 @@ def test_what_is_no_certificate_is_told(
     page = tmp_path / "page.html"
     page.write_text(f'<script type="application/json" id="work">{held}</script>')
     assert verify(page) == 2
-    assert "holds no solutions that this learnetcd can read" in capsys.readouterr().err
+    assert "contains no solutions that this version can read" in capsys.readouterr().err

@@ -87,8 +87,8 @@ def _text(chapter: Chapter) -> Iterator[str]:
     forms = {part.form for part in parts if isinstance(part, lesson.FilledIn)}
     yield from (f"lesson.md: there is no form {name}" for name in sorted(forms - {*FORMS}))
     for kind, names in (
-        (lesson.Asked, {quiz.name for quiz in chapter.quizzes}),
-        (lesson.Tried, {exercise.name for exercise in chapter.exercises}),
+        (lesson.Asked, {one.name for one in chapter.quizzes if not chapter.is_retired(one)}),
+        (lesson.Tried, {one.name for one in chapter.exercises if not chapter.is_retired(one)}),
     ):
         shown = {_name(part) for part in parts if isinstance(part, kind)}
         yield from (f"lesson.md: there is no {name}" for name in sorted(shown - names))
@@ -147,6 +147,8 @@ def _quiz(quiz: Quiz) -> Iterator[str]:
 def _exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     """Check an exercise's stub, solutions and hints, and that nothing leaks the answer."""
     yield from (f"{exercise.name}: {complaint}" for complaint in _hints(exercise))
+    if exercise.number not in (0, place := chapter.exercises.index(exercise) + 1):
+        yield f"{exercise.name}: its number must be {place}, to avoid a gap or a duplicate"
     if isinstance(exercise, OwnMember) and exercise.serves:
         return  # `make oracle` plays it with the real etcd
     if isinstance(exercise, Predict) and (complaints := [*_rounds(exercise)]):
@@ -244,6 +246,8 @@ def _result(chapter: Chapter, exercise: Exercise, text: str) -> ExerciseResult:
 
 def _leaks(chapter: Chapter, exercise: Exercise, solution: str) -> Iterator[str]:
     """Report the parts of a solution that appear in text the learner reads beforehand."""
+    if chapter.is_retired(exercise):
+        return
     stub = folder.stub(chapter, exercise)
     places = {
         **_read_before(chapter, exercise),

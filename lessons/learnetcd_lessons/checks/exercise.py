@@ -67,6 +67,12 @@ class Exercise:
     task: str
     """What to do, in a few sentences of Markdown."""
     hints: Hints
+    number: int = field(default=0, kw_only=True)
+    """Its number in the chapter: 2 for exercise 3.2. Without one, an exercise keeps its number from
+    the first edition, or else is numbered by its position in the text.
+    """
+    optional: bool = field(default=False, kw_only=True)
+    """Whether the chapter is complete without it. To retire it, also remove it from the text."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +89,7 @@ class Code(Exercise):
     """The symbols of the reference implementation, which stay hidden until it is solved."""
     check: Callable[[ModuleType], str] | None = None
     """For code without a part: takes the learner's module and describes its first mistake, or
-    returns "". The message gives the arguments and the actual result, but not the expected result.
+    returns "". The message gives the input, the result and what was expected (`mismatch`).
     """
 
 
@@ -96,12 +102,15 @@ class Weather:
     """Semicolon-separated commands to run before the program starts."""
     meanwhile: tuple[tuple[str, str], ...] = ()
     """Commands to run after the program sends a request, as pairs of (`write 1` or `request 3`,
-    commands). In the commands, `{index}` is the latest etcd index.
+    commands). In the commands, `{index}` is the latest etcd index and `{revision}` the latest
+    revision.
     """
     setup: str = ""
     """Semicolon-separated lines of a `Setup`."""
     balanced: bool = False
     """Whether each request goes to a different member from the previous one."""
+    late_after: int = 0
+    """If not 0, the first write times out, but commits after this many further responses."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,6 +153,8 @@ class Option:
     text: str
     holds: str
     """A condition on the cluster at the end of the run; the option is right if it holds."""
+    why: str = field(default="", kw_only=True)
+    """Replaces the round's `why` for a learner who selects this option."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,6 +169,8 @@ class Round:
     """Semicolon-separated commands to run before the question."""
     then: str = "run until leader"
     """The commands to run after the question."""
+    why: str = field(default="", kw_only=True)
+    """The reason for the correct answer, as a clause that follows "because"."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -191,7 +204,7 @@ class Commands(Exercise):
 
 @dataclass(frozen=True, slots=True)
 class BreakIt(Exercise):
-    """Break an invariant with one rule switched off."""
+    """Violate an invariant with one rule disabled, using faults that a correct build survives."""
 
     twin: str
     """The name of the only rule that may be disabled."""
@@ -215,7 +228,15 @@ class Right:
     """The right answer of a quiz, and why it is right."""
 
     text: str
-    because: str
+    because: str = ""
+    """The explanation as complete sentences. By default, it is made from `why`."""
+    why: str = field(default="", kw_only=True)
+    """The reason that this answer is correct, as a clause that follows "because"."""
+
+    def __post_init__(self) -> None:
+        """Derive `because` if it is missing."""
+        if self.why and not self.because:
+            object.__setattr__(self, "because", f"This is because {self.why}.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -229,6 +250,8 @@ class Wrong:
     """The name of a scene in the chapter or the library."""
     because: str
     """What the run shows."""
+    why: str = field(default="", kw_only=True)
+    """Replaces the correct option's `why` for a learner who selects this one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -238,6 +261,8 @@ class Quiz:
     name: str
     question: str
     options: tuple[Right | Wrong, ...]
+    optional: bool = field(default=False, kw_only=True)
+    """Whether it may be left unanswered. To retire it, also remove it from the text."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,8 @@
 
     votes(run)[1]           {1: 1, 2: 2, 3: 3}: each voter in term 1, and its candidate
     leaders(run)[1]         [1, 3]: the members that were elected in term 1
-    carried_out(run)        the acknowledged key requests, with their events
+    writes(run, "x")        the acknowledged writes of x, through either API
+    requiring(goal, no_write("x"), no_wipe())       a goal that also requires its cause
 
 An exercise's goal is a function that takes a run and returns a description of what is missing, or
 "". Build goals from these functions, and add a query here once a second exercise needs it.
@@ -11,13 +12,33 @@ An exercise's goal is a function that takes a run and returns a description of w
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
 
-from learnetcd.core.member.request import KeyRequest, Outcome
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import KeyRequest, Method, Outcome, V3Answer
 from learnetcd.core.store.event import Event
+from learnetcd.core.tracing import TraceEvent, member_name
 from learnetcd.core.tracing.elections import BecameLeader, ElectionStarted, VoteGranted
+from learnetcd.core.wire.rpcpb.kv import PutRequest, RangeResponse, TxnRequest, TxnResponse
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.decisions import Crash, Pause
+from learnetcd.simulator.decisions import Crash, Decision, Pause, StartMember
 from learnetcd_lessons.checks.run import Run
+
+Goal = Callable[[Run], str]
+
+
+@dataclass(frozen=True, slots=True)
+class Operation:
+    """A successful read or write of one key, through either API."""
+
+    record: ClientRecord
+    key: str
+    """The key, without a leading slash."""
+    value: str
+    api: str
+    """`v2` or `v3`."""
 
 
 def votes(run: Run) -> dict[int, dict[int, int]]:
@@ -41,7 +62,7 @@ def leaders(run: Run) -> dict[int, list[int]]:
 
 
 def carried_out(run: Run) -> list[tuple[ClientRecord, Event]]:
-    """Return the key requests that were acknowledged as successful, each with its event."""
+    """Return the v2 key requests that were acknowledged as successful, each with its event."""
     return [
         (record, record.answer.event)
         for record in run.world.clients.values()
@@ -55,3 +76,118 @@ def carried_out(run: Run) -> list[tuple[ClientRecord, Event]]:
 def disturbed(run: Run) -> bool:
     """Whether the learner crashed or paused a member."""
     return bool(run.decided(Crash) or run.decided(Pause))
+
+
+# --- reads and writes through either API ----------------------------------------------------------
+
+
+def writes(run: Run, key: str = "") -> list[Operation]:
+    """Return the acknowledged writes of a key, or of all keys, in the order they were sent."""
+    found = []
+    for record in run.world.clients.values():
+        if record.answer is not None and record.answer.outcome is Outcome.DONE:
+            response = record.answer.response if isinstance(record.answer, V3Answer) else None
+            found += _puts(record, response)
+    return _of_key(found, key)
+
+
+def reads(run: Run, key: str = "") -> list[Operation]:
+    """Return the reads that found a key, or any key, in the order they were sent."""
+    found = [
+        Operation(record, event.node.key.removeprefix("/"), event.node.value or "", "v2")
+        for record, event in carried_out(run)
+        if isinstance(record.request, KeyRequest) and record.request.method is Method.GET
+    ]
+    for record in run.world.clients.values():
+        response = record.answer.response if isinstance(record.answer, V3Answer) else None
+        in_txn = response.responses if isinstance(response, TxnResponse) else ()
+        for one in (response, *(each.response_range for each in in_txn)):
+            if isinstance(one, RangeResponse):
+                found += [_v3(record, kv.key, kv.value) for kv in one.kvs]
+    return _of_key(sorted(found, key=lambda one: one.record.request_id), key)
+
+
+def value_at(run: Run, member: int, key: str) -> str | None:
+    """Return a key's value in a member's v3 store, or else in its v2 store, or None."""
+    value = world_queries.v3_value_at(run.world, member, key.encode())
+    if value is None:
+        return world_queries.value_at(run.world, member, key)
+    return value.decode(errors="replace")
+
+
+def _puts(record: ClientRecord, response: object = None) -> Iterator[Operation]:
+    """Yield what a request writes. Without a response, both branches of a transaction count."""
+    match record.request:
+        case KeyRequest(method=Method.PUT | Method.POST, key=key, value=value):
+            yield Operation(record, key.removeprefix("/"), value, "v2")
+        case V3Request(message=PutRequest(key=name, value=data)):
+            yield _v3(record, name, data)
+        case V3Request(message=TxnRequest(success=success, failure=failure)):
+            steps = (*success, *failure)
+            if isinstance(response, TxnResponse):
+                steps = success if response.succeeded else failure
+            puts = (step.request_put for step in steps if step.request_put)
+            yield from (_v3(record, put.key, put.value) for put in puts)
+
+
+def _v3(record: ClientRecord, key: bytes, value: bytes) -> Operation:
+    name = key.decode(errors="replace").removeprefix("/")
+    return Operation(record, name, value.decode(errors="replace"), "v3")
+
+
+def _of_key(operations: list[Operation], key: str) -> list[Operation]:
+    return [one for one in operations if not key or one.key == key.removeprefix("/")]
+
+
+# --- causes ---------------------------------------------------------------------------------------
+
+
+def requiring(goal: Goal, *guards: Goal) -> Goal:
+    """Return a goal that is met only if the guards are, too. They are checked once it is."""
+    return lambda run: next(filter(None, (check(run) for check in (goal, *guards))), "")
+
+
+def no_write(key: str) -> Goal:
+    """Return a guard that forbids the learner to write a key, through either API."""
+
+    def guard(run: Run) -> str:
+        sent = (one for one in run.world.clients.values() if one.asked_in > run.start_step)
+        if _of_key([put for record in sent for put in _puts(record)], key):
+            return f"You wrote {key} yourself. Reach the goal without writing it."
+        return ""
+
+    return guard
+
+
+def no_wipe(*members: int) -> Goal:
+    """Return a guard that forbids wiping the disks of these members, or of any initial member."""
+
+    def guard(run: Run) -> str:
+        protected = members or run.setup.members
+        for decision in _by_learner(run):
+            if isinstance(decision, StartMember) and decision.member in protected:
+                name = member_name(decision.member)
+                return f"`start {name}` erased {name}'s disk. To keep its data, use `restart`."
+        return ""
+
+    return guard
+
+
+def no_crash(run: Run) -> str:
+    """A guard that forbids crashing or pausing a member."""
+    if any(isinstance(decision, Crash | Pause) for decision in _by_learner(run)):
+        return "Reach the goal without crashing or pausing a member."
+    return ""
+
+
+def caused_by(kind: type[TraceEvent], otherwise: str) -> Goal:
+    """Return a guard that requires a trace event after the learner took over."""
+
+    def guard(run: Run) -> str:
+        return "" if any(one.step > run.start_step for one in run.events(kind)) else otherwise
+
+    return guard
+
+
+def _by_learner(run: Run) -> tuple[Decision, ...]:
+    return run.decisions[run.start_step :]

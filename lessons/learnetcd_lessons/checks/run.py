@@ -13,6 +13,7 @@ to a goal counts.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Generic, TypeVar
@@ -26,6 +27,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Campaign, Decision, PassTime
 from learnetcd.simulator.invariants import Judge
 from learnetcd.simulator.language import conditions
+from learnetcd.simulator.language.acts import Act
 from learnetcd.simulator.language.scene_file import Scene, parse
 from learnetcd.simulator.language.scene_runner import SceneRunner, with_broken_rule
 from learnetcd.simulator.recording import HEADER, Recording
@@ -40,6 +42,7 @@ Chosen = TypeVar("Chosen", bound=Decision)
 
 REFUSALS = (VoteRefused, CandidateIgnored, ProposalDropped, CommitHeldBack)
 """The trace events in which a rule rejected something."""
+REJECTIONS = "These requests were rejected:"
 MOST_OBSTACLES = 3
 LONGEST_STORY = 24
 """The most sentences that a reader can be expected to read individually."""
@@ -47,6 +50,8 @@ MOST_DECISIVE = 5
 """The most sentences used to explain why a prediction was wrong."""
 ELECTION_MS = 200
 """Enough time for all votes in an election to arrive, at normal link speeds."""
+WAITING = ("elect ", "settle", "run until ")
+"""The commands that fail if what they wait for never happens."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,25 +72,48 @@ Told = Happening
 """The former name, kept for backward compatibility."""
 
 
+class CommandFailed(UserError):
+    """A command in a scene could not be completed."""
+
+    def __init__(self, message: str, run: Run) -> None:
+        """Keep the run up to the failure, which may already have reached the goal."""
+        super().__init__(message)
+        self.run = run
+
+
 class Run:
     """A whole run, from its start to its end."""
 
     def __init__(self, setup: Setup, decisions: Iterable[Decision]) -> None:
         """Replay the decisions."""
         self.setup = setup
-        self.decisions = tuple(decisions)
+        self.decisions: tuple[Decision, ...] = ()
         self.judge = Judge()
         self.acts = 0
         """The number of times the learner intervened."""
         self.remarks: tuple[str, ...] = ()
         """Notes about commands that had no effect."""
+        self.scene: Scene | None = None
+        """The scene whose commands produced the run, unless it was recorded."""
+        self.start_step = 0
+        """The step at which the learner took over. It is set before a goal is evaluated."""
+        self.stops = set[int]()
+        """The places where the learner could have stopped, as numbers of decisions."""
         self._happened: list[Happening[TraceEvent]] = []
         self._traced: list[tuple[int, TraceEvent]] = []
         self.world = World(setup, tracer=self._trace, judge=self.judge)
         """The cluster, at the end."""
         self._note()
-        for decision in self.decisions:
-            self.acts += is_an_act(self.world, decision)
+        self.extend(decisions)
+
+    def extend(self, decisions: Iterable[Decision]) -> None:
+        """Continue the run."""
+        before = len(self.decisions)
+        self.decisions += tuple(decisions)
+        for count, decision in enumerate(self.decisions[before:], before):
+            if is_an_act(self.world, decision):
+                self.acts += 1
+                self.stops.add(count)
             self.world.decide(decision)
             self._note()
 
@@ -185,32 +213,52 @@ class Run:
 
     @staticmethod
     def of(scene: Scene, hidden_rule: str = "") -> Run:
-        """Run a scene's commands; if one fails, raise a `UserError` that names its line.
+        """Run a scene's commands; if one fails, raise `CommandFailed`, which names its line.
 
         `hidden_rule` is disabled even though the scene does not say so.
         """
         if hidden_rule:
             scene = with_broken_rule(scene, hidden_rule)
-        stage, remarks = SceneRunner(scene.setup), list[str]()
+        runner, remarks, stops, failure = SceneRunner(scene.setup), list[str](), set[int](), ""
         numbered = [(0, act) for act in scene.start]
         numbered += [(one.number, one.act) for one in scene.body if one.act is not None]
         for number, act in numbered:
+            where = f"Line {number}, {act.text!r}"
             verb, _, member = act.text.partition(" ")
-            if verb == "elect" and leads(stage.world, member):
-                remarks.append(f"Line {number}, {act.text!r}, did nothing: {member} leads already.")
+            if verb == "elect" and leads(runner.world, member):
+                remarks.append(f"{where}, had no effect: {member} is already the leader.")
             try:
-                stage.do(act, scene.grain)
+                runner.do(act, scene.grain)
             except UserError as error:
-                why = why_not_elected(stage, member) if verb == "elect" else ""
-                raise UserError(f"Line {number}, {act.text!r}: {error}{why}") from None
-        run = Run(scene.setup, stage.decisions)
-        run.remarks = tuple(remarks)
+                why = why_not_elected(runner, member) if verb == "elect" else ""
+                failure = f"{where}: {error}{why}"
+                run_briefly(runner, act)
+                break
+            stops.add(len(runner.decisions))
+        run = Run(scene.setup, runner.decisions)
+        run.remarks, run.scene = tuple(remarks), scene
+        run.stops |= stops
+        if failure:
+            raise CommandFailed(failure, run)
         return run
+
+
+def run_briefly(runner: SceneRunner, failed: Act) -> None:
+    """Run the beginning of a command that failed because it would have waited forever."""
+    if not failed.text.startswith(WAITING):
+        return
+    verb, _, member = failed.text.partition(" S")
+    with suppress(UserError):  # the member is down or paused
+        if verb == "elect":
+            runner.decide(Campaign(int(member)))
+        end = runner.world.now + ELECTION_MS
+        while (due := next(iter(runner.world.choices()), None)) and due.at <= end:
+            runner.decide(due.decision)
 
 
 def line(at_ms: int, sentence: str) -> str:
     """A sentence with its time."""
-    return f"{at_ms:>6} ms  {sentence}"
+    return f"{at_ms:>6,} ms  {sentence}"
 
 
 def leads(world: World, member: str) -> bool:
@@ -231,7 +279,7 @@ def why_not_elected(stage: SceneRunner, member: str) -> str:
         decisions.append(first.decision)
         tried.world.decide(first.decision)
     refusals = Run(stage.world.setup, decisions).obstacles()
-    return "\n".join(["", "In the way stood:", *refusals]) if refusals else ""
+    return "\n".join(["", REJECTIONS, *refusals]) if refusals else ""
 
 
 def is_an_act(world: World, decision: Decision) -> bool:

@@ -10,8 +10,9 @@
             wrong/*.py      mistakes: functions unlike ours, and the sentence that each must get
         scenes/             scenes that only this chapter uses
 
-The number, title and order of exercises are read from `lesson.md`. The beliefs and claims that a
-chapter discusses are collected from its text and quizzes.
+The chapter's number and title, and the order in which exercises are presented, are read from
+`lesson.md`. An exercise's number never changes, because learners' files refer to it. The
+misconceptions and claims that a chapter discusses are collected from its text and quizzes.
 
 Left out: any chapter order other than numerical.
 """
@@ -26,6 +27,7 @@ from importlib import import_module
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from importlib.util import find_spec
+from math import inf
 
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.simulator.language import library
@@ -42,10 +44,12 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
 )
 from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.first_edition import Released, released
 from learnetcd_lessons.content.merge_sources import Piece, one_page
 
 HEADING = re.compile(r"^# (\d+) (.+)$", re.M)
 SHOWN = re.compile(r"^```\{(?:exercise|quiz)\} (\w+)$", re.M)
+KEY_TERMS = "## Key terms"
 GETS = re.compile(r"^# gets: (.+)$", re.M)
 """In an incorrect solution: an excerpt of the expected feedback."""
 SOLUTION = "solution.py"
@@ -78,6 +82,7 @@ class Chapter:
     summary: str
     """What a reader can do afterwards, in one sentence."""
     exercises: tuple[Exercise, ...]
+    """In numerical order, as are the quizzes."""
     quizzes: tuple[Quiz, ...]
     statements: tuple[Statement, ...] = ()
     """What a reader can defend afterwards."""
@@ -127,6 +132,11 @@ class Chapter:
         """Its folder."""
         return files(self.package)
 
+    @property
+    def released(self) -> Released:
+        """The chapter as it was in the first edition."""
+        return released(self.package)
+
     def text(self, path: str) -> str:
         """A file of its folder."""
         return self.home.joinpath(*path.split("/")).read_text(encoding="utf-8")
@@ -137,21 +147,30 @@ class Chapter:
 
     # -- the text ---------------------------------------------------------------------------------
 
-    def parts(self) -> tuple[lesson.Part, ...]:
-        """Return the text, followed by the standard ending: statements, then the next chapter."""
-        parts = lesson.parse(self.text("lesson.md"))
+    def body(self) -> tuple[lesson.Part, ...]:
+        """Return the text, with the summary before the key terms, or else at the end."""
+        text, heading, closing = self.text("lesson.md").partition(f"\n{KEY_TERMS}\n")
+        parts = lesson.parse(text)
         if self.statements:
             opening = (
-                "## What you can defend now\n\nEach of these sentences has a run. Open it, "
-                "change it, and try to refute the sentence."
+                "## Summary\n\nEach of these statements comes with a run that demonstrates it. "
+                "Open the run, change it, and try to disprove the statement."
             )
             defended = (lesson.Defended(one.text, one.scene) for one in self.statements)
             parts = (*parts, lesson.Prose(opening), *defended)
-        after = next((one for one in chapters() if one.number > self.number), None)
-        if after is None:
-            return parts
+        return (*parts, *lesson.parse(heading + closing)) if heading else parts
+
+    @property
+    def next_chapter(self) -> Chapter | None:
+        """The chapter that follows this one."""
+        return next((one for one in chapters() if one.number > self.number), None)
+
+    def parts(self) -> tuple[lesson.Part, ...]:
+        """Return the body, followed by the command that opens the next chapter."""
+        if (after := self.next_chapter) is None:
+            return self.body()
         lead = f"**Next: chapter {after.number}, {after.title}.** {after.summary}"
-        return (*parts, lesson.Prose(f"{lead} Type `learnetcd lesson {after.number}`."))
+        return (*self.body(), lesson.Prose(f"{lead} Run `learnetcd lesson {after.number}`."))
 
     @property
     def targets(self) -> tuple[str, ...]:
@@ -182,6 +201,10 @@ class Chapter:
     def quiz(self, name: str) -> Quiz:
         """A quiz by its name."""
         return next(one for one in self.quizzes if one.name == name)
+
+    def is_retired(self, one: Exercise | Quiz) -> bool:
+        """Whether an exercise or a quiz is kept only for learners who have already begun it."""
+        return one.optional and one.name not in shown_in(self.package)
 
     def names(self) -> tuple[str, ...]:
         """The names of its exercises."""
@@ -238,7 +261,11 @@ class Chapter:
             return question, rule, near
         acts = THEN.sub("", self.text(f"{exercise.name}/near.txt")).strip().split("\n")
         lines = "\n".join(f"    {act}" for act in acts)
-        return question, rule, f"{near}\nThese acts lead there, but for the last one:\n\n{lines}"
+        return (
+            question,
+            rule,
+            f"{near}\nOne command is missing after these:\n\n{lines}",
+        )
 
     # -- scenes -----------------------------------------------------------------------------------
 
@@ -271,6 +298,12 @@ class Chapter:
         raise unknown_name("scene", name, (*self.scene_names(), *library.scene_names()))
 
 
+@cache
+def shown_in(package: str) -> tuple[str, ...]:
+    """Return the names of the exercises and quizzes in a chapter's text, in reading order."""
+    return tuple(SHOWN.findall(files(package).joinpath("lesson.md").read_text(encoding="utf-8")))
+
+
 def read_chapter(
     module: str,
     *,
@@ -284,19 +317,28 @@ def read_chapter(
     text = files(package).joinpath("lesson.md").read_text(encoding="utf-8")
     heading = HEADING.search(text)
     if heading is None:
-        raise UserError(f"{package}: lesson.md needs a first heading like '# 3 Timers and votes'.")
-    places = {name: place for place, name in enumerate(SHOWN.findall(text))}
+        raise UserError(f"{package}: lesson.md needs a heading such as '# 3 Leader election'.")
+    first, shown = released(package), shown_in(package)
+    numbers = {name: number for number, name in enumerate(first.exercises, 1)}
 
     def place(one: Exercise | Quiz) -> int:
-        return places.get(one.name, len(places))
+        return shown.index(one.name) if one.name in shown else len(shown)
+
+    def exercise_order(one: Exercise) -> tuple[float, int]:
+        return one.number or numbers.get(one.name, inf), place(one)
+
+    def quiz_order(one: Quiz) -> float:
+        if first.quizzes:  # new quizzes follow the released ones, in the order given
+            return first.quizzes.index(one.name) if one.name in first.quizzes else inf
+        return place(one)
 
     return Chapter(
         number=int(heading[1]),
         package=package,
         title=heading[2],
         summary=summary,
-        exercises=tuple(sorted(exercises, key=place)),
-        quizzes=tuple(sorted(quizzes, key=place)),
+        exercises=tuple(sorted(exercises, key=exercise_order)),
+        quizzes=tuple(sorted(quizzes, key=quiz_order)),
         statements=statements,
     )
 
@@ -355,7 +397,7 @@ def chapter_by_number(number: int) -> Chapter:
         if chapter.number == number:
             return chapter
     known = ", ".join(f"{chapter.number} ({chapter.title})" for chapter in chapters())
-    raise UserError(f"There is no chapter {number} yet. There are: {known}.")
+    raise UserError(f"There is no chapter {number}. The chapters are: {known}.")
 
 
 def chapter_by_id(id_: str) -> Chapter:
@@ -368,9 +410,23 @@ QUIZ = "quiz"
 
 
 def ids_of(chapter: Chapter) -> list[str]:
-    """Return the IDs of a chapter's exercises and its quiz."""
-    ids = [chapter.id_of(exercise) for exercise in chapter.exercises]
+    """Return the IDs of a chapter's exercises in reading order, then retired ones and the quiz."""
+    places = {name: place for place, name in enumerate(shown_in(chapter.package))}
+    in_order = sorted(chapter.exercises, key=lambda one: places.get(one.name, inf))
+    ids = [chapter.id_of(exercise) for exercise in in_order]
     return [*ids, f"{chapter.number}.{QUIZ}"] if chapter.quizzes else ids
+
+
+def is_optional(id_: str) -> bool:
+    """Whether a chapter is complete without this exercise."""
+    return not id_.endswith(QUIZ) and exercise_by_id(id_)[1].optional
+
+
+def first_edition_ids(chapter: Chapter) -> list[str]:
+    """Return the IDs that a chapter had in the first edition, in their order there."""
+    first = chapter.released
+    ids = [f"{chapter.number}.{number}" for number in range(1, len(first.exercises) + 1)]
+    return [*ids, f"{chapter.number}.{QUIZ}"] if first.quizzes else ids
 
 
 def title_of(id_: str) -> str:
@@ -382,10 +438,11 @@ def exercise_by_id(words: str) -> tuple[Chapter, Exercise]:
     """An exercise by its id, `3.2`."""
     number, dot, place = words.partition(".")
     if not (dot and number.isdigit() and place.isdigit()):
-        raise UserError(f"{words!r} names no exercise: it would be '3.2', the second of chapter 3.")
+        raise UserError(f"Expected an exercise ID such as 3.2, but got {words!r}.")
     chapter = chapter_by_number(int(number))
     if not 1 <= int(place) <= len(chapter.exercises):
         raise UserError(
-            f"There is no exercise {words}: chapter {number} has {len(chapter.exercises)} of them."
+            f"There is no exercise {words}: the last in chapter {number} is "
+            f"{number}.{len(chapter.exercises)}."
         )
     return chapter, chapter.exercises[int(place) - 1]

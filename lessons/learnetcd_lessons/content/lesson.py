@@ -9,13 +9,13 @@ it as a notebook. The following fences are recognized between paragraphs:
     ```{strip} fig8                  the same in small pictures, with its rule and without
     ```{quiz} who_is_needed
     ```{exercise} grant_vote
-    ```{terminal} alone              commands and their output, run against one member or three
+    ```{terminal} alone v3           commands and their output, with the cluster and the API used
     ```{form} hosts                  a form for the configurations of three hosts
 
-Within a paragraph, {claim}`A4` marks a claim from the article, and {term}`quorum` marks a glossary
-term (use {term}`terms <term>` for an inflected form). Code is referenced by symbol rather than
-pasted, so the text always shows the code that actually runs. A test runs the terminal commands
-against both learnetcd and the real etcd, and compares the output.
+Within a paragraph, {term}`quorum` marks a glossary term (use {term}`terms <term>` for an inflected
+form), and {claim}`A4` invisibly marks the place that an entry of the appendix refers to. Code is
+referenced by symbol rather than pasted, so the text always shows the code that actually runs. A
+test runs the terminal commands against both learnetcd and the real etcd, and compares the output.
 
 The notebook, the book and the pages of `learnetcd lesson` are all generated from these parts.
 """
@@ -32,6 +32,13 @@ from learnetcd.session.sources import source_of
 
 FENCE = re.compile(r"^```\{([\w-]+)\}[ \t]*(.*)$")
 ROLE = re.compile(r"\{(claim|term)\}`([^`<]+?)(?: <([^`>]+)>)?`")
+CLAIM = re.compile(r"\s*\(\{claim\}`\w+`(?:,\s+\{claim\}`\w+`)*\)|[ ]*\{claim\}`\w+`")
+"""A claim marker, with the space or the parentheses around it."""
+APIS = {
+    "v2": re.compile(r"/v2/|ETCDCTL_API=2|(?<!ETCDCTL_API=3 )learnetcd ctl"),
+    "v3": re.compile(r"/v3/|ETCDCTL_API=3|(?<!ETCDCTL_API=2 )\betcdctl "),
+}
+"""How to recognize the API that a shell command uses."""
 
 CODE = re.compile(r"^```\w*\n(.*?)\n```$", re.M | re.S)
 MARKED = re.compile(r"(^    .*$|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S)
@@ -105,10 +112,17 @@ class Typed:
     """Commands for a second terminal, and what they print."""
 
     beside: str
-    """What runs in the first terminal: `alone` is one member, `three` are three, and
-    `article` are the three hosts of the article."""
+    """What runs in the first terminal: `alone` is one member, `three` is a cluster, and
+    `article` is a cluster whose members all advertise the first one's client URL."""
     text: str
     """Commands begin with `$ ` and comments with `# `; the rest is output. `…` matches any text."""
+    apis: tuple[str, ...] = ()
+    """The APIs that the commands use: `v2`, `v3`, both or neither."""
+
+    @property
+    def label(self) -> str:
+        """The caption that names the APIs, such as `v3 API`, or ""."""
+        return f"{' and '.join(self.apis)} API{'s' * (len(self.apis) > 1)}" if self.apis else ""
 
 
 Part = Prose | Cell | Source | Played | Asked | Tried | Typed | FilledIn | Defended
@@ -146,7 +160,7 @@ def parse(text: str) -> tuple[Part, ...]:
         try:
             end = lines.index("```", number + 1)
         except ValueError:
-            raise UserError(f"Line {number + 1} opens a fence that nothing closes.") from None
+            raise UserError(f"Line {number + 1} opens a fence that is never closed.") from None
         _flush(prose, parts)
         parts.append(_part(fence[1], fence[2].strip(), lines[number + 1 : end], number + 1))
         number = end + 1
@@ -165,16 +179,25 @@ def _part(kind: str, name: str, body: list[str], number: int) -> Part:
     if kind == "code-cell":
         return Cell("\n".join(body))
     if kind == "terminal":
-        if name not in BESIDE or not body or not body[0].startswith("$ "):
-            beside = " or ".join(BESIDE)
-            raise UserError(f"Line {number}: {{terminal}} takes {beside}, and commands below it.")
-        return Typed(name, "\n".join(body))
+        return _typed(name, body, number)
     if kind not in KINDS:
         known = ", ".join(["code-cell", "terminal", *KINDS])
-        raise UserError(f"Line {number}: there is no {{{kind}}} here. There are: {known}.")
+        raise UserError(f"Line {number}: unknown directive {{{kind}}}. Expected one of: {known}.")
     if not name or any(body):
-        raise UserError(f"Line {number}: {{{kind}}} takes one name, and nothing below it.")
+        raise UserError(f"Line {number}: {{{kind}}} takes one name and an empty body.")
     return KINDS[kind](name)
+
+
+def _typed(arguments: str, body: list[str], number: int) -> Typed:
+    beside, *apis = arguments.replace("misconfigured", "article").split() or [""]
+    if beside not in BESIDE or {*apis} - {*APIS} or not body or not body[0].startswith("$ "):
+        raise UserError(
+            f"Line {number}: {{terminal}} takes alone, three or misconfigured, optionally followed "
+            "by v2 or v3. Its body must start with a command: `$ ...`."
+        )
+    commands = "\n".join(line for line in body if line.startswith("$ "))
+    apis = apis or [api for api, sign in APIS.items() if sign.search(commands)]
+    return Typed(beside, "\n".join(body), tuple(apis))
 
 
 def roles(text: str, kind: str) -> tuple[str, ...]:
@@ -184,9 +207,13 @@ def roles(text: str, kind: str) -> tuple[str, ...]:
 
 def plain(text: str) -> str:
     """Remove the claim and term markup, for formats that have no index."""
-    return ROLE.sub(
-        lambda found: found[2] if found[1] == "term" else f"(article, {found[2]})", text
-    )
+    return ROLE.sub(lambda found: found[2], without_claims(text))
+
+
+def without_claims(text: str) -> str:
+    """Remove the claim markers, and any line that holds nothing else."""
+    text = re.sub(r"^(?:\{claim\}`\w+` ?)+$\n?|^(?:\{claim\}`\w+` +)+", "", text, flags=re.M)
+    return CLAIM.sub("", text)
 
 
 def for_terminal(text: str) -> str:

@@ -20,7 +20,7 @@ from __future__ import annotations
 import re
 import textwrap
 import unicodedata
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from string import ascii_uppercase
 from typing import TypeVar
 from zlib import crc32
@@ -58,29 +58,39 @@ ANSWER = re.compile(
     re.MULTILINE | re.IGNORECASE,
 )
 """`answer 1: B`, in any case and with any spacing."""
+FIRST_EDITION = ("# The text before it: learnetcd", "One letter after each `answer`, then:")
+"""Text that only the first edition's sheets contain."""
 
 
 # --- reading --------------------------------------------------------------------------------------
 
 
-def answers(text: str, options: Sequence[int]) -> tuple[int | None, ...]:
+def answers(
+    text: str, options: Sequence[int], omitted: Collection[int] = ()
+) -> tuple[int | None, ...]:
     """Return the selected option's index for each question, or None if it is unanswered.
 
-    `options` says how many options each question has.
+    `options` says how many options each question has. The questions in `omitted` may be missing.
     """
     lines = ANSWER.findall(text)
     found: list[int | None] = []
     for number, count in enumerate(options, 1):
         given = [words for written, words in lines if int(written) == number]
-        if not given:
-            raise UserError(f"The line 'answer {number}:' is gone; write it again.")
+        if not given and number not in omitted:
+            raise UserError(f"The line 'answer {number}:' is missing. Add it again.")
         letters = ascii_uppercase[:count]
         chosen = {read_letter(words, letters, f"Answer {number}") for words in given} - {""}
         if len(chosen) > 1:
             both = " and ".join(sorted(chosen))
-            raise UserError(f"Question {number} has several answer lines: {both}. Keep one.")
+            raise UserError(f"Question {number} has conflicting answers, {both}. Keep only one.")
         found.append(letters.index(chosen.pop()) if chosen else None)
     return tuple(found)
+
+
+def added_since(text: str, released: int, count: int) -> range:
+    """Return the numbers of the questions that a sheet lacks if it is from the first edition."""
+    is_old = any(line in text for line in FIRST_EDITION)
+    return range(released + 1, count + 1) if is_old else range(0)
 
 
 def read_letter(typed: str, letters: str, subject: str) -> str:
@@ -89,7 +99,7 @@ def read_letter(typed: str, letters: str, subject: str) -> str:
     letter = words.strip("().").upper()
     if not words or letter in tuple(letters):
         return letter
-    message = f"{subject} is one of {', '.join(letters)}; found {words!r}."
+    message = f"{subject}: expected one of {', '.join(letters)}, but got {words!r}."
     if foreign := next((one for one in words if not one.isascii()), ""):
         name = unicodedata.name(foreign, "special character").lower()
         message += f" That is a {name}: type a Latin letter."
@@ -97,7 +107,9 @@ def read_letter(typed: str, letters: str, subject: str) -> str:
 
 
 def with_answer(text: str, number: int, letter: str) -> str:
-    """The sheet with one answer filled in."""
+    """Return the sheet with one answer filled in, adding its line if necessary."""
+    if not any(int(written) == number for written, _ in ANSWER.findall(text)):
+        return f"{text.rstrip()}\n\nanswer {number}: {letter}\n"
     return ANSWER.sub(
         lambda found: f"answer {number}: {letter}" if int(found[1]) == number else found[0], text
     )
@@ -193,7 +205,7 @@ def right_option(one: Round, world: World) -> int:
     holding = [place for place, option in enumerate(one.options) if holds(option, world)]
     if len(holding) != 1:
         texts = ", ".join(one.options[place].text for place in holding) or "none"
-        raise UserError(f"Of the options of {one.question!r}, {texts} hold at the end.")
+        raise UserError(f"Exactly one option of {one.question!r} must hold; these do: {texts}.")
     return holding[0]
 
 
@@ -222,11 +234,12 @@ def holds(option: Option, world: World) -> bool:
 # --- quizzes --------------------------------------------------------------------------------------
 
 
-def quiz_sheet(quizzes: Sequence[Quiz]) -> str:
+def quiz_sheet(quizzes: Sequence[Quiz], retired: Collection[str] = ()) -> str:
     """The sheet of all quizzes of a chapter."""
     return "\n".join(
         question_text(number, quiz.question, [option.text for option in shuffled(quiz)])
         for number, quiz in enumerate(quizzes, 1)
+        if quiz.name not in retired
     )
 
 

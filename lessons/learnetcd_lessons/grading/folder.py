@@ -38,10 +38,12 @@ from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_id, chap
 from learnetcd_lessons.grading import answer_sheet
 
 MEMORY = "learnetcd-lessons.json"
+EDITION = "edition"
+"""A field of the progress file. Folders that were started with the first edition lack it."""
 QUIZ_FILE = "quiz.txt"
 HOW = """\
-Write acts below, one a line: time out S1, timer S2 12, cut 1|23, step, run 200 ms ...
-`learnetcd lesson acts` lists all acts. Or do it on the screen: learnetcd lesson {}
+Write one command per line below, such as: time out S1, cut 1|23, step, run 200 ms.
+`learnetcd lesson acts` lists the commands. To work in the TUI instead: learnetcd lesson {}
 """
 DOCSTRING = re.compile(r'(    """[^\n]+?)\n\n.*?"""', re.S)
 """The docstring of a function, with more than one paragraph."""
@@ -53,7 +55,7 @@ def find(start: Path) -> Path:
         if (folder / MEMORY).is_file():
             return folder
     raise UserError(
-        "There is no folder of lessons here. `learnetcd lesson start DIR` makes one; then go there."
+        "Not in a lessons folder. Create one with `learnetcd lesson start DIR`, then `cd DIR`."
     )
 
 
@@ -68,7 +70,7 @@ def around() -> Path | None:
 def known(folder: Path) -> Path:
     """Return `folder`; raise `UserError` if it is not a lessons folder."""
     if not (folder / MEMORY).is_file():
-        raise UserError(f"{folder} is no folder of lessons: there is no {MEMORY} in it.")
+        raise UserError(f"{folder} is not a lessons folder: it has no {MEMORY}.")
     return folder
 
 
@@ -90,17 +92,18 @@ def path_of(folder: Path, id_: str) -> Path:
 def start(folder: Path) -> list[str]:
     """Create the folder or add its missing files, and return the paths that were written."""
     if folder.is_file():
-        raise UserError(f"{folder} is a file; a folder is wanted.")
+        raise UserError(f"{folder} is a file, but a folder is required.")
     written = []
     for chapter in chapters():
+        retired = {chapter.file_of(one) for one in chapter.exercises if chapter.is_retired(one)}
         for path, text in files_of(chapter).items():
             target = home(folder, chapter) / path
-            if not target.exists():
+            if not target.exists() and path not in retired:
                 write(target, text)
                 written.append(f"{chapter.slug}/{path}")
     memory = folder / MEMORY
     if not memory.exists():
-        write(memory, "{}\n")
+        write(memory, f'{{"{EDITION}": 2}}\n')
     return written
 
 
@@ -159,7 +162,7 @@ def heading(chapter: Chapter, exercise: Exercise) -> str:
     """Format the task as comments for the top of a file."""
     id_ = chapter.id_of(exercise)
     lines = [f"{id_} {exercise.title}", "", *exercise.task.strip().split("\n"), ""]
-    lines.append(f"The text before it: learnetcd lesson {chapter.number}")
+    lines.append(f"Read the chapter: learnetcd lesson {chapter.number}")
     if isinstance(exercise, MakeIt | BreakIt):
         lines += HOW.format(chapter.number).split("\n")
     lines.append(f"learnetcd lesson check {id_}     learnetcd lesson hint {id_}")
@@ -177,6 +180,8 @@ def without_heading(text: str) -> str:
 
 def quiz_page(chapter: Chapter) -> str:
     """All quizzes of a chapter."""
-    top = f"# Chapter {chapter.number}: {chapter.title}. One letter after each `answer`, then:\n"
-    sheet = answer_sheet.quiz_sheet(chapter.quizzes)
+    top = f"# Chapter {chapter.number}: {chapter.title}\n"
+    top += "# Write one letter after each `answer`, then run:\n"
+    retired = [quiz.name for quiz in chapter.quizzes if chapter.is_retired(quiz)]
+    sheet = answer_sheet.quiz_sheet(chapter.quizzes, retired)
     return f"{top}# learnetcd lesson check {chapter.number}\n\n{sheet}"

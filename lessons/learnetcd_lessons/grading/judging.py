@@ -20,7 +20,6 @@ from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.setup import HOLD_PROPOSALS
 from learnetcd.simulator.share import code_of
 from learnetcd.text import read_text
-from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -31,11 +30,12 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
     Right,
 )
-from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.fairness import violated_by_correct_build
+from learnetcd_lessons.checks.run import REJECTIONS, CommandFailed, Run
 from learnetcd_lessons.checks.servers import Servers
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import MEMBER, QUIZ, Chapter, chapter_by_id, exercise_by_id
-from learnetcd_lessons.grading import answer_sheet, judge_process
+from learnetcd_lessons.grading import answer_sheet, explanations, judge_process
 from learnetcd_lessons.grading.folder import path_of, stub
 
 RECORDING = ".recording"
@@ -48,11 +48,11 @@ def judge(folder: Path, id_: str) -> ExerciseResult:
     path = path_of(folder, id_)
     if path.name == MEMBER and not path.is_file():
         return ExerciseResult(
-            False, f"There is no {MEMBER} yet: `learnetcd lesson gather` makes it of your parts."
+            False, f"{MEMBER} does not exist yet. Run `learnetcd lesson gather` to assemble it."
         )
     if not path.is_file():
         return ExerciseResult(
-            False, f"{path.name} is gone; `learnetcd lesson reset {id_}` writes it again."
+            False, f"{path.name} is missing. Run `learnetcd lesson reset {id_}` to create it."
         )
     try:
         if id_.endswith(QUIZ):
@@ -62,7 +62,7 @@ def judge(folder: Path, id_: str) -> ExerciseResult:
             chapter, exercise
         ):
             return ExerciseResult(
-                False, f"{path.name} is as in the beginning: nothing is written yet."
+                False, f"{path.name} is unchanged. Write your solution there, then check again."
             )
         return judge_exercise(chapter, exercise, path)
     except UserError as error:
@@ -84,7 +84,7 @@ def judge_exercise(chapter: Chapter, exercise: Exercise, path: Path) -> Exercise
         case Code():
             return judge_process.judge_code(chapter, exercise, path)
         case Predict():
-            return judge_predictions(exercise, path)
+            return judge_predictions(exercise, path, chapter.released.rounds.get(exercise.name))
         case Commands():
             return judge_commands(exercise, path)
         case MakeIt() | BreakIt():
@@ -96,12 +96,12 @@ def judge_exercise(chapter: Chapter, exercise: Exercise, path: Path) -> Exercise
 def judge_commands(exercise: Commands, path: Path) -> ExerciseResult:
     """Execute a file's commands, and query the servers."""
     try:
-        servers = Servers(read_text(path, "file of commands"), exercise.before, exercise.spoil)
+        servers = Servers(read_text(path, "command file"), exercise.before, exercise.spoil)
     except UserError as error:
         return ExerciseResult(False, str(error))
     with servers:
         complaint = servers.complaint or exercise.judge(servers)
-    return ExerciseResult(not complaint, complaint or "The servers answer as they should.")
+    return ExerciseResult(not complaint, complaint or "The servers respond as expected.")
 
 
 # --- runs -----------------------------------------------------------------------------------------
@@ -126,6 +126,9 @@ def judge_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> Exer
     """Grade one run. A failure names the rules that blocked progress."""
     try:
         run = Run.read(path, exercise.hidden_rule)
+    except CommandFailed as error:
+        verdict = judge_run(chapter, exercise, error.run)
+        return verdict if verdict.passed else failure_in(path, error)
     except UserError as error:
         return failure_in(path, error)
     verdict = judge_run(chapter, exercise, run)
@@ -140,24 +143,41 @@ def judge_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> Exer
 def with_reasons(verdict: ExerciseResult, run: Run) -> str:
     """Return the feedback, adding commands that had no effect and, on failure, rejections."""
     obstacles = [] if verdict.passed else run.obstacles()
-    heading = ["Rules that said no:"] if obstacles else []
+    heading = [REJECTIONS] if obstacles else []
     return "\n".join([verdict.sentence, *run.remarks, *heading, *obstacles])
 
 
 def judge_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> ExerciseResult:
-    """Grade a run from a file, the TUI or a notebook."""
-    begun = beginning(chapter, exercise)
-    missing, acts = differs(run, begun), run.acts - begun.acts
-    match exercise:
-        case MakeIt():
-            missing = missing or foreign_rules(run, "") or exercise.goal(run)
-        case BreakIt():
-            missing = (
-                missing or foreign_rules(run, exercise.twin) or not_broken(exercise, run, acts)
-            )
+    """Grade a run from a file, the TUI or a notebook. It passes once it has reached the goal."""
+    try:
+        begun = beginning(chapter, exercise, run.setup.seed)
+    except UserError:  # the start commands fail with the learner's seed
+        begun = beginning(chapter, exercise)
+    if changed := differs(run, begun):
+        return ExerciseResult(False, changed, run.acts - begun.acts)
+    result = judge_end(exercise, run, begun)
+    if result.passed:
+        return result
+    so_far = Run(run.setup, begun.decisions)
+    so_far.scene = run.scene
+    for stop in sorted(run.stops):
+        if len(begun.decisions) < stop < len(run.decisions):
+            so_far.extend(run.decisions[len(so_far.decisions) : stop])
+            if (earlier := judge_end(exercise, so_far, begun)).passed:
+                return earlier
+    return result
+
+
+def judge_end(exercise: MakeIt | BreakIt, run: Run, begun: Run) -> ExerciseResult:
+    """Grade a run as it is at its end. `begun` is the part that the exercise provided."""
+    run.start_step, acts = begun.world.step, run.acts - begun.acts
+    if isinstance(exercise, MakeIt):
+        missing = foreign_rules(run, "") or exercise.goal(run)
+    else:
+        missing = foreign_rules(run, exercise.twin) or not_broken(exercise, run, acts)
     if missing:
         return ExerciseResult(False, missing, acts)
-    said = f"Done in {acts_text(acts)}. {beside_par(chapter, exercise, acts)}"
+    said = f"You reached the goal with {acts_text(acts)}."
     if exercise.hidden_rule:
         said = f"{found_out(exercise.hidden_rule, run)}\n{said}"
     return ExerciseResult(True, said, acts)
@@ -167,49 +187,33 @@ def found_out(rule: str, run: Run) -> str:
     """Reveal the hidden rule, once the learner has exposed its absence."""
     violation = run.judge.violations[0]
     says = BROKEN_RULES[rule].sentence
-    return f"Found: {violation.title}. {violation}.\nThe build lacks the rule {rule}. {says}"
+    return f"You violated {violation.title}. {violation}.\nThe missing rule is {rule}. {says}"
 
 
 def acts_text(acts: int) -> str:
-    """The number of acts: `1 act`, `3 acts`."""
-    return f"{acts} act" if acts == 1 else f"{acts} acts"
+    """Format a number of commands: `1 command`, `3 commands`."""
+    return "1 command" if acts == 1 else f"{acts} commands"
 
 
 @cache
-def beginning(chapter: Chapter, exercise: MakeIt | BreakIt) -> Run:
+def beginning(chapter: Chapter, exercise: MakeIt | BreakIt, seed: int | None = None) -> Run:
     """Return the run up to where the learner takes over. Its commands are not counted."""
     stub = parse("stub", chapter.text(f"{exercise.name}/stub.txt"))
+    if seed is not None:
+        stub = replace(stub, setup=replace(stub.setup, seed=seed))
     return Run.of(stub, exercise.hidden_rule)
 
 
-def beside_par(chapter: Chapter, exercise: MakeIt | BreakIt, acts: int) -> str:
-    """Compare the number of commands with the shortest known solution."""
-    par = fewest_acts(chapter, exercise)
-    if acts > par:
-        return f"The fewest known: {par}."
-    return "No shorter way is known." if acts == par else f"Until now {par} were the fewest."
-
-
-@cache
-def fewest_acts(chapter: Chapter, exercise: MakeIt | BreakIt) -> int:
-    """Return the number of commands in an exercise's shortest sample solution."""
-    ways = (one for one in chapter.attempts(exercise) if not one.gets)
-    fewest = min(Run.of(parse(exercise.name, one.text), exercise.hidden_rule).acts for one in ways)
-    return fewest - beginning(chapter, exercise).acts
-
-
 def differs(found: Run, wanted: Run) -> str:
-    """Describe how a run's start differs from the exercise's. Only the seed may differ."""
+    """Describe how a run's start differs from the exercise's."""
     setup = found.setup
     if HOLD_PROPOSALS not in wanted.setup.knobs:  # the TUI adds it to the runs that it opens
         setup = replace(setup, knobs=tuple(knob for knob in setup.knobs if knob != HOLD_PROPOSALS))
     for name in ("members", "learners", "profile", "knobs", "member_knobs", "disks"):
         if getattr(setup, name) != getattr(wanted.setup, name):
-            return f"The run must begin as in the stub: other {name.replace('_', ' ')} were found."
-    if found.setup.seed == wanted.setup.seed and (
-        found.decisions[: len(wanted.decisions)] != wanted.decisions
-    ):
-        return "The run must begin as in the stub: other acts were found under 'start'."
+            return f"Keep the exercise's setup: you changed its {name.replace('_', ' ')}."
+    if found.decisions[: len(wanted.decisions)] != wanted.decisions:
+        return "Keep the exercise's setup: you changed its 'start' commands."
     return ""
 
 
@@ -227,12 +231,17 @@ def not_broken(exercise: BreakIt, run: Run, acts: int) -> str:
         return f"All {len(catalogue())} invariants still hold. Try another fault."
     if name_of(exercise.breaks) not in run.violated() and not exercise.unknown:
         others = ", ".join(map(title_of, run.violated()))
-        also = f" (Broken was: {others}.)" if others else ""
+        also = f" Other invariants violated: {others}." if others else ""
         says = next(one.sentence for one in catalogue() if one.name == name_of(exercise.breaks))
         name = title_of(exercise.breaks).capitalize()
-        return f"{name} still holds after {acts_text(acts)}. It says: {says}{also}"
+        return f"{name} still holds after {acts_text(acts)}. It requires: {says}{also}"
     if acts > exercise.most_acts:
-        return f"Broken, but in {acts} acts; {exercise.most_acts} are enough."
+        return f"You violated it, but with {acts} commands; {exercise.most_acts} are enough."
+    if also_violated := violated_by_correct_build(run):
+        return (
+            f"These commands also break a correct build: they violate {also_violated} even with "
+            "all rules on. Find a failure that the missing rule would have prevented."
+        )
     return ""
 
 
@@ -242,7 +251,7 @@ def to_watch(run: Run, path: Path) -> str:
     if len(code) <= LONGEST_CODE:
         return f"Watch it: learnetcd tui --recording {code}"
     kind = "recording" if path.suffix == RECORDING else "scene"
-    return f"Watch it (r, then n): learnetcd tui --{kind} {path.parent.name}/{path.name}"
+    return f"Watch it: learnetcd tui --{kind} {path.parent.name}/{path.name}"
 
 
 def to_open(chapter: Chapter, scene: str) -> str:
@@ -255,15 +264,15 @@ def to_open(chapter: Chapter, scene: str) -> str:
 # --- questions ------------------------------------------------------------------------------------
 
 
-def judge_predictions(exercise: Predict, path: Path) -> ExerciseResult:
-    """Play the run of each question that has an answer, and compare."""
-    given = answer_sheet.answers(
-        read_text(path, "answer"), [len(r.options) for r in exercise.rounds]
-    )
-    right, open_ones, wrong = 0, list[str](), list[str]()
+def judge_predictions(exercise: Predict, path: Path, released: int | None = None) -> ExerciseResult:
+    """Play the run of each answered question. The first edition had `released` questions."""
+    text, count = read_text(path, "answer"), len(exercise.rounds)
+    omitted = answer_sheet.added_since(text, released or count, count)
+    given = answer_sheet.answers(text, [len(one.options) for one in exercise.rounds], omitted)
+    right, unanswered, wrong = 0, list[str](), list[str]()
     for number, (answer, one) in enumerate(zip(given, exercise.rounds, strict=True), 1):
         if answer is None:
-            open_ones.append(str(number))
+            unanswered += [] if number in omitted else [str(number)]
             continue
         run, asked_at = answer_sheet.played(one)
         truth = answer_sheet.right_option(one, run.world)
@@ -275,41 +284,44 @@ def judge_predictions(exercise: Predict, path: Path) -> ExerciseResult:
         file = path.with_name(f"{path.stem}.question-{number}{RECORDING}")
         run.save(file, f"{exercise.title} ({number})")
         watch = f"learnetcd tui --recording {path.parent.name}/{file.name} --step {asked_at}"
-        said = f"Question {number}: not so. It is: {one.options[truth].text}."
+        said = f"Question {number}: incorrect. {explanations.of_prediction(one, answer, truth)}"
         wrong.append(f"{said}\n{story}\nWatch it: {watch}")
-    return of_questions(right, open_ones, wrong)
+    return of_questions(right, unanswered, wrong)
 
 
 def judge_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
     """Grade a chapter's quizzes. A wrong answer gets its misconception and a refuting run."""
-    quizzes = chapter.quizzes
-    given = answer_sheet.answers(read_text(path, "answer"), [len(q.options) for q in quizzes])
-    right, open_ones, wrong = 0, list[str](), list[str]()
+    text, quizzes = read_text(path, "answer"), chapter.quizzes
+    released = len(chapter.released.quizzes) or len(quizzes)
+    omitted = {*answer_sheet.added_since(text, released, len(quizzes))}
+    omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
+    given = answer_sheet.answers(text, [len(quiz.options) for quiz in quizzes], omitted)
+    right, unanswered, wrong = 0, list[str](), list[str]()
     for number, (answer, quiz) in enumerate(zip(given, quizzes, strict=True), 1):
-        option = None if answer is None else answer_sheet.shuffled(quiz)[answer]
-        match option:
+        match None if answer is None else answer_sheet.shuffled(quiz)[answer]:
             case None:
-                open_ones.append(str(number))
+                unanswered += [] if number in omitted else [str(number)]
             case Right():
                 right += 1
-            case wrong_one:
+            case option:
                 wrong.append(
-                    f"Question {number}: many believe this: {BELIEFS[wrong_one.belief]}\n"
-                    f"{wrong_one.because}\n"
-                    f"Watch it (r, then n): {to_open(chapter, wrong_one.refuted_by)}"
+                    f"Question {number}: incorrect. {explanations.of_quiz(quiz, option)}\n"
+                    f"Watch it: {to_open(chapter, option.refuted_by)}"
                 )
-    return of_questions(right, open_ones, wrong)
+    return of_questions(right, unanswered, wrong)
 
 
 def of_questions(right: int, unanswered: list[str], wrong: list[str]) -> ExerciseResult:
-    """The result of a sheet of questions."""
+    """Return the result for a sheet of questions."""
     count = right + len(unanswered) + len(wrong)
     sentences = [*wrong]
     if unanswered:
-        sentences.append(f"No answer yet to question {', '.join(unanswered)}.")
+        sentences.append(f"Unanswered questions: {', '.join(unanswered)}.")
+    if not count:
+        return ExerciseResult(False, "No question has been answered yet.")
     return ExerciseResult(
         right == count,
-        "\n\n".join(sentences) or f"All {count} answers are right.",
+        "\n\n".join(sentences) or f"All {count} answers are correct.",
         score=f"{right} of {count}",
         unanswered=len(unanswered),
     )

@@ -18,9 +18,15 @@ from types import NoneType
 from learnetcd.errors import UserError
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import chapters, ids_of
+from learnetcd_lessons.content.chapter import (
+    Chapter,
+    chapters,
+    first_edition_ids,
+    ids_of,
+    is_optional,
+)
 from learnetcd_lessons.content.course import PATHS
-from learnetcd_lessons.grading.folder import MEMORY
+from learnetcd_lessons.grading.folder import EDITION, MEMORY
 
 
 @dataclass(slots=True)
@@ -71,15 +77,15 @@ class Progress:
         """Read the file again: a command in another terminal may have changed it meanwhile."""
         path = self.folder / MEMORY
         try:
-            found = json.loads(read_text(path, "file of progress"))
+            found = json.loads(read_text(path, "progress file"))
             self.later = {name: found.pop(name) for name in [*found] if not name[:1].isdigit()}
             self.path = str(self.later.pop("path", ""))
             self.gathered = str(self.later.pop("gathered", ""))
             self.by_id = {id_: standing_of(known) for id_, known in found.items()}
         except (ValueError, TypeError, AttributeError):
             raise UserError(
-                f"{path} can't be read. Remove it and type `learnetcd lesson start {self.folder}`: "
-                "your files stay, and `learnetcd lesson check --all` finds out what is done."
+                f"{path} is corrupt. Delete it and run `learnetcd lesson start {self.folder}`, "
+                "which keeps your files. Then `learnetcd lesson check --all` rebuilds progress."
             ) from None
 
     def save(self) -> None:
@@ -129,7 +135,26 @@ class Progress:
         """The next open exercise: after the given one, or else from the start."""
         ids = self.ids()
         begin = ids.index(after) + 1 if after else 0
-        return next((id_ for id_ in ids[begin:] + ids[:begin] if not self.settled(id_)), None)
+        required = {id_ for chapter in chapters() for id_ in self.required(chapter)}
+        pending = (id_ for id_ in ids[begin:] + ids[:begin] if not self.settled(id_))
+        return next((id_ for id_ in pending if id_ in required), None)
+
+    def required(self, chapter: Chapter) -> list[str]:
+        """Return the IDs that complete a chapter.
+
+        A chapter that was completed in the first edition stays complete when it gains exercises.
+        """
+        ids = [id_ for id_ in ids_of(chapter) if not is_optional(id_)]
+        earlier = [] if EDITION in self.later else first_edition_ids(chapter)
+        if earlier and all(map(self.settled, earlier)):
+            return [id_ for id_ in ids if id_ in earlier]
+        return ids
+
+    def listed(self, chapter: Chapter) -> list[str]:
+        """Return the IDs to show, which include a retired exercise only if it was begun."""
+        retired = {chapter.id_of(one) for one in chapter.exercises if chapter.is_retired(one)}
+        begun = {id_ for id_, standing in self.by_id.items() if standing != Standing()}
+        return [id_ for id_ in ids_of(chapter) if id_ not in retired - begun]
 
     def settled(self, id_: str) -> bool:
         """Whether it is done or skipped."""

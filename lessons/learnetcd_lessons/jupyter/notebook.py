@@ -87,7 +87,7 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
         case lesson.Cell(text):
             yield code(text, *shown_below(outputs(chapter)[part]))
         case lesson.Typed(_, text):
-            yield markdown(f"```console\n{text}\n```")
+            yield markdown(f"*{part.label}*\n\n" * bool(part.label) + f"```console\n{text}\n```")
         case lesson.FilledIn(name):
             yield code(f'lesson.form("{name}")', table(configurations.table(name)))
         case lesson.Source(symbol) if later := chapter.answered_by(symbol):

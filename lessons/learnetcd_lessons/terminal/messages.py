@@ -27,7 +27,7 @@ from learnetcd_lessons.content.chapter import (
     chapters,
     exercise_by_id,
     has_acts,
-    ids_of,
+    is_optional,
     suffix,
     title_of,
 )
@@ -57,10 +57,10 @@ def overview(progress: Progress | None) -> str:
     lines = []
     for chapter in chapters():
         lines += [f"{chapter.number:>2}  {chapter.title}", f"    {chapter.summary}"]
-        for id_ in ids_of(chapter):
+        for id_ in (progress or Progress(Path())).listed(chapter):
             standing = progress.of(id_) if progress else Standing()
             lines.append(f"    {mark(standing)} {id_:<7} {kind_of(id_):<15} {title_of(id_)}"
-                         f"{remark(standing)}")  # fmt: skip
+                         f"{' (optional)' * is_optional(id_)}{remark(standing)}")  # fmt: skip
     return "\n".join(lines)
 
 
@@ -116,7 +116,8 @@ def path_text(path: CoursePath, progress: Progress | None) -> str:
 
 def marks(chapter: Chapter, progress: Progress | None) -> str:
     """Return a progress symbol for each exercise and quiz in a chapter: `xx.-.`."""
-    return "".join(mark(progress.of(id_) if progress else Standing()) for id_ in ids_of(chapter))
+    progress = progress or Progress(Path())
+    return "".join(mark(progress.of(id_)) for id_ in progress.required(chapter))
 
 
 def count(number: int, what: str) -> str:
@@ -221,7 +222,7 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
         case lesson.Cell(code):
             return f"{indented(code)}\n\n{shown_below(outputs(chapter).get(part))}".rstrip()
         case lesson.Typed(_, text):
-            return indented(text)
+            return indented(f"[{part.label}]\n{text}" if part.label else text)
         case lesson.FilledIn(name):
             return filled(lesson.for_terminal(configurations.table(name)))
         case lesson.Source(symbol):

@@ -1,0 +1,158 @@
+"""The v3 API, as a learner's client program sees it.
+
+    keys, revision = client.v3_range("jobs/")
+    for event in client.v3_watch("jobs/", revision=revision + 1, prefix=True):
+        print(event.type, event.key, event.value)
+
+Every method can raise `NoAnswer` or `Refused`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TypeVar
+
+from learnetcd.core.member.request import Answer, V3Answer
+from learnetcd.core.wire.rpcpb.errors import Code
+from learnetcd.core.wire.rpcpb.kv import (
+    DeleteRangeResponse,
+    PutResponse,
+    RangeResponse,
+    TxnResponse,
+)
+from learnetcd.core.wire.rpcpb.lease import (
+    LeaseGrantResponse,
+    LeaseKeepAliveResponse,
+    LeaseRevokeResponse,
+)
+from learnetcd.core.wire.rpcpb.values import KeyValue
+from learnetcd.core.wire.rpcpb.watch import WatchResponse
+from learnetcd_lessons.checks.connection import Connection, Refused
+
+Response = TypeVar(
+    "Response",
+    DeleteRangeResponse,
+    LeaseGrantResponse,
+    LeaseKeepAliveResponse,
+    LeaseRevokeResponse,
+    PutResponse,
+    RangeResponse,
+    TxnResponse,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class V3Found:
+    """A key in the v3 store."""
+
+    value: str
+    version: int
+    """The number of writes since the key was created."""
+    create_revision: int
+    mod_revision: int
+    """The revision of the last write."""
+    key: str = ""
+    lease: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class V3Event:
+    """A change that a watch reports."""
+
+    type: str
+    """`PUT` or `DELETE`."""
+    key: str
+    value: str
+    mod_revision: int
+
+
+class V3Client(Connection):
+    """A client of the v3 API, whose keys are separate from those of v2."""
+
+    revision = 0
+    """The store's revision, from the header of the last v3 response."""
+
+    def v3_get(self, key: str, serializable: bool = False, revision: int = 0) -> V3Found | None:
+        """Read a key, or return None if it is absent. A serializable read may be stale."""
+        return next(iter(self._range(key, serializable, revision)), None)
+
+    def v3_range(
+        self, prefix: str, revision: int = 0, serializable: bool = False
+    ) -> tuple[list[V3Found], int]:
+        """Return the keys that have a prefix, sorted by name, and the store's revision."""
+        return self._range(f"{prefix} prefix", serializable, revision), self.revision
+
+    def v3_put(self, key: str, value: str, lease: int = 0) -> int:
+        """Write a key, optionally attached to a lease, and return the new revision."""
+        attached = f" lease:{lease}" if lease else ""
+        self._response(PutResponse, self._write("v3 put", f"{key}={value}{attached}"))
+        return self.revision
+
+    def v3_delete(self, key: str, prefix: bool = False) -> int:
+        """Delete a key, or all keys with a prefix, and return how many there were."""
+        answer = self._write("v3 delete", key + " prefix" * prefix)
+        return self._response(DeleteRangeResponse, answer).deleted
+
+    def v3_txn(self, condition: str, then: str) -> bool:
+        """Execute operations atomically if a condition holds, and return whether it held.
+
+        The arguments use scene syntax: `v3_txn("version(x)=0 and mod(y)=3", "put x=1, delete y")`.
+        """
+        answer = self._write("v3 txn", f"if {condition} then {then}")
+        return self._response(TxnResponse, answer).succeeded
+
+    def v3_watch(
+        self, key: str, revision: int = 0, prefix: bool = False, timeout_s: int = 0
+    ) -> list[V3Event]:
+        """Wait for the next events, or for those starting at a revision, and close the watch.
+
+        Raise `NoAnswer` after `timeout_s` seconds, and `Refused` if the revision was compacted.
+        """
+        options = " prefix" * prefix + (f" revision:{revision}" if revision else "")
+        request_id = self._ask(f"v3 watch {self.member} {key}{options}")
+        self._answered(request_id)
+        events = []
+        for notice in self._notified(request_id, key, timeout_s).notices:
+            assert isinstance(notice, WatchResponse), "it watched the v3 store"
+            if notice.compact_revision:
+                raise Refused(int(Code.OUT_OF_RANGE), "mvcc: required revision has been compacted")
+            self.revision = notice.header.revision if notice.header else self.revision
+            events += [
+                V3Event(one.type.name, kv.key.decode(), kv.value.decode(), kv.mod_revision)
+                for one in notice.events
+                if (kv := one.kv)
+            ]
+        return events
+
+    def v3_grant(self, ttl: int) -> int:
+        """Create a lease with a TTL in seconds, and return its ID."""
+        return self._response(LeaseGrantResponse, self._lease(f"grant {ttl}")).ID
+
+    def v3_keep_alive(self, lease: int) -> int:
+        """Renew a lease and return its TTL, or 0 if it has expired."""
+        return self._response(LeaseKeepAliveResponse, self._lease(f"keep-alive {lease}")).TTL
+
+    def v3_revoke(self, lease: int) -> None:
+        """Revoke a lease, which deletes its keys."""
+        self._response(LeaseRevokeResponse, self._lease(f"revoke {lease}"))
+
+    def _lease(self, arguments: str) -> Answer:
+        return self._answered(self._ask(f"v3 lease {self.member} {arguments}"))
+
+    def _range(self, keys: str, serializable: bool, revision: int) -> list[V3Found]:
+        options = " serializable" * serializable + (f" revision:{revision}" if revision else "")
+        answer = self._answered(self._ask(f"v3 get {self.member} {keys}{options}"))
+        return [found_pair(kv) for kv in self._response(RangeResponse, answer).kvs]
+
+    def _response(self, kind: type[Response], answer: Answer) -> Response:
+        """Return the message in a response, and note its revision."""
+        response = answer.response if isinstance(answer, V3Answer) else None
+        assert isinstance(response, kind), f"the request has a {kind.__name__}"
+        self.revision = response.header.revision if response.header else self.revision
+        return response
+
+
+def found_pair(kv: KeyValue) -> V3Found:
+    """Convert a key-value pair in a response."""
+    revisions = kv.create_revision, kv.mod_revision
+    return V3Found(kv.value.decode(), kv.version, *revisions, kv.key.decode(), kv.lease)

@@ -1,0 +1,54 @@
+"""The first edition of the course, frozen as far as learners' stored files depend on it.
+
+    released("learnetcd_lessons.chapters.reads").exercises      the names and titles, by number
+
+The first edition numbered exercises and quizzes by their position in the text, stored test answers
+by their wording, and printed titles on certificates. `first_edition.json` records all of these, so
+that chapters can be reordered and reworded. Never edit that file.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cache
+from importlib.resources import files
+from typing import Any
+
+CHAPTERS = "learnetcd_lessons.chapters"
+
+
+@dataclass(frozen=True, slots=True)
+class Released:
+    """A chapter as it was in the first edition. A newer chapter has an empty record."""
+
+    title: str = ""
+    exercises: Mapping[str, str] = field(default_factory=dict)
+    """The title of each exercise, by name, in numerical order."""
+    rounds: Mapping[str, int] = field(default_factory=dict)
+    """The number of questions in each `Predict`, by name."""
+    quizzes: Sequence[str] = ()
+    """The names of the quizzes, in numerical order."""
+
+
+@cache
+def _frozen() -> dict[str, Any]:
+    return dict(json.loads(files(__package__).joinpath("first_edition.json").read_text("utf-8")))
+
+
+def is_shipped(package: str) -> bool:
+    """Whether a chapter is in learnetcd's own `chapters` package."""
+    return package.rpartition(".")[0] == CHAPTERS
+
+
+def released(package: str) -> Released:
+    """Return the first edition of the chapter with this import path."""
+    known = _frozen()["chapters"] if is_shipped(package) else {}
+    return Released(**known.get(package.rpartition(".")[2], {}))
+
+
+def option_texts(question: str, form: str) -> Sequence[str]:
+    """Return the wording of a test question's options, in the order of their definition."""
+    texts: Sequence[str] = _frozen()["test"].get(question, {}).get(form, ())
+    return texts
