@@ -102,6 +102,23 @@ def changes(store: Mvcc, since: Mvcc | None = None) -> list[BucketWrite]:
     return writes
 
 
+def rest_of_compaction(
+    meta: Mapping[bytes, bytes], records: Iterable[tuple[bytes, bytes]], store: Mvcc
+) -> list[BucketWrite]:
+    """Return the writes that finish a compaction which `load` has finished only in memory.
+
+    Without them, an old version would stay in the file after later compactions had removed all
+    newer ones, and the next restart would bring a deleted key back.
+    """
+    if meta.get(SCHEDULED_COMPACTION) == meta.get(FINISHED_COMPACTION):
+        return []
+    removed = (key for key, _ in records if store.keys.records.get(read_revision(key)[0]) is None)
+    finished = BucketWrite(
+        META, FINISHED_COMPACTION, Revision(store.keys.compact_revision).stored()
+    )
+    return [*(BucketWrite(KEY, key, None) for key in removed), finished]
+
+
 def new_file() -> Mvcc:
     """The contents of a new database, which lacks even an auth revision."""
     store = Mvcc()
@@ -140,6 +157,9 @@ def load(
     for key, value in buckets.get(KEY, ()):
         revision, is_tombstone = read_revision(key)
         kv = KeyValue.decode(value)
+        if not kv.key:  # `etcdutl snapshot restore --bump-revision` adds an empty record
+            store.keys.revision = revision.main
+            continue
         if is_tombstone:
             kv = KeyValue(kv.key, mod_revision=revision.main)
         store.keys.restore(revision, kv)

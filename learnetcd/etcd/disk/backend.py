@@ -142,6 +142,8 @@ class Backend:
         self._saved = saved or buckets.new_file()
         """The v3 store as currently saved in the file."""
         self._copies = self._read_copies()
+        self._unswept = self._read_unswept() if saved else []
+        """Writes that are due because the file was saved in the middle of a compaction."""
         self._came: tuple[int, bytes, Mvcc] | None = None
         """A received snapshot's index, its database, and the store loaded from that database."""
 
@@ -152,6 +154,13 @@ class Backend:
                 for name in (CLUSTER, MEMBERS, REMOVED)
                 for key, value in reading.bucket(name).items()
             }
+
+    def _read_unswept(self) -> list[buckets.BucketWrite]:
+        with self._database.read() as reading:
+            meta = dict(reading.bucket(buckets.META).items())
+            return buckets.rest_of_compaction(
+                meta, reading.bucket(buckets.KEY).items(), self._saved
+            )
 
     @property
     def index(self) -> int:
@@ -175,16 +184,16 @@ class Backend:
             _, data, self._saved = self._came
             self._came = None
             self._database.replace([data])
-            self._copies = self._read_copies()
+            self._copies, self._unswept = self._read_copies(), self._read_unswept()
         elif self.size and store.consistent_index < self.index:
             return  # the file is already more recent
-        changes: list[Change] = [*buckets.changes(store, since=self._saved)]
+        changes: list[Change] = [*self._unswept, *buckets.changes(store, since=self._saved)]
         copies = copies_of(picture.state) if isinstance(picture.state, Store) else self._copies
         for place in {**self._copies, **copies}:
             if self._copies.get(place) != copies.get(place):
                 changes.append((*place, copies.get(place)))
         self._database.commit(changes, BUCKETS)
-        self._saved, self._copies = store, copies
+        self._saved, self._copies, self._unswept = store, copies, []
 
         if self._came is not None and self._came[0] < picture.index:
             self._came = None  # superseded

@@ -15,7 +15,7 @@ from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, 
 from learnetcd.core.raft.entry import Entry, Snapshot
 from learnetcd.core.store import Store
 from learnetcd.core.wire.etcdserverpb import Request
-from learnetcd.core.wire.rpcpb.kv import PutRequest
+from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest
 from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest
 from learnetcd.etcd.disk import v3_recovery
 from learnetcd.etcd.disk.backend import Backend, Bytes, index_of, is_written, read
@@ -329,3 +329,22 @@ def test_a_database_that_never_stops_changing_is_reported(files, monkeypatch):
     commit_during_reads(files, monkeypatch, range(41, 41 + v3_recovery.MOST_TRIES), tears=False)
     with pytest.raises(DataRefused, match="Stop the member first"):
         start(files, 40, [])
+
+
+def test_records_of_an_interrupted_compaction_do_not_come_back(files):
+    def applied(store, *requests):
+        for request in requests:
+            store.apply(V3Command(0, V3Request(request)).message(), store.consistent_index + 1)
+        return Snapshot(store.consistent_index, 2, Configuration((1,)), v3=store)
+
+    store = Mvcc()
+    first = applied(store, PutRequest(b"a", b"old"), PutRequest(b"a", b"new"))
+    store.keys.begin_compaction(store.revision)
+    save(files, first)
+    restarted = read(Bytes(files.read(DB)))
+    backend, store = Backend(files, Directory(ROOT), restarted), restarted.fork()
+    second = applied(store, DeleteRangeRequest(b"a"), PutRequest(b"b", b"1"))
+    store.keys.compact(store.revision)
+    backend.save(second)
+    backend.close()
+    assert read(Bytes(files.read(DB))).keys.get(b"a") is None
