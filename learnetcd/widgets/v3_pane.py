@@ -40,7 +40,10 @@ def v3_store(member: MemberView, chosen: Target | None) -> Markup:
 def versions(key: V3KeyView, member: int, is_open: bool) -> Iterator[Markup]:
     """Render a key's current version, followed by its earlier versions if it is expanded."""
     for version in key.versions if is_open else key.versions[:1]:
-        what = f"{key.key} = {version.value}" if version.version else key.key
+        name = key.object_name or key.key
+        what = (
+            f"{name}{':' if key.object_name else ' ='} {version.value}" if version.version else name
+        )
         if key.lease and version is key.versions[0]:
             what += f" (lease {id_text(key.lease)})"
         target = f"revision {member} {version.revision}"

@@ -139,6 +139,11 @@ class WatcherHub:
         for watcher_id, watcher in self._watchers.items():
             yield watcher, max(self._next[watcher_id], self._position_of(watcher_id).main) - 1
 
+    def notified_of(self, record: Record) -> list[int]:
+        """The watchers that were notified of a change when it happened."""
+        watchers = self._group.watching(record.kv.key) if record.revision < self._position else []
+        return [one.id for one in watchers if self._wants(one, record, behind=False)]
+
     def _position_of(self, watcher_id: int) -> Revision:
         cursor = self._behind.get(watcher_id)
         return self._position if cursor is None else cursor.position

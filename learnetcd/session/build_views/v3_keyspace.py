@@ -16,9 +16,12 @@ its own watchers, and only the leader tracks a lease's remaining TTL.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from itertools import islice
+from functools import lru_cache
+from heapq import nsmallest
+from itertools import islice, zip_longest
 
-from learnetcd.core.member.api_v3.v3_words import keys_in_words, permission_in_words
+from learnetcd.core.kubernetes import objects
+from learnetcd.core.member.api_v3.v3_words import keys_in_words, permission_in_words, value_in_words
 from learnetcd.core.member.leases import now_ns
 from learnetcd.core.member.member import Member
 from learnetcd.core.mvcc.accounts import Accounts
@@ -46,14 +49,20 @@ def v3_store_of(member: Member) -> Callable[[int], V3StoreView]:
         v3, keys = member.v3, member.v3.store.keys
         leases = (lease for _, lease in v3.store.leases.by_id)
         branch = v3.last_branch
+        # The latest change and its watchers are always included, however large the store is.
+        latest = list(islice(keys.changes(keys.revision), count))
+        names = dict.fromkeys(record.kv.key for record in latest)
+        names.update((key, None) for key, _ in islice(keys.newest, count))
+        woken = {one for record in latest for one in v3.watchers.notified_of(record)}
+        watchers = nsmallest(
+            count, v3.watchers.progress_of_all(), key=lambda one: one[0].id not in woken
+        )
         return V3StoreView(
             revision=keys.revision,
             compacted=max(0, keys.compact_revision),
-            keys=tuple(key_view(keys, key) for key, _ in islice(keys.newest, count)),
+            keys=tuple(key_view(keys, key) for key in sorted(islice(names, count))),
             leases=tuple(lease_view(member, lease) for lease in islice(leases, count)),
-            watchers=tuple(
-                watcher_view(*one) for one in islice(v3.watchers.progress_of_all(), count)
-            ),
+            watchers=tuple(watcher_view(one, seen, one.id in woken) for one, seen in watchers),
             branch="" if branch is None else branch.branch,
             comparisons=() if branch is None else branch.comparisons,
             accounts=tuple(islice(accounts_in_words(v3.store.accounts), count)),
@@ -65,15 +74,25 @@ def v3_store_of(member: Member) -> Callable[[int], V3StoreView]:
 def key_view(keys: KeySpace, key: bytes) -> V3KeyView:
     """Build the view of a key and its most recent versions."""
     past = list(islice(keys.past(key), MOST_VERSIONS + 1))
+    values = [one.kv.value for one in past]
+    described = [describe(key, *pair) for pair in zip_longest(values, values[1:], fillvalue=b"")]
     return V3KeyView(
         shown(key),
         tuple(
-            VersionView(one.revision.main, shown(one.kv.value), one.kv.version)
-            for one in past[:MOST_VERSIONS]
+            VersionView(one.revision.main, text, one.kv.version, is_object=bool(name))
+            for one, (name, text) in zip(past[:MOST_VERSIONS], described, strict=False)
         ),
         past[0].kv.lease,
         is_cut=len(past) <= MOST_VERSIONS and past[-1].kv.version > 1,
+        object_name=next((name for name, _ in described if name), ""),
     )
+
+
+@lru_cache(maxsize=2048)  # every redraw asks for the same versions
+def describe(key: bytes, value: bytes, before: bytes) -> tuple[str, str]:
+    """Return the name of the Kubernetes object in a value, if any, and the value as text."""
+    name = objects.name_of(key, value)
+    return name, objects.summary(value, before) if name else value_in_words(key, value)
 
 
 def lease_view(member: Member, lease: Lease) -> LeaseView:
@@ -94,8 +113,8 @@ def accounts_in_words(accounts: Accounts) -> Iterator[str]:
         yield f"role {shown(name)}: {opened or 'no keys'}"
 
 
-def watcher_view(watcher: Watcher, seen: int) -> V3WatcherView:
+def watcher_view(watcher: Watcher, seen: int, is_woken: bool = False) -> V3WatcherView:
     """Build the view of a watcher, with the last revision that it has seen."""
     low, high = watcher.keys
     end = b"\0" if high is None else b"" if high == low + b"\0" else high
-    return V3WatcherView(watcher.id, keys_in_words(low, end), seen)
+    return V3WatcherView(watcher.id, keys_in_words(low, end), seen, is_woken)

@@ -59,6 +59,9 @@ CLIENT_STATES: dict[str, ClientState] = {
 INTERNAL = {"expire by ": "TTL check", "0/members/": "member", "0/version=": "version"}
 """Short names for the entries that etcd writes by itself, by the start of their text."""
 
+OBJECT_WRITE = re.compile(r"(create|update|delete) [A-Z]\w{0,31} [\w./:-]{1,64}(?= \(|$)")
+"""A write of a Kubernetes object, whose name is not cut off: `create Pod default/web-x7`."""
+
 VIOLATIONS = {
     "election safety": "Two leaders were elected in the same term",
     "one vote a term": "A member voted twice in one term",
@@ -315,6 +318,8 @@ def short_text(text: str) -> str:
     if text == "(empty)":
         return "no-op"
     text = short_request(text).removeprefix("put ")
+    if OBJECT_WRITE.fullmatch(text):
+        return re.sub(r"\S+/", "", text)  # without the namespace
     return next((name for start, name in INTERNAL.items() if text.startswith(start)), text)
 
 
@@ -328,5 +333,7 @@ def short_request(text: str) -> str:
 
 def clip(text: str, words: int = 3, length: int = 20) -> str:
     """Shorten user text so that it fits on a tile or into a caption."""
+    if match := OBJECT_WRITE.match(text):
+        return match[0]
     clipped = " ".join(text.split()[:words])[:length]
     return text if clipped == text else clipped.rstrip() + "…"

@@ -16,10 +16,14 @@ class VersionView:
     value: str
     version: int
     """The number of puts since the key was created; 0 if this change deleted it."""
+    is_object: bool = False
+    """Whether `value` describes a Kubernetes object, or a change to one."""
 
     @property
     def when(self) -> str:
         """`version 3 at 4`: the third put of the key, in revision 4."""
+        if self.is_object:
+            return f"resourceVersion {self.revision}"
         return f"{f'version {self.version}' if self.version else 'deleted'} at {self.revision}"
 
 
@@ -34,6 +38,8 @@ class V3KeyView:
     """0 without one."""
     is_cut: bool
     """Whether older versions have been compacted."""
+    object_name: str = ""
+    """The Kubernetes object that the key holds: `ConfigMap default/hello`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,9 +71,13 @@ class V3WatcherView:
     """`x`, `a to c`."""
     seen: int
     """The watcher has received every relevant event up to this revision."""
+    is_woken: bool = False
+    """Whether it was notified of the store's latest change."""
 
     def __str__(self) -> str:
         """`c5 watches x, has seen 4`."""
+        if self.is_woken:
+            return f"c{self.id} watches {self.keys}, notified of {self.seen}"
         return f"c{self.id} watches {self.keys}, has seen {self.seen}"
 
 

@@ -93,6 +93,15 @@ def test_a_watcher_has_seen_what_its_own_member_applied(led: Session):
     assert led.view().members[1].v3_store(10).watchers[0].seen == 3
 
 
+def test_the_latest_change_and_its_watchers_are_shown_however_many_others_there_are(led: Session):
+    asked(led, "put S1 a=1", "put S1 b=1", "watch S1 a", "watch S1 z", "put S1 z=1")
+    store = led.view().members[0].v3_store(1)
+    assert [one.key for one in store.keys] == ["z"]
+    assert [(one.keys, one.is_woken) for one in store.watchers] == [("z", True)]
+    later = asked(led, "watch S1 z").watchers
+    assert [one.is_woken for one in later] == [True, False, False]
+
+
 def test_the_last_transaction_shows_which_comparison_failed(led: Session):
     asked(led, "put S1 x=1")
     store = asked(led, "txn S2 if version(x)=1 and value(x)=2 then put x=3 else get x")

@@ -17,12 +17,14 @@ from __future__ import annotations
 from itertools import zip_longest
 
 from learnetcd.session.views.v3_store import LeaseView, V3KeyView, V3StoreView
-from learnetcd.text import id_text
+from learnetcd.text import count, id_text
 from learnetcd_tui.canvas import Line, Target, fit, scrolled, wrap
 from learnetcd_tui.picture import Picture
 
 SHOWN = 200
 """The maximum number of keys that can be scrolled through."""
+MOST_WATCHERS = 5
+"""The watchers that were just notified come first."""
 TWO_COLUMNS = (70, 30)
 """Two columns are used from this width upward, and below this height."""
 CLOCK = 6
@@ -85,6 +87,8 @@ def opened_keys(store: V3StoreView, picture: Picture) -> tuple[V3KeyView, ...]:
 
 def draw_key(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> list[Line]:
     """Draw a key's current version, followed by its earlier versions if it is expanded."""
+    if key.object_name:
+        return draw_object(key, picture, is_open, width)
     lines = []
     for place, version in enumerate(key.versions if is_open else key.versions[:1]):
         target = Target("revision", picture.member, version.revision)
@@ -100,14 +104,35 @@ def draw_key(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> lis
     return lines
 
 
+def draw_object(key: V3KeyView, picture: Picture, is_open: bool, width: int) -> list[Line]:
+    """Draw a Kubernetes object's name and, if it is expanded, its key and each version."""
+    newest = key.versions[0]
+    target = Target("revision", picture.member, newest.revision)
+    style = "chosen" if target == picture.chosen else ""
+    when = newest.when if len(key.object_name + newest.when) + 3 <= width else str(newest.revision)
+    line = Line(fit(f" {key.object_name}", width - len(when) - 2), style, target)
+    lines = [line.right(f"{when} ", width, "dim", target)]
+    if not is_open:
+        return lines
+    lines.append(Line(fit(f"   {key.key}", width), "comment", target))
+    for version in key.versions:
+        target = Target("revision", picture.member, version.revision)
+        style = "chosen" if target == picture.chosen else "" if version is newest else "dim"
+        text = f"{version.revision}: {version.value if version.version else 'deleted'}"
+        lines += [Line(fit(f"   {row}", width), style, target) for row in wrap(text, width - 4)]
+    return lines
+
+
 def draw_others(store: V3StoreView, picture: Picture, width: int) -> list[Line]:
     """Draw the leases, watchers, users and roles, and the last transaction's comparisons."""
     whole = Target("member", picture.member)
     lines = [line for lease in store.leases for line in draw_lease(lease, picture, width)]
     lines += [
         Line(fit(f" {watcher}", width), "candidate", Target("client", index=watcher.id))
-        for watcher in store.watchers
+        for watcher in store.watchers[:MOST_WATCHERS]
     ]
+    if others := store.watchers[MOST_WATCHERS:]:
+        lines.append(Line(f" and {count(len(others), 'other watcher')}", "dim", whole))
     lines += [Line(fit(f" {one}", width), "dim", whole) for one in store.accounts]
     if store.branch:
         lines.append(Line(f" last transaction: {store.branch} branch", "strong", whole))
