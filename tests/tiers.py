@@ -55,6 +55,7 @@ SLOW = (
     # These wait for real processes.
     "cluster/",
     "ctl/test_on_our_server.py",
+    "ctl/test_v3_snapshot_files.py",
     "examples/",
     "server/local/test_local_cluster.py",
     "server/test_bad_input.py",

@@ -46,15 +46,15 @@ class Record(Protobuf):
 
 @fast_dataclass(frozen=True, slots=True)
 class Snapshot(Protobuf):
-    """A marker that says that the snapshot file with this index and term is durable.
-
-    etcd 3.5 adds a third field for the membership, which 3.4 does not have.
-    """
+    """A marker that says that the snapshot file with this index and term is durable."""
 
     index: int = 0
     term: int = 0
+    conf_state: bytes | None = None
+    """The membership, which only etcd 3.5 writes here. The snapshot file has it too."""
 
     TABLE: ClassVar = Table(
         Field(1, "index", UINT64),
         Field(2, "term", UINT64),
+        Field(3, "conf_state", BYTES, OPTIONAL),
     )

@@ -14,6 +14,7 @@ FROM_KEY = switch("from-key", "all keys from <key> on, compared byte by byte")
 PREV_KV = switch("prev-kv", "also show the key as it was before")
 CLUSTER = switch("cluster", "use all endpoints from the cluster member list")
 PEER_URLS = text("peer-urls", "where the other members reach it: URLs, separated by commas")
+DECODE = switch("decode", "print Kubernetes objects in a readable form")
 REV = Flag(("rev",), FlagKind.NUMBER, "the revision to read, or to begin with", "0")
 
 
@@ -180,6 +181,8 @@ $ put <key> -- <value>""",
             switch("keys-only", "show no values"),
             switch("print-value-only", "show no keys"),
             text("consistency", "l: up to date; s: what this member knows"),
+            DECODE,
+            text("snapshot", "read this snapshot file instead of a server"),
         ),
     ),
     Verb(
@@ -214,7 +217,13 @@ del b""",
         "show each change of a key or of a range of keys",
         "<key> [range_end] [-- command args...]",
         "v3.commands.watching:watch",
-        (PREFIX, REV, PREV_KV, switch("interactive, i", "begin a watch for each line of stdin")),
+        (
+            PREFIX,
+            REV,
+            PREV_KV,
+            DECODE,
+            switch("interactive, i", "begin a watch for each line of stdin"),
+        ),
     ),
     about_lease("grant", "make a lease", "grant", "TTL argument"),
     about_lease("revoke", "end a lease, and its keys with it", "revoke", "1 argument"),
@@ -331,6 +340,10 @@ $ lock <lockname> -- make -j 4""",
             *NEW_CLUSTER,
             text("initial-advertise-peer-urls", "the peer URLs of this member, as a check"),
             switch("skip-hash-check", "take a file without checksum, such as member/snap/db"),
+            Flag(("bump-revision",), FlagKind.NUMBER, "add this to the latest revision", "0"),
+            switch(
+                "mark-compacted", "compact up to that revision, so that watchers must list again"
+            ),
         ),
         exactly=1,
         otherwise="snapshot restore requires exactly one argument",

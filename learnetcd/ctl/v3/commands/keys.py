@@ -62,7 +62,14 @@ def get(call: Call) -> None:
     request = get_request(call)
     if call.is_on("print-value-only") and call.form != "simple":
         raise misused("print-value-only is only for `--write-out=simple`")
-    answer = ask(call.client, "kv/range", request, RangeResponse)
+    if call.is_on("decode") and call.form != "simple":
+        raise misused("decode is only for `--write-out=simple`")
+    if call.text("snapshot"):
+        from learnetcd.ctl.v3.commands.restore import read_snapshot  # few commands need the store
+
+        answer = read_snapshot(call.text("snapshot"), request)
+    else:
+        answer = ask(call.client, "kv/range", request, RangeResponse)
     show(call, answer, lines(call, answer))
 
 
@@ -180,6 +187,11 @@ def lines(call: Call, answer: Message) -> Iterator[str]:
 
 def pair(call: Call, found: KeyValue) -> Iterator[str]:
     """Return a key and its value, a line each."""
+    if call.is_on("decode"):
+        from learnetcd.ctl.v3.decoded import decoded  # few commands need the decoder
+
+        yield from decoded(found, with_key=not call.is_on("print-value-only"))
+        return
     if not call.is_on("print-value-only"):
         yield in_text(call, found.key)
     yield in_text(call, found.value)

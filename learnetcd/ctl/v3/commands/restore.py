@@ -10,6 +10,10 @@ store is empty.
     log        a snapshot at index 2, one entry for each member
     database   the file, and in it: the log is applied up to index 2
 
+The restored store is older than what its clients have seen, and will reuse their revisions for
+other changes. `--bump-revision N --mark-compacted` skips N revisions and compacts them, so that a
+watcher that resumes gets an error and rebuilds its cache. Kubernetes needs this.
+
 Source: etcd 3.4 clientv3/snapshot/v3_snapshot.go.
 """
 
@@ -18,17 +22,23 @@ from __future__ import annotations
 from hashlib import sha256
 
 from learnetcd.core.member import namespace
+from learnetcd.core.mvcc.mvcc import Mvcc
+from learnetcd.core.mvcc.reading import read_range
 from learnetcd.core.raft.configuration import Configuration
 from learnetcd.core.raft.entry import HardState, Snapshot, Stored
 from learnetcd.core.store.store import Store
+from learnetcd.core.wire.rpcpb.errors import Refused
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
 from learnetcd.ctl import restore as of_v2
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.v3.failures import error
+from learnetcd.ctl.v3.failures import error, misused
 from learnetcd.etcd.disk import backend
 from learnetcd.etcd.disk.real_files import RealFiles
 
 BLOCK_BYTES = 512
 """A database's size is a multiple of this, so the file size reveals whether a checksum follows."""
+HIGHEST_BUMPED = 1 << 62
+"""A revision has 63 bits, and later writes need room too."""
 
 
 def restore(call: Call) -> None:
@@ -50,12 +60,40 @@ def restore(call: Call) -> None:
             f"--initial-cluster has {listed} but missing from --initial-advertise-peer-urls={urls}"
         )
     database = database_in(call.arguments[0], is_checked=not call.is_on("skip-hash-check"))
+    if call.number("bump-revision") or call.is_on("mark-compacted"):
+        database = bumped(call, database)
     ids = tuple(sorted(member.id for member in members))
     last = len(ids)
     snapshot = Snapshot(last, 1, Configuration(ids), Store(namespace.NAMES))
     begin = Stored(snapshot, HardState(1, 0, last))
     wal = call.text("wal-dir")
     of_v2.write(files, folder, own, members, begin, database, wal_dir=wal)
+
+
+def bumped(call: Call, database: bytes) -> bytes:
+    """Return the database with a higher revision, and compacted up to that revision."""
+    amount = call.number("bump-revision")
+    if amount <= 0 or not call.is_on("mark-compacted"):
+        raise misused("--bump-revision needs a positive number and --mark-compacted: give both")
+    store = store_in(call.arguments[0], database)
+    if store.revision + amount > HIGHEST_BUMPED:
+        raise misused(f"--bump-revision={amount} is too large: 1000000000 is a typical value")
+    store.keys.revision += amount
+    store.keys.compact(store.revision)
+    return backend.packed(store)
+
+
+def read_snapshot(path: str, request: RangeRequest) -> RangeResponse:
+    """Serve `get --snapshot`. The file needs no checksum, so it may be a member's `snap/db`."""
+    try:
+        return read_range(store_in(path, database_in(path, is_checked=False)).keys, request)
+    except Refused as refused:
+        raise error(refused.status.message) from None
+
+
+def store_in(path: str, database: bytes) -> Mvcc:
+    """Load the store from a database."""
+    return backend.read(backend.Bytes(database, path)) or Mvcc()
 
 
 def database_in(path: str, *, is_checked: bool) -> bytes:

@@ -1,0 +1,118 @@
+"""Snapshot files: decoding them, restoring them at a higher revision, and those of etcd 3.5."""
+
+import json
+import tarfile
+from base64 import b64decode
+from contextlib import contextmanager
+
+import pytest
+
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.core.mvcc import Mvcc
+from learnetcd.core.wire.rpcpb.kv import PutRequest
+from learnetcd.etcd.disk import backend
+from tests.ctl.running import run
+from tests.places import VECTORS
+from tests.processes import OURS, Process
+
+KEYS_OF_3_5 = json.loads((VECTORS / "etcd-3.5.json").read_text())
+EVERYTHING = ("get", "", "--prefix", "-w", "json")
+
+
+def ctl(*words):
+    return run(*map(str, words), ETCDCTL_API="3")
+
+
+@pytest.fixture
+def of_3_5(tmp_path):
+    """Unpack one file or folder of etcd 3.5."""
+
+    def unpack(name):
+        with tarfile.open(VECTORS / "etcd-3.5.tar.xz") as archive:
+            for member in archive:
+                if member.isfile() and member.name.partition("/")[0] == name:
+                    path = tmp_path / member.name
+                    path.parent.mkdir(parents=True, exist_ok=True)
+                    # Only zeros follow in a log file.
+                    path.write_bytes(archive.extractfile(member).read(100_000))
+        return tmp_path / name
+
+    return unpack
+
+
+@contextmanager
+def serving(data):
+    server = Process(OURS, data)
+    try:
+        server.wait_until_ready()
+        yield lambda *words: ctl("--endpoints", server.url, *words)
+        server.end()
+    finally:
+        server.kill()
+
+
+def check_restored(data, bumped_by):
+    revision = KEYS_OF_3_5["header"]["revision"] + bumped_by
+    with serving(data) as ask:
+        found = json.loads(ask(*EVERYTHING).out)
+        assert (found["kvs"], found["header"]["revision"]) == (KEYS_OF_3_5["kvs"], revision)
+        assert ("compacted" in ask("get", "x", "--rev=30").err) == bool(bumped_by)
+        assert ask("put", "x", "1").code == 0
+    with serving(data) as ask:
+        found = json.loads(ask(*EVERYTHING).out)
+        assert found["kvs"][:-1] == KEYS_OF_3_5["kvs"]
+        assert found["kvs"][-1]["mod_revision"] == revision + 1
+
+
+@pytest.mark.parametrize(("name", "bumped_by"), [("restored", 0), ("restored-bumped", 1000)])
+def test_a_data_directory_that_etcd_3_5_restored_opens(of_3_5, name, bumped_by):
+    check_restored(of_3_5(name), bumped_by)
+
+
+@pytest.mark.parametrize("flags", [(), ("--bump-revision=1000", "--mark-compacted")])
+def test_a_snapshot_of_etcd_3_5_is_restored(of_3_5, tmp_path, flags):
+    data = tmp_path / "data"
+    assert ctl("snapshot", "restore", of_3_5("saved.db"), "--data-dir", data, *flags).code == 0
+    check_restored(data, 1000 if flags else 0)
+
+
+@pytest.mark.parametrize(
+    "flags",
+    [
+        ["--bump-revision=5"],
+        ["--mark-compacted"],
+        ["--bump-revision=-5", "--mark-compacted"],
+        [f"--bump-revision={2**63 - 1}", "--mark-compacted"],
+    ],
+)
+def test_a_bad_bump_is_rejected_before_anything_is_written(of_3_5, tmp_path, flags):
+    ended = ctl("snapshot", "restore", of_3_5("saved.db"), "--data-dir", tmp_path / "data", *flags)
+    assert ended.code != 0
+    assert "--bump-revision" in ended.err
+    assert not (tmp_path / "data").exists()
+
+
+def test_get_reads_a_snapshot_file(of_3_5, tmp_path):
+    saved = of_3_5("saved.db")
+    assert json.loads(ctl(*EVERYTHING, "--snapshot", saved).out)["kvs"] == KEYS_OF_3_5["kvs"]
+    assert "compacted" in ctl("get", "x", "--rev=2", "--snapshot", saved).err
+    (tmp_path / "text").write_text("no database")
+    assert "not the database" in ctl("get", "x", "--snapshot", tmp_path / "text").err
+
+
+def test_kubernetes_objects_are_decoded(tmp_path):
+    vectors = json.loads((VECTORS / "kubernetes.json").read_text())
+    puts = [PutRequest(b64decode(one["key"]), b64decode(one["value"])) for one in vectors]
+    store = Mvcc()
+    for index, put in enumerate([*puts, PutRequest(b"/registry/broken", b"k8s\0\x1b[2J")], 1):
+        store.apply(V3Command(0, V3Request(put)).message(), index)
+    (tmp_path / "db").write_bytes(backend.packed(store))
+    lines = ctl("get", "", "--prefix", "--decode", "--snapshot", tmp_path / "db").out.splitlines()
+    assert {
+        "ConfigMap shop/hello, resourceVersion 2, written by kubectl-create",
+        "Secret shop/made-up, resourceVersion 4, written by kubectl-create, not encrypted",
+        "PodTemplate shop/encrypted, resourceVersion 15, encrypted with aescbc, key key1",
+        "  data.word: open-sesame",
+        "  spec.tea: green",
+        r"k8s\x00\x1b[2J",
+    } <= set(lines)
