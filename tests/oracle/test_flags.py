@@ -10,7 +10,7 @@ import trio
 from learnetcd.errors import UserError
 from learnetcd.server.bootstrap.preflight import check_own_urls
 from learnetcd.server.options.configuration import read_settings
-from learnetcd.server.options.flags import FLAGS, FORMERLY, OURS
+from learnetcd.server.options.flags import FLAGS, FORMERLY, NEWER, OURS
 from learnetcd.server.options.replaced_flags import LATER
 from learnetcd.server.options.setting_sources import WrongUsage
 from tests.processes import REAL, Process, environment
@@ -41,7 +41,7 @@ def help_of_etcd() -> dict[str, str]:
 def test_our_table_holds_the_flags_of_etcd_and_their_defaults():
     theirs = help_of_etcd()
     assert len(theirs) >= 80  # so the help was understood
-    ours = {flag.name: flag for flag in FLAGS if flag.group not in (OURS, FORMERLY)}
+    ours = {flag.name: flag for flag in FLAGS if flag.group not in (OURS, FORMERLY, NEWER)}
     assert ours.keys() - OUTSIDE_ITS_HELP == theirs.keys()
     different = {
         name: (theirs[name], flag.default)
@@ -91,7 +91,9 @@ def exit_code_of_ours(folder: Path, words: list[str], environ: dict[str, str]) -
     return 0
 
 
-@pytest.mark.parametrize("name", sorted({flag.name for flag in FLAGS if flag.group != OURS}))
+@pytest.mark.parametrize(
+    "name", sorted({flag.name for flag in FLAGS if flag.group not in (OURS, NEWER)})
+)
 def test_etcd_knows_each_flag_of_ours(name: str, folder: Path):
     """Also those that its help does not show. The second flag ends it before it serves."""
     asked = subprocess.run(

@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -108,7 +109,8 @@ def seen(response: Response) -> dict[str, Any]:
     headers = {name: response.headers[name] for name in COMPARED if name in response.headers}
     body: Any = response.body
     if headers.get("content-type") == "application/json" and body:
-        body = without_time(json.loads(body))
+        # Differs: we report a later patch release.
+        body = without_time(json.loads(re.sub(rb'("etcdserver":"3\.4)\.\d+', rb"\1", body)))
     return {"status": response.status, "headers": headers, "body": body}
 
 

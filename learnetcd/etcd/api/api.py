@@ -24,7 +24,7 @@ from learnetcd.etcd.api import cors, responses, target
 from learnetcd.etcd.api.auth import auth, enable
 from learnetcd.etcd.api.call import Call, Handler
 from learnetcd.etcd.api.debug import log_level, variables
-from learnetcd.etcd.api.health import health
+from learnetcd.etcd.api.health import health, probe
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Result
 from learnetcd.etcd.api.keys import keys
 from learnetcd.etcd.api.members import machines, members
@@ -57,6 +57,8 @@ ROUTES = (
     Route("/v2/stats/leader", ("GET",), leader_stats),
     Route("/v2/stats/store", ("GET",), store_stats),
     Route("/health", ("GET",), health),
+    Route("/livez", ("GET",), probe, owns_what_is_below=True),
+    Route("/readyz", ("GET",), probe, owns_what_is_below=True),
     Route("/version", ("GET",), version),
     Route("/metrics", (), metrics),
     Route("/debug/vars", ("GET",), variables),
@@ -102,7 +104,8 @@ class Api:
         paths = target.paths_of(request)
         if paths is None:
             return responses.bad_request()
-        if paths[1] not in {"/health", "/metrics"}:
+        route = self._route(paths[1])
+        if route is None or route.handler not in (health, probe, metrics):
             return responses.not_found()
         return self._answer(request, *paths)
 

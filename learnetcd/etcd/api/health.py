@@ -8,22 +8,36 @@ be able to commit an entry. The health check is therefore a quorum read, which c
 `?exclude=NOSPACE` ignores that alarm. Kubernetes' liveness probe uses it, because restarting a
 member does not free any space.
 
-Source: etcd 3.4 etcdserver/api/etcdhttp/metrics.go, checkHealth.
+Newer versions of Kubernetes call two separate probes instead:
+
+    GET /livez              200 ok      the process serves requests, so a restart would not help
+    GET /readyz             200 ok      it can also serve linearizable reads, so send it traffic
+    GET /readyz?verbose     one line for each check
+    GET /readyz/NAME        a single check; `?exclude=NAME` skips one
+
+A member without a quorum is live but not ready. A NOSPACE alarm fails neither probe, because the
+operator needs the member in order to free space. Unlike `/health`, a probe appends no log entry.
+
+Source: etcd 3.4 etcdserver/api/etcdhttp/metrics.go, checkHealth; 3.4.29 etcdhttp/health.go.
 """
 
 from __future__ import annotations
 
 from functools import partial
-from urllib.parse import parse_qsl
+from urllib.parse import parse_qs, parse_qsl
 
 from learnetcd.core.member.request import Answer, KeyRequest, Method, Outcome, ReadKind
+from learnetcd.core.wire.rpcpb.maintenance import AlarmType
 from learnetcd.etcd.api.call import Call
 from learnetcd.etcd.api.http import HttpResponse, Result, Submission
 from learnetcd.etcd.api.meters import Meters
-from learnetcd.etcd.api.responses import refusal, text
+from learnetcd.etcd.api.responses import not_found, refusal, text
 
 TIMEOUT_MS = 1000
 """A short timeout, because a health check must respond quickly."""
+
+SERIALIZABLE, LINEARIZABLE, CORRUPTION = "serializable_read", "linearizable_read", "data_corruption"
+CHECKS = {"livez": (SERIALIZABLE,), "readyz": (CORRUPTION, SERIALIZABLE, LINEARIZABLE)}
 
 
 def health(call: Call) -> Result:
@@ -52,3 +66,39 @@ def verdict(meters: Meters, *, is_healthy: bool) -> HttpResponse:
     """Count the check, and build its response."""
     meters.health_checks[is_healthy] += 1
     return text('{"health":"true"}') if is_healthy else refusal(503, '{"health":"false"}')
+
+
+def probe(call: Call) -> Result:
+    """GET /livez, GET /readyz, and their subpaths."""
+    endpoint, slash, only = call.path[1:].partition("/")
+    query = parse_qs(call.request.query, keep_blank_values=True)
+    if slash and only not in CHECKS[endpoint]:
+        return not_found()
+    names = [only] if slash else [n for n in CHECKS[endpoint] if n not in query.get("exclude", ())]
+    # The store is in memory, so a serializable read succeeds whenever this function runs.
+    errors = dict.fromkeys(names, "")
+    is_corrupt = any(one.alarm == AlarmType.CORRUPT for one in call.member.v3.store.alarms)
+    if CORRUPTION in errors and is_corrupt:
+        errors[CORRUPTION] = "alarm activated: CORRUPT"
+    is_verbose = "verbose" in query
+    if LINEARIZABLE not in errors:
+        return report(errors, is_verbose)
+    if not call.member.raft.leader:
+        return report(errors | {LINEARIZABLE: "etcdserver: no leader"}, is_verbose)
+
+    def respond(answer: Answer) -> HttpResponse:
+        error = "" if answer.outcome is Outcome.DONE else "etcdserver: request timed out"
+        return report(errors | {LINEARIZABLE: error}, is_verbose)
+
+    return Submission(KeyRequest(Method.GET, "/", read=ReadKind.INDEX), respond)
+
+
+def report(errors: dict[str, str], is_verbose: bool) -> HttpResponse:
+    """Build the response from each check's error, which is empty if it passed."""
+    lines = "".join(
+        f"[-]{name} failed: {error}\n" if error else f"[+]{name} ok\n"
+        for name, error in errors.items()
+    )
+    if any(errors.values()):
+        return refusal(503, lines)
+    return text(f"{lines}ok\n" if is_verbose else "ok\n")

@@ -119,6 +119,8 @@ def complete(given: Iterable[Given]) -> Settings:
         fields["log_level"] = "debug"
     if fields.get("snapshot_count") == 0:
         del fields["snapshot_count"]  # as in etcd
+    if fields.get("advertise_client_urls") == ():
+        del fields["advertise_client_urls"]  # as in etcd, an empty list means the default
     initial_cluster = read_cluster(fields.pop("initial_cluster", ""))
     settings = replace(Settings(), **fields)
     own = InitialMember(settings.name, settings.initial_advertise_peer_urls)

@@ -15,6 +15,7 @@ Source: etcd 3.4 etcdmain/config.go, etcdmain/help.go.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from enum import Enum, auto
 
 from learnetcd.fast_dataclass import fast_dataclass
@@ -111,6 +112,7 @@ MONITORING = "Profiling and monitoring"
 LOGGING = "Logging"
 PROXY = "v2 proxy"
 EXPERIMENTAL = "Experimental"
+NEWER = "From etcd 3.5 and later"
 UNSAFE = "Unsafe"
 OURS = "Only here, not in etcd"
 SOURCES = "Where settings come from"
@@ -125,6 +127,21 @@ def unused(group: str, name: str, kind: ValueKind, default: str, instead: str) -
 # --- the table ----------------------------------------------------------------------------------
 
 # fmt: off
+GRADUATED = (
+    unused(EXPERIMENTAL, "experimental-corrupt-check-time", DURATION, "0s", NOT_COMPARED),
+    unused(EXPERIMENTAL, "experimental-backend-bbolt-freelist-type", TEXT, "array",
+        "the list of free pages is an array in the database"),
+    unused(EXPERIMENTAL, "experimental-compaction-batch-limit", INTEGER, "1000",
+        "a compaction runs in batches of a fixed size"),
+    Flag(EXPERIMENTAL, "experimental-peer-skip-client-san-verification", SWITCH,
+        "Accept members from other addresses than those in their certificates."),
+    Flag(EXPERIMENTAL, "experimental-watch-progress-notify-interval", DURATION,
+        "How often an idle watcher gets a progress notification, if it asks for them."),
+    unused(EXPERIMENTAL, "experimental-warning-apply-duration", DURATION, "100ms",
+        "an apply of more than 100 ms is counted in /metrics, and not logged"),
+)
+"""Experimental flags that later versions of etcd accept without the prefix."""
+
 FLAGS = (
     Flag(SOURCES, "config-file", TEXT,
         "etcd's YAML file; all other flags and variables are ignored then."),
@@ -228,7 +245,7 @@ FLAGS = (
     Flag(MONITORING, "metrics", TEXT,
         "basic, or extensive: /metrics also has a latency histogram for each gRPC method."),
     Flag(MONITORING, "listen-metrics-urls", URLS,
-        "More addresses at which it serves /metrics and /health, and nothing else."),
+        "More addresses that serve only /metrics, /health, /livez and /readyz."),
 
     Flag(LOGGING, "logger", one_of("capnslog", "zap"),
         "capnslog: plain lines. zap: one JSON object a line."),
@@ -253,22 +270,19 @@ FLAGS = (
         field="proxy_read_timeout_ms"),
 
     unused(EXPERIMENTAL, "experimental-initial-corrupt-check", SWITCH, "false", NOT_COMPARED),
-    unused(EXPERIMENTAL, "experimental-corrupt-check-time", DURATION, "0s", NOT_COMPARED),
     unused(EXPERIMENTAL, "experimental-enable-v2v3", TEXT, "",
         "v2 keys have a store of their own, beside that of the v3 keys"),
-    unused(EXPERIMENTAL, "experimental-backend-bbolt-freelist-type", TEXT, "array",
-        "the list of free pages is an array in the database"),
     unused(EXPERIMENTAL, "experimental-enable-lease-checkpoint", SWITCH, "false", NO_CHECKPOINTS),
     unused(EXPERIMENTAL, "experimental-enable-lease-checkpoint-persist", SWITCH, "false",
         NO_CHECKPOINTS),
-    unused(EXPERIMENTAL, "experimental-compaction-batch-limit", INTEGER, "1000",
-        "a compaction runs in batches of a fixed size"),
-    Flag(EXPERIMENTAL, "experimental-peer-skip-client-san-verification", SWITCH,
-        "Accept members from other addresses than those in their certificates."),
-    Flag(EXPERIMENTAL, "experimental-watch-progress-notify-interval", DURATION,
-        "How often an idle watcher gets a progress notification, if it asks for them."),
-    unused(EXPERIMENTAL, "experimental-warning-apply-duration", DURATION, "100ms",
-        "an apply of more than 100 ms is counted in /metrics, and not logged"),
+    *GRADUATED,
+
+    unused(NEWER, "feature-gates", LIST, "",
+        "the gated features, such as InitialCorruptCheck, are not implemented"),
+    *(
+        replace(flag, group=NEWER, name=flag.name.removeprefix("experimental-"), field=flag.setting)
+        for flag in GRADUATED
+    ),
 
     Flag(UNSAFE, "force-new-cluster", SWITCH,
         "Start a new cluster of this member alone, with its data; all others are lost."),

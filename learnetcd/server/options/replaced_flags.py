@@ -19,7 +19,7 @@ import re
 from collections.abc import Callable, Iterable
 
 from learnetcd.errors import nearest
-from learnetcd.server.options.flags import FLAG_OF_NAME, FLAGS, FORMERLY, variable_of
+from learnetcd.server.options.flags import FLAGS, FORMERLY, variable_of
 
 SUCCESSORS = {
     "addr": ("advertise-client-urls",),
@@ -35,27 +35,27 @@ SUCCESSORS = {
 
 # fmt: off
 LATER = {
-    "backend-bbolt-freelist-type", "bootstrap-defrag-threshold-megabytes", "client-cert-file",
-    "client-key-file", "compact-hash-check-time", "compaction-batch-limit",
-    "compaction-sleep-interval", "corrupt-check-time", "discovery-cacert", "discovery-cert",
+    "bootstrap-defrag-threshold-megabytes", "client-cert-file",
+    "client-key-file", "compact-hash-check-time",
+    "compaction-sleep-interval", "discovery-cacert", "discovery-cert",
     "discovery-dial-timeout", "discovery-endpoints", "discovery-insecure-skip-tls-verify",
     "discovery-insecure-transport", "discovery-keepalive-time", "discovery-keepalive-timeout",
     "discovery-key", "discovery-password", "discovery-request-timeout", "discovery-token",
     "discovery-user", "distributed-tracing-address", "distributed-tracing-instance-id",
     "distributed-tracing-sampling-rate", "distributed-tracing-service-name",
-    "downgrade-check-time", "enable-distributed-tracing", "enable-log-rotation", "feature-gates",
+    "downgrade-check-time", "enable-distributed-tracing", "enable-log-rotation",
     "listen-client-http-urls", "log-format", "log-rotation-config-json", "max-learners",
     "memory-mlock", "peer-client-cert-file", "peer-client-key-file",
-    "peer-skip-client-san-verification", "raft-read-timeout", "raft-write-timeout",
+    "raft-read-timeout", "raft-write-timeout",
     "self-signed-cert-validity", "snapshot-catchup-entries", "socket-reuse-address",
     "socket-reuse-port", "tls-max-version", "tls-min-version", "v2-deprecation",
-    "warning-apply-duration", "warning-unary-request-duration", "watch-progress-notify-interval",
+    "warning-unary-request-duration",
     # These exist only with the prefix `experimental-`.
     "compact-hash-check-enabled", "set-member-localaddr", "stop-grpc-service-on-defrag",
     "txn-mode-write-with-shared-buffer", "wait-cluster-ready-timeout",
 }
 # fmt: on
-"""Flags that etcd added after 3.4.23. Many of them began with the prefix `experimental-`."""
+"""Unsupported flags that etcd added after 3.4.23. Many began with the prefix `experimental-`."""
 
 HOLDS_FLAGS = re.compile(r"ETCD_(\w+_)?(ARGS|FLAGS|OPTIONS|OPTS)")
 """Variables with flags, in units and scripts that start etcd: `ExecStart=/usr/bin/etcd
@@ -64,8 +64,6 @@ $ETCD_OPTS`."""
 
 def meant(name: str, written: Callable[[str], str]) -> str:
     """A hint for an unknown flag; `written` puts a flag's name in the form of its source."""
-    if f"experimental-{name}" in FLAG_OF_NAME and name in LATER:
-        return f" It belongs to a later etcd; in 3.4 it is {written(f'experimental-{name}')}."
     if name.removeprefix("experimental-") in LATER:
         return " It belongs to a later etcd than 3.4.23: leave it out."
     found = nearest(name, [*SUCCESSORS, *(flag.name for flag in FLAGS if flag.group != FORMERLY)])

@@ -12,7 +12,11 @@ unregistered from the member. Once the buffer has drained, it registers again an
 client therefore delays no other client, uses little memory, and misses only events that were
 compacted in the meantime.
 
-Source: etcd 3.4 etcdserver/api/v3rpc/watch.go; mvcc/watchable_store.go (a slow watcher becomes a
+**Progress.** A progress notification promises that all events up to its revision have been sent.
+kube-apiserver serves consistent lists from its cache on the strength of that promise, so one is
+sent only while its watchers are caught up, and never for a revision before a watcher's start.
+
+Source: etcd 3.4.31 etcdserver/api/v3rpc/watch.go; mvcc/watchable_store.go (a slow watcher becomes a
 "victim", and then unsynced).
 """
 
@@ -207,6 +211,22 @@ class WatchStream:
         request = V3Request(WatchProgressRequest())
         self.driver.submit(self.driver.next_request_id(), request, Speaker(self, response))
 
+    def put_own(self, response: WatchResponse) -> None:
+        """Queue a stream-level response, unless it is a progress notification that is premature."""
+        if not response.canceled:
+            assert response.header is not None, "the member has supplied the header"
+            is_for_all = response.watch_id == NO_WATCHER
+            one = self._watchers.get(response.watch_id)
+            watchers = list(self._watchers.values()) if is_for_all else [one] if one else []
+            if any(each.request.start_revision > response.header.revision for each in watchers):
+                return
+            # Check again: in a stepped member, the request for the header may have waited.
+            if not all(each.is_synced for each in watchers):
+                self._owes_progress |= is_for_all
+                self._wake()
+                return
+        self.put(response)
+
     def _wake(self) -> None:
         self._has_work.set()
 
@@ -282,7 +302,8 @@ class Watcher:
     def is_synced(self) -> bool:
         """Whether the member has passed on all its events up to the current revision."""
         driver = self._stream.driver
-        return driver.waits(self._request_id) and not driver.is_catching_up(self._request_id)
+        is_registered = self._is_known and driver.waits(self._request_id)
+        return is_registered and not driver.is_catching_up(self._request_id)
 
     def join(self) -> None:
         """Register with the member, resuming from the first event not yet received."""
@@ -344,7 +365,7 @@ class Speaker:
         """Send the response."""
         told = response_in(answer)
         assert isinstance(told, WatchResponse), f"{told} does not say how far the store is"
-        self._stream.put(replace(self._response, header=told.header))
+        self._stream.put_own(replace(self._response, header=told.header))
 
     def notified(self, event: Event | None, done: bool) -> None:
         """Never called, because this is not a watch."""

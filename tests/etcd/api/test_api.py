@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from learnetcd.core.member.request import Answer, Outcome
 from learnetcd.core.raft.roles import Follower, Leader
 from learnetcd.core.store.errors import RAFT_INTERNAL, EtcdError
+from learnetcd.core.wire.rpcpb.maintenance import AlarmMember, AlarmType
 from learnetcd.etcd.api.http import HttpRequest
 from tests.etcd.api.alone import FORM, Alone
 
@@ -120,7 +121,7 @@ def test_who_calls_us_by_another_name_is_refused(host: str, status: int):
 
 
 def test_the_version_of_the_cluster_is_undecided_until_the_leader_wrote_it_down(alone: Alone):
-    body = b'{"etcdserver":"3.4.23","etcdcluster":"%s"}'
+    body = b'{"etcdserver":"3.4.31","etcdcluster":"%s"}'
     assert alone.ask("GET", "/version").body == body % b"3.4.0"
     assert Alone(members=(1, 2, 3)).ask("GET", "/version").body == body % b"not_decided"
 
@@ -142,6 +143,30 @@ def test_a_member_that_gets_nothing_done_is_not_healthy(alone: Alone):
     assert not answer.is_over
     alone.wait(1)
     assert (answer.status, answer.body) == (503, b'{"health":"false"}\n')
+
+
+def test_the_probes_pass_without_a_log_entry(alone: Alone):
+    last = alone.member.raft.log.last_index
+    for path in ("/livez", "/readyz", "/readyz/linearizable_read"):
+        answer = alone.ask("GET", path)
+        assert (answer.status, answer.body) == (200, b"ok\n")
+    assert alone.ask("GET", "/readyz", "verbose").body.count(b"[+]") == 3
+    assert alone.ask("GET", "/livez/linearizable_read").status == 404
+    assert alone.member.raft.log.last_index == last
+
+
+def test_a_member_without_a_leader_is_live_but_not_ready():
+    member = Alone(members=(1, 2, 3))
+    assert member.ask("GET", "/livez").status == 200
+    assert member.ask("GET", "/readyz", "exclude=linearizable_read").status == 200
+    answer = member.ask("GET", "/readyz")
+    assert (answer.status, answer.body.count(b"[-]linearizable_read")) == (503, 1)
+
+
+@pytest.mark.parametrize(("alarm", "status"), [(AlarmType.NOSPACE, 200), (AlarmType.CORRUPT, 503)])
+def test_only_the_corruption_alarm_makes_a_member_unready(alone: Alone, alarm, status):
+    alone.member.v3.own_store().alarms = (AlarmMember(1, alarm),)
+    assert [alone.ask("GET", path).status for path in ("/livez", "/readyz")] == [200, status]
 
 
 # -- requests at random -----------------------------------------------------------------------

@@ -24,6 +24,7 @@ WITH_EFFECT = {
     "--max-wals=010": {"max_wals": 8},
     "--quota-backend-bytes=+1_000_000": {"quota_backend_bytes": 1_000_000},
     "--auto-compaction-mode=": {},
+    "--advertise-client-urls=": {},
     "--log-level=dpanic": {"log_level": "dpanic"},
     "--cipher-suites=TLS_RSA_WITH_AES_128_CBC_SHA": {
         "cipher_suites": ("TLS_RSA_WITH_AES_128_CBC_SHA",)
@@ -70,17 +71,23 @@ def test_yaml_has_durations_in_nanoseconds_and_numbers_with_exponents():
     )
 
 
-@pytest.mark.parametrize(
-    "name", ["log-format", "feature-gates", "tls-min-version", "experimental-memory-mlock"]
-)
+@pytest.mark.parametrize("name", ["log-format", "tls-min-version", "experimental-memory-mlock"])
 def test_a_flag_of_a_later_etcd_is_recognized(name: str):
     with pytest.raises(WrongUsage, match=r"later etcd.*leave it out"):
         settings_of(f"--{name}=x")
 
 
-def test_a_flag_that_was_still_experimental_leads_to_that_name():
-    with pytest.raises(WrongUsage, match="--experimental-watch-progress-notify-interval"):
-        settings_of("--watch-progress-notify-interval=5s")
+def test_a_flag_that_is_no_longer_experimental_has_both_names():
+    settings, warnings = settings_of("--watch-progress-notify-interval=5s")
+    assert (settings.experimental_watch_progress_notify_interval, warnings) == ("5s", [])
+
+
+@pytest.mark.parametrize(
+    "word", ["--feature-gates=InitialCorruptCheck=true", "--compaction-batch-limit=5"]
+)
+def test_a_newer_flag_without_effect_is_named_in_a_warning(word: str):
+    _, [warning] = settings_of(word)
+    assert word.partition("=")[0] in warning
 
 
 # -- in a running server ----------------------------------------------------------------------
@@ -117,6 +124,7 @@ def test_the_metrics_port_serves_health_and_metrics_only(start):
         status, body = ask(client, "/health?exclude=NOSPACE&serializable=true")
         assert (status, json.loads(body)) == (200, {"health": "true"})
         assert "\netcd_server_has_leader 1\n" in ask(client, "/metrics")[1]
+        assert {ask(client, path) for path in ("/livez", "/readyz")} == {(200, "ok\n")}
         assert {ask(client, path)[0] for path in ("/version", "/v2/keys", "/debug/vars")} == {404}
         assert ask(client, "/v3/kv/put", '{"key":"YQ=="}')[0] == 404
 
@@ -131,7 +139,8 @@ def test_the_metrics_port_answers_before_there_is_a_quorum(start):
     )
     server.wait_until_it_says("starting a new member")
     with at(port) as client:
-        assert ask(client, "/health")[0] == 503
+        paths = ("/health", "/readyz", "/livez")
+        assert [ask(client, path)[0] for path in paths] == [503, 503, 200]
 
 
 def test_an_idle_watcher_gets_progress_notifications_at_the_given_interval(start):

@@ -197,3 +197,41 @@ def test_progress_is_reported_only_after_the_events_of_a_watcher_that_catches_up
         assert max(len(one.events) for one in client.got) <= STEP
 
     run(test, step_work=STEP)
+
+
+def test_progress_does_not_overtake_a_watcher_whose_request_was_held():
+    async def test(driven: Driven) -> None:
+        await fill(driven)
+        client = Client()
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(watch.watch, driven.driver, Anybody(), client)
+            with held(driven.gates.due), held(driven.gates.received):
+                await client.ask(create_request=WatchCreateRequest(*ALL, start_revision=2))
+                await client.ask(progress_request=WatchProgressRequest())
+            await eventually(lambda: client.got and client.got[-1].watch_id == -1)
+            nursery.cancel_scope.cancel()
+        assert [event.kv.key for one in client.got for event in one.events] == KEYS
+
+    run(test, step_work=STEP)
+
+
+@pytest.mark.parametrize(("start", "reported"), [(2, [21, 22]), (22, [22])])
+def test_a_watcher_without_events_gets_progress_from_its_start_revision_on(start, reported):
+    async def test(driven: Driven) -> None:
+        def progress() -> list[int]:
+            return [one.header.revision for one in client.got if one.watch_id == -1]
+
+        await fill(driven)
+        client = Client()
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(watch.watch, driven.driver, Anybody(), client)
+            await client.ask(create_request=WatchCreateRequest(b"other", start_revision=start))
+            await client.ask(progress_request=WatchProgressRequest())
+            await eventually(lambda: progress() == reported[:-1])
+            await ask(driven, PutRequest(b"k", b"v"))
+            await client.ask(progress_request=WatchProgressRequest())
+            await eventually(lambda: 22 in progress())
+            nursery.cancel_scope.cancel()
+        assert progress() == reported
+
+    run(test, step_work=STEP)
