@@ -30,15 +30,13 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
     Quiz,
     Right,
-    Round,
     Wrong,
 )
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import QUIZ, Chapter
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.grading.judging import to_open
-from learnetcd_lessons.jupyter import cells, notebook
-from learnetcd_lessons.terminal import pages
+from learnetcd_lessons.jupyter import cells, notebook, prediction
 from learnetcd_lessons.terminal.output import Output, outputs
 
 
@@ -146,12 +144,6 @@ def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
     id_ = chapter.id_of(exercise)
     lines = [f"````{{admonition}} Exercise {id_}: {exercise.title}", ":class: exercise", ""]
     lines += [exercise.task.strip(), ""]
-    if isinstance(exercise, Predict):
-        lines += [f"```text\n{answer_sheet.legend(exercise)}```", ""]
-        for number, one in enumerate(exercise.rounds, 1):
-            seen = "\n".join(answer_sheet.before(one))
-            lines += [f"**{number}.** {one.question}", "", f"```text\n{seen}\n```", ""]
-            lines += [answers_block(one, f"{id_} {number}"), ""]
     lines += [f"`learnetcd lesson check {id_}`", "````"]
     if work := work_here(id_, exercise):
         lines += ["", raw(work)]
@@ -159,8 +151,10 @@ def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
 
 
 def work_here(id_: str, exercise: Exercise) -> str:
-    """Return the reader's work area, which is shown only in pages with Python."""
+    """Return the reader's work area. Only predictions work in pages without Python."""
     match exercise:
+        case Predict():
+            return predictions(id_, exercise)
         case MakeIt() | BreakIt():
             summary = f"<summary>Do exercise {id_} here</summary>"
             return f'<details class="frames work" data-tries="{id_}">{summary}</details>'
@@ -175,20 +169,10 @@ def work_here(id_: str, exercise: Exercise) -> str:
             return ""
 
 
-def answers_block(one: Round, name: str) -> str:
-    """Return a button for each answer that reveals whether it is correct, followed by the run.
-
-    `name` identifies the exercise and question, for pages that remember the answer.
-    """
-    right = answer_sheet.right_option(one, answer_sheet.played(one)[0].world)
-    buttons = []
-    for place, option in enumerate(one.options):
-        reply = "Yes, so it is." if place == right else f"No. It is: {one.options[right].text}."
-        summary = f"<summary>{markup(option.text)}</summary>"
-        buttons.append(f"<details>{summary}<p>{markup(reply)}</p></details>")
-    figure = cells.picture_of(pages.played(answer_sheet.scene_of(one)))
-    run = (
-        f'<details class="run"><summary>The run, for after your answer</summary>'
-        f'<div class="run">{figure.svg}</div><pre>{html.escape(figure.text)}</pre></details>'
-    )
-    return raw(f'<div class="answers" data-answers="{name}">{"".join(buttons)}</div>{run}')
+def predictions(id_: str, exercise: Predict) -> str:
+    """Return the stage on which the reader answers the questions (`theme/book.js`)."""
+    numbers = range(1, len(exercise.rounds) + 1)
+    data = frames.packed([prediction.question(exercise, number) for number in numbers])
+    items = "".join(f"<li>{markup(one.question)}</li>" for one in exercise.rounds)
+    attributes = f'class="predictions" data-exercise="{id_}" data-questions="{data}"'
+    return f"<div {attributes}><ol>{items}</ol></div>"

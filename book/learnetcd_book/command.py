@@ -134,7 +134,7 @@ def script(*, has_python: bool) -> str:
     A page that is opened as a local file may not load modules, so the module is inlined as a
     constant.
     """
-    widget = f"const widget = {scripts.script('stage/widget.js')}.default;"
+    widget = f"const {{ widget, Predictions }} = {scripts.script('stage/page.js')}.default;"
     flag = f"const HAS_PYTHON = {'true' if has_python else 'false'};"
     names = ("python.js", "work.js", "book.js") if has_python else ("book.js",)
     answering = [(HERE / "theme" / name).read_text(encoding="utf-8") for name in names]

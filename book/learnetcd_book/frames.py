@@ -132,7 +132,7 @@ def frame(bridge: BrowserBridge, pieces: Pieces) -> Frame:
     }
 
 
-def packed(run: dict[str, object]) -> str:
+def packed(run: object) -> str:
     """Compress a run and encode it in base64."""
     plain = json.dumps(run, ensure_ascii=False)
     return base64.b64encode(zlib.compress(plain.encode(), 9)).decode()
@@ -144,12 +144,15 @@ def fold(name: str, *, is_open: bool = False) -> str:
     return f'<details class="frames" data-run="{name}"{" open" * is_open}>{summary}</details>'
 
 
-def stage(name: str, invitation: str = "") -> str:
-    """The open stage of a run. With an invitation, it plays up to the first crash and offers it."""
+def stage(name: str, invitation: str = "", following: str = "") -> str:
+    """The open stage of a run. With an invitation, it plays up to the first crash and offers it.
+
+    `following` is the address of the page that it offers at the end.
+    """
     summary = element("summary", f"The run {name}")
     return element(
         "details", summary, class_="frames stage", open="", data_run=name,
-        data_invitation=invitation or None,
+        data_invitation=invitation or None, data_following=following or None,
     )  # fmt: skip
 
 

@@ -18,7 +18,7 @@ from itertools import groupby
 from learnetcd.session.controller.start_here import START_HERE
 from learnetcd.session.figures.svg import element
 from learnetcd.session.stage import Stage
-from learnetcd.session.stage.scripts import title
+from learnetcd.session.stage.scripts import following, title
 from learnetcd.simulator.language.library import load_scene, scene_names, scenes
 from learnetcd.simulator.language.scene_file import Scene
 from learnetcd.widgets.stage_still import thumbnail
@@ -90,11 +90,12 @@ def thumbnail_file(name: str) -> tuple[str, str]:
 def scene_page(scene: Scene) -> str:
     """Return a scene's page. The introductory scenes link to one another."""
     watch_for = next(line.text for line in scene.body if line.sign == "#")
+    next_page = f"{name}.html" if (name := following(scene.name)) else ""
     return "\n\n".join(
         [
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
             f"**Watch for this:** {watch_for}",
-            f"```{{raw}} html\n{frames.stage(scene.name)}\n```",
+            f"```{{raw}} html\n{frames.stage(scene.name, following=next_page)}\n```",
             *([f"**Then you know:** {scene.claim}"] if scene.name in START_HERE else []),
             next_link(scene.name),
             "",

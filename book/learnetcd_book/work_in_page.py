@@ -97,7 +97,8 @@ def noted(id_: str) -> dict[str, object]:
     _, exercise = exercise_by_id(id_)
     if isinstance(exercise, Code) and (run := failing_run(exercise, file_of(id_), verdict)):
         said = verdict.sentence.partition("\nWatch it:")[0]
-        return reply | {"said": said, "run": f"{run.share_code()}@{run.view().step}"}
+        link = f"{run.share_code()}@{run.view().step}"
+        return reply | {"said": said, "run": link, "contrast": verdict.contrast}
     return reply
 
 

@@ -16,7 +16,7 @@ shown instead.
 
 Modules, in reading order: `elements`, `v3_pane`, `panes`, `prompts`, `scripts`, `looks`,
 `stage_script`, `stage_page`, `stage_still`, `stage_bridge`, `browser_bridge`, `results`, `tables`,
-`cluster_methods`, `cluster`, `live`.
+`cluster_methods`, `cluster`, `live`, `prediction`.
 """
 
 from typing import TYPE_CHECKING

@@ -1,7 +1,7 @@
 """The cluster widget, which lets a notebook step a cluster, inject faults and ask questions.
 
     c = Cluster(3, profile="paper", seed=7)     a new cluster
-    Cluster(scene="cut-leader")                 a scene; r plays its script
+    Cluster(scene="cut-leader")                 a scene; Next follows its script
     Cluster(recording="run.recording")          a recorded run, at its end
 
     browser   key, click, pulse  ->  bridge  ->  controller  ->  session
@@ -50,9 +50,11 @@ class Cluster(Expressions, anywidget.AnyWidget):
         session: Session | None = None,
     ) -> None:
         """Open a new cluster, a scene or a recording, or display an existing session."""
+        is_modified = (members, profile, seed, session) != (None, None, None, None)
         if session is None:
             session = opened(members, scene, recording, profile, seed)
         Expressions.__init__(self, session)
+        self.bridge.stage.offers_next_scene = scene is not None and not is_modified
         comm_id = uuid4().hex
         anywidget.AnyWidget.__init__(
             self, shown=self.bridge.shown(), model_id=comm_id, _comm_id=comm_id

@@ -18,7 +18,7 @@ from functools import cache
 from importlib.resources import files
 
 IMPORT = re.compile(r'^import (\{[^}]*\}|\w+) from "([^"]+)";$', re.MULTILINE)
-EXPORT = re.compile(r"^export ((?:const|class|function) (\w+))", re.MULTILINE)
+EXPORT = re.compile(r"^export ((?:const|class|function|async function) (\w+))", re.MULTILINE)
 
 
 def module(entry: str) -> str:

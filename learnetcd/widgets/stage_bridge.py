@@ -6,6 +6,7 @@
     {"do": "drop", "target": "message 1-2-7-0"}           also hold
     {"do": "toggle", "target": "link 1 3"}                cut or heal one link
     {"do": "predict", "words": "B"}
+    {"do": "play", "words": "split"}                      open a scene, with its run ahead
 
 It shares its controller with the view Inspect, so both show the same run at the same step.
 """
@@ -19,7 +20,7 @@ from learnetcd.errors import UserError
 from learnetcd.session.controller.acts import predicting
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.controller.target import Target
-from learnetcd.session.stage import Stage
+from learnetcd.session.stage import Stage, scripts
 from learnetcd.widgets.stage_script import script_of
 
 REACH = 8
@@ -36,6 +37,10 @@ class StageBridge:
         """Follow a controller, also when it opens another session."""
         self.controller = controller
         self._stage = Stage(controller.session, opening)
+        self.offers_next_scene = False
+        """Whether the user came for a scene of the library, and not for a lesson or an exercise."""
+        self.contrast: dict[str, str] | None = None
+        """For a failed exercise: the `moment` at which `yours` differs from the `reference`."""
         self._has_answer = False
         session = controller.session
         self._greeting = "" if session.is_live or session.missing else controller.notice
@@ -59,6 +64,8 @@ class StageBridge:
                     self._next()
                 case {"do": "seek", "step": int(step)}:
                     controller.do("seek", str(step))
+                case {"do": "play", "words": str(scene)}:
+                    self._play(scene)
                 case {"do": "toggle", "target": str(target)}:
                     if not controller.warns("cut"):
                         self.stage.toggle_link(*map(int, target.split()[1:]))
@@ -74,8 +81,12 @@ class StageBridge:
         """What the stage shows now."""
         controller = self.controller
         card, answer = controller.card, controller.answer
+        scene = controller.session.view().scene if self.offers_next_scene else ""
         return script_of(self.stage, REACH) | {
             "interactive": True,
+            "has_script": self._has_unplayed_script(),
+            "following": scripts.following(scene),
+            "contrast": self.contrast,
             "notice": "" if controller.notice == self._greeting else controller.notice,
             "answer": asdict(answer) if answer and self._has_answer else None,
             "question": card
@@ -84,12 +95,24 @@ class StageBridge:
 
     def _next(self) -> None:
         controller = self.controller
+        if self._has_unplayed_script():
+            self._play("")
         before = controller.session.view()
         self.stage.next()
         controller.look_back(before)
         controller.ask_again()
         if controller.is_asking:
             predicting.ask_next(controller)
+
+    def _has_unplayed_script(self) -> bool:
+        if not self.offers_next_scene or not self.controller.session.script():
+            return False
+        return len(self.stage.view().stops) == 1
+
+    def _play(self, scene: str) -> None:
+        self.controller.do("play", scene)
+        if not self.controller.was_refused:
+            self.controller.notice = ""
 
     def _target(self, words: str) -> Target:
         match words.split():

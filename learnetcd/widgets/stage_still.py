@@ -50,6 +50,11 @@ def strip(stage: Stage) -> Markup:
     return image(WIDTH * len(beats), HEIGHT + 3 * LINE + 4, said, *panels)
 
 
+def still(frame: Frame, caption: str) -> Markup:
+    """One frame."""
+    return image(WIDTH, HEIGHT, caption, *cluster(frame))
+
+
 def ranked(stage: Stage) -> list[Beat]:
     """The beats from the current one on, the most telling first."""
     number = stage.view().number

@@ -111,6 +111,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     check.click()
     expect(verdict).to_contain_text("Not yet: After message", timeout=PYTHON_MS)
     expect(page.locator("[data-writes] .le-stage .member").first).to_be_visible(timeout=PYTHON_MS)
+    expect(page.locator(".contrast .yours")).to_contain_text("grant")
     photograph(page, "failed exercise")
     chapter, exercise = exercise_by_id("3.3")
     solution = chapter.text(f"{exercise.name}/solution.py")

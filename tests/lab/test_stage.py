@@ -12,7 +12,10 @@ from learnetcd.session.session import Session
 from learnetcd.session.stage import Stage
 from learnetcd.widgets.stage_page import stage_page
 from learnetcd.widgets.stage_script import script_of
+from learnetcd_book.chapter_page import work_here
+from learnetcd_lessons.content.chapter import exercise_by_id
 from tests.lab.conftest import ASKED, WRONG
+from tests.lab.pages import write_pages
 from tests.lab.stage_page import StagePage
 from tests.lab.test_lab import photograph
 
@@ -226,6 +229,53 @@ def test_a_prediction_is_answered_on_the_picture(still: Page):
     expect(shown.stage.locator(".labels")).not_to_contain_text("S2")
     shown.press("S2, follower, term 0")
     expect(question).to_contain_text("Right")
+
+
+def test_a_lessons_question_hides_the_run_until_a_member_is_picked(still: Page, tmp_path: Path):
+    exercise = exercise_by_id("3.1")[1]
+    write_pages(tmp_path, {"index.html": work_here("3.1", exercise)}, has_python=False)
+    still.goto((tmp_path / "index.html").as_uri())
+    stage = still.locator(".le-stage")
+    expect(stage.locator(".milliseconds:visible")).to_have_count(3)
+    expect(stage.get_by_role("slider")).to_have_count(0)
+    for key in ("End", "ArrowRight", " ", "?"):
+        stage.press(key)
+    expect(stage.locator(".follower")).to_have_count(3)
+    expect(stage.locator(".popup")).to_be_hidden()
+    stage.get_by_role("button", name="S1, follower").click()
+    expect(stage.locator(".feedback.wrong")).to_contain_text("S2")
+    stage.press("End")
+    expect(stage.locator(".leader .name")).to_have_text("S2")
+    stage.get_by_role("button", name="Next question").click()
+    expect(stage.locator(".question")).to_contain_text("2 of")
+    expect(stage.locator(".follower")).to_have_count(3)
+    expect(stage.locator(".feedback p")).to_be_empty()
+    stage.locator(".options button").nth(3).click()
+    expect(stage.locator(".feedback.right")).to_be_visible()
+    assert WRONG == []
+
+
+def test_the_end_of_a_scene_offers_to_repeat_it_break_it_or_go_on(still: Page):
+    shown = StagePage(still, scene("first-leader"))
+    shown.bridge.stage.offers_next_scene = True
+
+    def play_to_the_end() -> None:
+        shown.stage.press("End")
+        expect(shown.stage.locator(".leader .name")).to_have_text("S1")
+        shown.wait()
+        shown.press("Back", "Play")
+
+    play_to_the_end()
+    shown.press("Break it")
+    expect(shown.button("Crash S1")).to_be_visible()
+    play_to_the_end()
+    shown.press("Again")
+    expect(shown.stage.locator(".follower")).to_have_count(3)
+    play_to_the_end()
+    shown.press("Next scene")
+    assert shown.session.view().scene == "one-write"
+    assert shown.session.steps_ahead
+    assert WRONG == []
 
 
 def test_the_stage_plays_on_without_the_kernel_and_says_so(still: Page):

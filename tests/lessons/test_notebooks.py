@@ -73,11 +73,15 @@ def lesson(begun: Path, monkeypatch: pytest.MonkeyPatch) -> Lesson:
 def test_an_answer_in_a_notebook_is_on_the_sheet_of_the_runner(lesson: Lesson):
     asked = repr(lesson.predict("next_leader", 1))
     assert "leads term" not in asked
+    widget = lesson.predict("next_leader")
+    widget._handle_custom_msg({"number": 2}, [])
+    assert (widget.question["number"], widget.question["right"]) == (2, 3)
+    widget._handle_custom_msg({"number": 2, "letter": "D"}, [])
     said = lesson.predict("next_leader", 1, "b")
     assert "So it is." in said.text
     assert "S2→S1 vote request" in repr(said)
     assert lesson.here is not None
-    assert judge(lesson.here, "3.1").score == "1 of 5"
+    assert judge(lesson.here, "3.1").score == "2 of 5"
 
 
 def test_a_wrong_answer_of_a_quiz_shows_the_run_that_refutes_it(lesson: Lesson):

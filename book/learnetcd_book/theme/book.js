@@ -73,11 +73,13 @@ const here = document.currentScript.src;
 const waiting = new Map();
 
 // The file of a run calls this function. (A page that was opened as a file may load scripts only.)
-window.learnetcdRun = async (name, letters) => {
+window.learnetcdRun = async (name, letters) => waiting.get(name)(await unpack(letters));
+
+function unpack(letters) {
   const bytes = Uint8Array.from(atob(letters), (letter) => letter.charCodeAt(0));
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"));
-  waiting.get(name)(await new Response(stream).json());
-};
+  return new Response(stream).json();
+}
 
 const loaded = {};
 function load(name) {
@@ -94,6 +96,23 @@ async function unfold(details) {
   widget.initialize({ model });
   widget.render({ model, el: details });
 }
+
+// The questions of a prediction exercise. With Python, the first answer to each is saved, as on paper.
+async function predict(place) {
+  const questions = await unpack(place.dataset.questions);
+  const answered = new Set();
+  const predictions = new Predictions({
+    open: (number) => predictions.ask(questions[number - 1]),
+    answer(question, letter) {
+      if (HAS_PYTHON && !answered.has(question)) ask({ exercise: place.dataset.exercise, question, letter }).catch(() => {});
+      answered.add(question);
+    },
+  });
+  place.replaceChildren(predictions.element);
+  predictions.ask(questions[0]);
+}
+
+for (const place of document.querySelectorAll(".predictions")) predict(place);
 
 // An open stage is loaded when the reader scrolls near it.
 const nearby = new IntersectionObserver((entries) => {

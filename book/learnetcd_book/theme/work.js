@@ -61,13 +61,14 @@ async function writeHere(details) {
     editor ??= await makeEditor(`Your code for exercise ${exercise}`, /^(def|class) /m.test(text));
     editor.set(text);
   };
-  const say = ({ done, said, printed, run }) => {
+  const say = ({ done, said, printed, run, contrast }) => {
     reply.replaceChildren(withLinks(done === undefined ? said : `${done ? "Done" : "Not yet"}: ${said}`));
     if (printed) reply.append(element("pre", {}, printed));
     failure.replaceChildren();
     if (!run) return;
     const stage = element("details", { className: "frames stage", open: true }, element("summary", {}, "The run"));
     Object.assign(stage.dataset, { shared: run, title: "The next step is where your code goes wrong" });
+    if (contrast) stage.dataset.contrast = JSON.stringify(contrast);
     failure.append(stage);
     unfold(stage);
   };
@@ -98,7 +99,7 @@ for (const details of document.querySelectorAll("details[data-writes]")) {
   details.addEventListener("toggle", () => writeHere(details), { once: true });
 }
 
-// The first answer to a question counts, as on paper. (A `toggle` does not bubble, so it is caught above.)
+// The first answer to a quiz counts, as on paper. (A `toggle` does not bubble, so it is caught above.)
 for (const group of document.querySelectorAll("[data-answers]")) {
   const [exercise, question] = group.dataset.answers.split(" ");
   const answer = ({ target }) => {

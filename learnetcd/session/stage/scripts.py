@@ -100,6 +100,12 @@ def title(scene: str, *, is_live: bool = False) -> str:
     return scene or "A Raft cluster"
 
 
+def following(scene: str) -> str:
+    """The scene to watch next: the next starter scene, or else the next one in the library."""
+    names = list(TITLES if scene in list(TITLES)[:-1] else library.scene_names() if scene else ())
+    return names[names.index(scene) + 1] if scene in names[:-1] else ""
+
+
 def edited(scene: str, words: Words) -> Words:
     """The words of a beat, with the scene's own caption if it has one."""
     return words._replace(caption=CAPTIONS.get(scene, {}).get(words.caption, words.caption))

@@ -75,6 +75,20 @@ class Divergence:
     """The setup of the run; None if the difference was found in `cases`."""
     decisions: tuple[Decision, ...] = ()
     """The decisions up to and including the one that triggered the call."""
+    results: tuple[str, ...] = ()
+    """What your function did and what the reference did, if both returned."""
+
+    @property
+    def contrast(self) -> dict[str, str] | None:
+        """The two results in a run, for the stage to show side by side."""
+        if not self.results or not self.decisions:
+            return None
+        last, when = self.decisions[-1], "In the next step"
+        if isinstance(last, Deliver):
+            sender, receiver = member_name(last.sender), member_name(last.receiver)
+            when = f"When the message from {sender} reaches {receiver}"
+        yours, reference = self.results
+        return {"moment": f"{when}, {self.function} runs:", "yours": yours, "reference": reference}
 
     @property
     def step(self) -> int:
@@ -94,12 +108,15 @@ class Divergence:
 class Parted(Exception):
     """Raised to end a run at the first disagreement."""
 
-    def __init__(self, function: str, told: str, *, is_fault: bool) -> None:
+    def __init__(
+        self, function: str, told: str, *, is_fault: bool, results: tuple[str, ...] = ()
+    ) -> None:
         """`told` describes it, as in "yours granted, the reference refused, because ..."."""
         super().__init__(told)
         self.function = function
         self.told = told
         self.is_fault = is_fault
+        self.results = results
 
 
 def first_divergence(
@@ -141,9 +158,10 @@ def ask_both(own: StudentCode, without: Collection[str] = ()) -> Callable[..., A
             raise Parted(name, f"{fault}.", is_fault=True) from None
         if yours == ours:
             return ours
-        told = f"yours {function.told(yours, ours)}, the reference {function.told(ours, yours)}"
+        results = function.told(yours, ours), function.told(ours, yours)
+        told = f"yours {results[0]}, the reference {results[1]}"
         why = function.why(question, yours, ours)
-        raise Parted(name, f"{told}, because {why}.", is_fault=False)
+        raise Parted(name, f"{told}, because {why}.", is_fault=False, results=results)
 
     return ask
 
@@ -203,7 +221,9 @@ def in_run(
             made.append(decision)
             mark = ": " if parted.is_fault else ", "
             sentence = f"{moment(title, under_way, made)}{mark}{parted.told}"
-            return Divergence(parted.function, sentence, parted.is_fault, setup, tuple(made))
+            return Divergence(
+                parted.function, sentence, parted.is_fault, setup, tuple(made), parted.results
+            )
         made.append(decision)
     return None
 

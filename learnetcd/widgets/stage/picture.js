@@ -19,6 +19,8 @@ export class Picture {
   /** @type {string[]} */
   layers = [];
   isInteractive = false;
+  /** The things that can be clicked although the picture is not interactive. @type {string[]} */
+  choices = [];
   /** The longest election timeout that has been seen in this run. */
   longestTimeout = 1;
   /** @type {Omit<Moment, "button" | "layout" | "longestTimeout"> | undefined} */
@@ -95,7 +97,7 @@ export class Picture {
       longestTimeout: this.longestTimeout,
       layout,
       button: (target, label) =>
-        this.isInteractive
+        this.isInteractive || this.choices.includes(target)
           ? { role: "button", tabindex: 0, "aria-label": label, "data-target": target }
           : { role: "img", "aria-label": label },
     };

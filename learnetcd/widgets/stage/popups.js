@@ -61,6 +61,23 @@ export const prediction = ({ text, options, verdict }, choose) => [
     : options.map((option, index) => button(option, () => choose(index)))),
 ];
 
+/** @type {(again: () => void, breakIt?: false | (() => void), proceed?: false | (() => void)) => HTMLElement[]} */
+export const ending = (again, breakIt, proceed) => [
+  button("Again", again),
+  ...(breakIt ? [button("Break it", breakIt)] : []),
+  ...(proceed ? [button("Next scene", proceed, "next")] : []),
+];
+
+/** A learner's decision beside the reference's. @type {(difference: Contrast) => HTMLElement} */
+export const contrast = ({ moment, yours, reference }) =>
+  html(
+    "div",
+    { className: "contrast" },
+    html("p", {}, moment),
+    html("p", { className: "yours" }, html("strong", {}, "✕ Yours "), yours),
+    html("p", { className: "ours" }, html("strong", {}, "✓ Ours "), reference),
+  );
+
 export class Popup {
   element = html("div", { hidden: true, role: "dialog", tabIndex: -1 });
   /** @type {Element | null} */
@@ -86,8 +103,9 @@ export class Popup {
    * @param {string} label
    * @param {HTMLElement[]} content
    * @param {Element} [beside] With it the popup is a menu next to this element; without it, a card.
+   * @param {string} look
    */
-  open(label, content, beside) {
+  open(label, content, beside, look = beside ? "menu" : "note") {
     const { element } = this;
     if (!element.contains(document.activeElement)) this.#opener = beside ?? document.activeElement;
     const closer = Object.assign(
@@ -98,7 +116,7 @@ export class Popup {
     Object.assign(element, {
       hidden: false,
       ariaLabel: label,
-      className: beside ? "popup menu" : "popup note",
+      className: `popup ${look}`,
     });
     element.removeAttribute("style");
     if (beside && element.parentElement) {

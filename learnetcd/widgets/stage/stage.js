@@ -8,7 +8,7 @@
 
 import { NARROW } from "./layout.js";
 import { Picture, prefersStillness } from "./picture.js";
-import { explanation, menu, Popup, prediction } from "./popups.js";
+import { ending, explanation, menu, Popup, prediction } from "./popups.js";
 import { Scrubber } from "./scrubber.js";
 import { button, html } from "./shapes.js";
 
@@ -32,9 +32,12 @@ export class Stage {
   #behind = 0;
   /** Play stops at the end of the recorded run. If it was started there, the cluster keeps running. */
   #stopsAtEnd = true;
+  /** Play has reached the end, and has not yet offered what to do next. */
+  #hasEnded = false;
   #timer = 0;
   #send;
   #onRest;
+  #following;
 
   #picture = new Picture();
   #popup = new Popup();
@@ -80,8 +83,10 @@ export class Stage {
     ),
   );
 
-  /** @param {{send?: (command: Command) => void, inspect?: () => void, onRest?: () => void}} host */
-  constructor({ send, inspect, onRest } = {}) {
+  /** @param {{send?: (command: Command) => void, inspect?: () => void, onRest?: () => void, following?: string}} host
+   * `following` is the address of the next scene's page. */
+  constructor({ send, inspect, onRest, following } = {}) {
+    this.#following = following;
     this.#onRest = onRest;
     this.#send = send;
     if (inspect) this.#header.append(button("Inspect", () => this.#press(inspect), "plain"));
@@ -106,11 +111,12 @@ export class Stage {
     this.#title.classList.toggle("long", script.title.length > 45);
     this.#hint.textContent = script.interactive ? "Click a member, a link or a message" : "";
     this.element.style.setProperty("--members", String(beat.after.members.length));
-    this.element.classList.toggle("asks", script.question?.verdict === "");
+    this.element.classList.toggle("asks", script.question?.verdict === "" || Boolean(script.choices));
     if (old?.title !== script.title) this.#picture.longestTimeout = 1;
     this.#picture.layers = script.layers;
     this.#picture.isInteractive = Boolean(script.interactive);
-    if (isSame) {
+    this.#picture.choices = script.choices ?? [];
+    if (isSame && old?.title === script.title) {
       this.number = script.number - this.#behind;
       this.#picture.draw();
       this.#update();
@@ -147,6 +153,7 @@ export class Stage {
       this.#enter(number + 1, true);
       this.#report(number + 1);
     } else if (script.interactive) this.#send?.({ do: "next" });
+    else if (number > 0) this.#offerMore();
   }
 
   back() {
@@ -166,10 +173,11 @@ export class Stage {
 
   toggle() {
     if (this.isPlaying) return this.pause();
+    if (this.script?.choices) return;
     this.#popup.close();
     this.isPlaying = true;
-    this.#stopsAtEnd = !this.#isAtEnd || !this.script?.interactive;
-    if (this.#isAtEnd && this.#stopsAtEnd) this.seek(0);
+    this.#stopsAtEnd = !this.#isAtEnd || !this.script?.interactive || Boolean(this.script.has_script);
+    if (this.#isAtEnd && !this.script?.interactive) this.seek(0);
     else this.next();
     this.#update();
   }
@@ -181,7 +189,7 @@ export class Stage {
   autoplay(invitation = "") {
     this.#invitation.textContent = invitation;
     if (prefersStillness()) return;
-    this.isPlaying = true;
+    this.isPlaying = this.#stopsAtEnd = true;
     this.#update();
     this.#settle();
   }
@@ -223,6 +231,7 @@ export class Stage {
     clearTimeout(this.#timer);
     [this.number, this.beat, this.#behind] = [number, beat, behind];
     this.#seen = Math.max(this.#seen, number);
+    this.#hasEnded = false;
     this.#invitation.hidden = true;
     this.#spoken.textContent = beat.caption;
     this.#caption.className = "past";
@@ -249,7 +258,9 @@ export class Stage {
     const question = this.script?.question;
     const invites = Boolean(this.#invitation.textContent) && this.#beatAt(this.number + 1)?.kind === "crash";
     this.#invitation.hidden = !invites;
-    if (invites || question || (this.#isAtEnd && this.#stopsAtEnd)) this.pause();
+    this.#hasEnded ||= this.isPlaying && this.#isAtEnd && this.#stopsAtEnd;
+    if (invites || question || this.#hasEnded) this.pause();
+    if (this.#hasEnded && !question) this.#timer = setTimeout(() => this.#offerMore(), reading);
     if (question)
       this.#popup.open(
         "Question",
@@ -257,6 +268,28 @@ export class Stage {
       );
     if (this.isPlaying) this.#timer = setTimeout(() => this.next(), reading);
     this.#onRest?.();
+  }
+
+  /** The run has ended: offer to repeat it, to break it, or to go on to the next scene. */
+  #offerMore() {
+    const { script } = this;
+    this.#hasEnded = false;
+    if (!script || this.element.matches(".bare, .predicts")) return;
+    const again = () => {
+      this.#press(() => this.seek(0));
+      this.autoplay();
+    };
+    const breakIt = () => {
+      const victim = [".leader", ":not(.crashed)", ""]
+        .map((look) => this.element.querySelector(`.member${look}`))
+        .find(Boolean);
+      if (victim) this.#select(victim);
+    };
+    const [address, name] = [this.#following, script.following];
+    const proceed = () =>
+      address ? location.assign(address) : this.#press(() => this.#send?.({ do: "play", words: name }));
+    const offers = ending(again, script.interactive && breakIt, Boolean(address || name) && proceed);
+    this.#popup.open("The end of the scene", offers, undefined, "ending");
   }
 
   #update() {
@@ -273,6 +306,7 @@ export class Stage {
 
   /** Any control stops the playing and closes what is open. @param {() => void} action */
   #press(action) {
+    this.#hasEnded = false;
     this.pause();
     this.#popup.close();
     action();
@@ -281,6 +315,7 @@ export class Stage {
   #explain() {
     const { beat } = this;
     if (!beat) return;
+    this.#hasEnded = false;
     this.pause();
     this.#popup.open(
       "Explanation",
@@ -298,6 +333,7 @@ export class Stage {
     const thing = clicked.closest("[data-target]");
     const target = thing?.getAttribute("data-target");
     if (!thing || !target || !this.beat) return this.#popup.close();
+    if (this.script?.choices) return this.#send?.({ do: "predict", target });
     this.#press(() => this.#behind && this.#enter(this.number + this.#behind, false));
     const { question } = this.script ?? {};
     const name = this.beat.after.members.find(({ id }) => target === `member ${id}`)?.name ?? "";

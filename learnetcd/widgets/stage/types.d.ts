@@ -110,9 +110,35 @@ interface Script {
   is_live: boolean;
   /** Whether Python is there to continue the run and to change it. */
   interactive?: boolean;
+  /** The run is at the start of a scene whose script Python plays on the first "next". */
+  has_script?: boolean;
+  /** The name of the scene to offer at the end. */
+  following?: string;
+  /** While a prediction is open: the things that answer it, such as `member 2`. */
+  choices?: string[];
+  contrast?: Contrast | null;
   notice?: string;
   answer?: { title: string; lines: [sign: string, sentence: string, citation: string][] } | null;
   question?: { text: string; options: string[]; verdict: string } | null;
+}
+
+/** The first decision in which a learner's code differs from the reference. */
+interface Contrast {
+  moment: string;
+  yours: string;
+  reference: string;
+}
+
+/** One question of a lesson; `lessons/learnetcd_lessons/jupyter/prediction.py` builds it. */
+interface Question {
+  number: number;
+  count: number;
+  text: string;
+  /** What will be done to the cluster. */
+  commands: string;
+  options: { text: string; feedback: string }[];
+  right: number;
+  script: Script;
 }
 
 /** A request to Python; `learnetcd/widgets/stage_bridge.py` lists them. */

@@ -2,6 +2,8 @@
 // It is an anywidget module. The book runs it too, with a model of its own.
 
 import inspector from "../cluster.js";
+import { bypassLoadTimeout } from "./kernel.js";
+import { contrast } from "./popups.js";
 import { button, html } from "./shapes.js";
 import { Stage } from "./stage.js";
 
@@ -12,19 +14,6 @@ const SILENT = "Python is not responding. It may be busy; if the kernel was rest
 function initialize({ model }) {
   void bypassLoadTimeout(model);
   return inspector.initialize({ model });
-}
-
-/**
- * anywidget 0.11 drops every message from the kernel if this module took more than two seconds to load,
- * which happens on a slow computer. So the messages go straight to the handler of Jupyter's base model.
- * @param {Model} model
- */
-async function bypassLoadTimeout(model) {
-  const widget = await model.widget_manager?.get_model(model.get("_comm_id"));
-  const handle = widget && Object.getPrototypeOf(Object.getPrototypeOf(widget))._handle_comm_msg;
-  if (!handle || !widget.comm) return;
-  widget.comm.on_msg(handle.bind(widget));
-  model.send({ resend: true }); // an update may have been dropped already
 }
 
 /** @param {{model: Model, el: HTMLElement}} context */
@@ -52,7 +41,14 @@ function render({ model, el }) {
     const shown = isInspecting ? details.lastElementChild : stage.element;
     /** @type {HTMLElement} */ (shown).focus({ preventScroll: true });
   };
-  const stage = new Stage({ send: (command) => send({ stage: command }), inspect: () => turn(true) });
+  const { following } = el.dataset;
+  const stage = new Stage({
+    send: (command) => send({ stage: command }),
+    inspect: () => turn(true),
+    following,
+  });
+  const difference = model.get("shown").stage?.contrast ?? JSON.parse(el.dataset.contrast ?? "null");
+  if (difference) stage.element.append(contrast(difference));
   details.append(button("‹ Back to the stage", () => turn(false)));
   el.append(stage.element, details);
 

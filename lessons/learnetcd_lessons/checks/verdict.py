@@ -20,6 +20,8 @@ class ExerciseResult:
     """For questions: how many have no answer yet."""
     printed: str = ""
     """The output of the learner's code."""
+    contrast: dict[str, str] | None = None
+    """For code that differs from the reference in a run: `Divergence.contrast`."""
 
     def plain(self) -> dict[str, Any]:
         """As a dictionary, for a file."""

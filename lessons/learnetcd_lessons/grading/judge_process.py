@@ -139,7 +139,8 @@ def verdict_on_member(exercise: OwnMember, path: Path) -> ExerciseResult:
 
 def verdict_on_divergence(exercise: Code, found: Divergence, path: Path) -> ExerciseResult:
     """Report the first result that differs from the reference implementation's."""
-    return verdict_on_fall(exercise, Fall(found.sentence, found.recording()), path)
+    verdict = verdict_on_fall(exercise, Fall(found.sentence, found.recording()), path)
+    return replace(verdict, contrast=found.contrast)
 
 
 def recording_beside(exercise: Code, path: Path) -> Path:

@@ -4,7 +4,7 @@
     lesson.scene("split")                       the scene, to step through
     lesson.source("learnetcd.core.raft.rules:GRANT_VOTE")
     lesson.quiz("split")                        a question with a button for each answer
-    lesson.predict("next_leader", 1)            the same; after the answer the run is shown
+    lesson.predict("next_leader")               questions on the stage; an answer plays the run
     lesson.form("hosts")                        a form for configurations
     split_vote = lesson.open("split_vote")      a cluster in which to make it happen
     lesson.check("split_vote", split_vote)
@@ -23,6 +23,7 @@ import html
 import linecache
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from functools import partial
 from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -43,6 +44,7 @@ from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.judge_process import failing_run
 from learnetcd_lessons.grading.judging import judge_exercise, judge_run, with_reasons
 from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.jupyter import prediction
 from learnetcd_lessons.jupyter.rule_comparison import strip
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.pages import Notebook
@@ -77,6 +79,7 @@ class Failure(Said):
     """The result of a failed exercise, with the run in which the code went wrong."""
 
     run: Session | None = None
+    contrast: dict[str, str] | None = None
 
     def _ipython_display_(self) -> None:
         """The explanation, and below it the stage, in place of the command that opens the run."""
@@ -84,7 +87,7 @@ class Failure(Said):
 
         assert self.run is not None
         explanation = Said(self.text.partition("\nWatch it:")[0])
-        display(explanation, shown(self.run))  # type: ignore[no-untyped-call]
+        display(explanation, shown(self.run, self.contrast))  # type: ignore[no-untyped-call]
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,16 +166,23 @@ class Lesson:
         text, session = page.asks(answer)
         return Said(text, None if session is None else picture_of(session))
 
-    def predict(self, name: str, number: int, answer: str = "") -> object:
-        """Say what will happen; only then the run is played."""
+    def predict(self, name: str, number: int = 1, answer: str = "") -> object:
+        """Ask an exercise's questions on the stage, starting with `number`, or answer that one."""
         exercise = self.chapter.exercise(name)
         assert isinstance(exercise, Predict), f"{name} asks for no prediction"
+        if not 1 <= number <= len(exercise.rounds):
+            return Said(f"There is no question {number}: choose 1 to {len(exercise.rounds)}.")
         one, id_ = exercise.rounds[number - 1], self.chapter.id_of(exercise)
         options = tuple(option.text for option in one.options)
         if not answer:
-            before = "\n".join([one.question, *answer_sheet.before(one)])
-            said = Said(f"{before}\n{pages.options_text(options)}")
-            return asked(said, before, options, lambda one: self.predict(name, number, one))
+            try:
+                widget = import_module("learnetcd.widgets.prediction").Predictions
+            except ImportError:
+                before = "\n".join([one.question, *answer_sheet.before(one)])
+                return Said(f"{before}\n{pages.options_text(options)}")
+            save = partial(self.notebook.answer, id_)
+            stage: object = widget(partial(prediction.question, exercise), save, number)
+            return stage
         place = pages.place_of(answer, len(options))
         if place is None:
             return Said(pages.no_option(len(options))[0])
@@ -207,7 +217,8 @@ class Lesson:
             case Code() if callable(mine):
                 verdict = self.check_code(exercise, cell_of(mine))
                 if self.failing_run is not None:
-                    return Failure(f"Not yet: {verdict.sentence}", run=self.failing_run)
+                    text = f"Not yet: {verdict.sentence}"
+                    return Failure(text, run=self.failing_run, contrast=verdict.contrast)
             case _:
                 return Said(f"Give the function: lesson.check({name!r}, {name})")
         if verdict.passed:
@@ -258,13 +269,16 @@ def asked(
     return card
 
 
-def shown(session: Session) -> object:
+def shown(session: Session, contrast: dict[str, str] | None = None) -> object:
     """Show an interactive cluster, or a picture of the run if the `lab` extra is missing."""
     try:
         widget = import_module("learnetcd.widgets").Cluster
     except ImportError:
         return picture_of(session)
-    cluster: object = widget(session=session)
+    cluster = widget(session=session)
+    if contrast:
+        cluster.bridge.stage.contrast = contrast
+        cluster.show()
     return cluster
 
 

@@ -17,7 +17,9 @@ from pathlib import Path
 from typing import Any
 
 from learnetcd.session.figures.figure import Figure
+from learnetcd.session.stage.frames import frame_of
 from learnetcd.session.student_code import PARTS
+from learnetcd.widgets import stage_still
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -32,7 +34,7 @@ from learnetcd_lessons.checks.exercise import (
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.grading import answer_sheet, folder
-from learnetcd_lessons.jupyter import cells
+from learnetcd_lessons.jupyter import cells, prediction
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.output import Output, outputs
 
@@ -124,12 +126,7 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
     name = exercise.name
     match exercise:
         case Predict():
-            yield markdown(f"```\n{answer_sheet.legend(exercise)}```")
-            for number, one in enumerate(exercise.rounds, 1):
-                options = pages.options_text(tuple(option.text for option in one.options))
-                seen = "\n".join(answer_sheet.before(one))
-                text = f"{number}. {one.question}\n\n```\n{seen}\n```\n\n{options}"
-                yield code(f'lesson.predict("{name}", {number})', question(text))
+            yield code(f'lesson.predict("{name}")', *static_questions(exercise))
         case MakeIt() | BreakIt():
             yield code(f'{name} = lesson.open("{name}")\n{name}')
             yield code(f'lesson.check("{name}", {name})')
@@ -146,6 +143,17 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
             yield code(folder.without_heading(folder.stub(chapter, exercise)))
             function = PARTS[exercise.part].functions[0].name if exercise.part else name
             yield code(f'lesson.check("{name}", {function})')
+
+
+def static_questions(exercise: Predict) -> Iterator[dict[str, list[str]]]:
+    """For a notebook that is only viewed: each question below its picture."""
+    for number, one in enumerate(exercise.rounds, 1):
+        frame = frame_of(answer_sheet.begun(one).world)
+        state = "\n".join(answer_sheet.picture(answer_sheet.begun(one).world))
+        svg = stage_still.still(frame, prediction.outlook(one))
+        yield {"image/svg+xml": lines_of(svg), "text/plain": lines_of(state)}
+        options = pages.options_text(tuple(option.text for option in one.options))
+        yield question(f"{number}. {one.question}\n\n{options}")
 
 
 def shown_below(output: Output) -> Iterator[dict[str, list[str]]]:

@@ -1,0 +1,114 @@
+// Predictions: the stage stands still and asks a question. The answer plays the run.
+//
+//     const predictions = new Predictions({ answer, open });
+//     parent.append(predictions.element);
+//     predictions.ask(question);
+//
+// Until the learner answers, the stage has only the first beat, so no key or control can reveal the rest.
+
+import { bypassLoadTimeout } from "./kernel.js";
+import { button, html } from "./shapes.js";
+import { Stage } from "./stage.js";
+
+export class Predictions {
+  /** @type {Question | undefined} */
+  #question;
+  #host;
+  #stage = new Stage({ send: ({ do: action, target }) => action === "predict" && this.#pick(target) });
+  #text = html("p", { className: "question" });
+  #options = html("div", { className: "options", role: "group", ariaLabel: "Answers" });
+  #verdict = html("p", { role: "alert" });
+  #more = button("", () => this.#proceed());
+  #feedback = html("div", { className: "feedback" }, this.#verdict, this.#more);
+  element = this.#stage.element;
+
+  /** @param {{answer: (number: number, letter: string) => void, open: (number: number) => void}} host */
+  constructor(host) {
+    this.#host = host;
+    this.element.classList.add("predicts");
+    this.element.prepend(this.#text);
+    this.element.append(this.#options, this.#feedback);
+  }
+
+  /** @param {Question} question */
+  ask(question) {
+    const { number, count, text, commands, options, script } = question;
+    const [opening] = script.beats;
+    this.#question = question;
+    this.#text.replaceChildren(html("strong", {}, `${number} of ${count}`), ...withCode(text));
+    this.#options.replaceChildren(
+      ...options.map((option, index) => {
+        const choice = button("", () => this.#answer(index));
+        choice.append(...withCode(option.text));
+        return choice;
+      }),
+    );
+    this.#verdict.textContent = "";
+    [this.#options.hidden, this.#more.hidden] = [false, true];
+    this.#stage.pause();
+    this.#stage.show({
+      ...script,
+      stops: script.stops.slice(0, 1),
+      beats: [{ ...opening, caption: commands, why: "" }],
+      choices: opening.after.members
+        .filter(({ name }) => options.some((option) => option.text === name))
+        .map(({ id }) => `member ${id}`),
+    });
+  }
+
+  close() {
+    this.#stage.close();
+  }
+
+  /** A click on a member. @param {string | undefined} target */
+  #pick(target) {
+    const member = this.#stage.beat?.after.members.find(({ id }) => target === `member ${id}`);
+    this.#answer(this.#question?.options.findIndex(({ text }) => text === member?.name) ?? -1);
+  }
+
+  /** @param {number} chosen */
+  #answer(chosen) {
+    const question = this.#question;
+    if (!question?.options[chosen]) return;
+    this.element.focus({ preventScroll: true });
+    this.#feedback.className = `feedback ${chosen === question.right ? "right" : "wrong"}`;
+    this.#verdict.replaceChildren(...withCode(question.options[chosen].feedback));
+    this.#more.textContent = question.number < question.count ? "Next question" : "Start over";
+    [this.#options.hidden, this.#more.hidden] = [true, false];
+    this.#stage.show(question.script);
+    this.#stage.autoplay();
+    this.#host.answer(question.number, String.fromCharCode(65 + chosen));
+  }
+
+  #proceed() {
+    this.element.focus({ preventScroll: true });
+    if (this.#question) this.#host.open((this.#question.number % this.#question.count) + 1);
+  }
+}
+
+/** Text in which backticks mark code. @type {(text: string) => (string | HTMLElement)[]} */
+const withCode = (text) => text.split("`").map((part, index) => (index % 2 ? html("code", {}, part) : part));
+
+/** The anywidget module: Python has one question at a time, and records the answers.
+ * @param {{model: Model, el: HTMLElement}} context */
+function render({ model, el }) {
+  const predictions = new Predictions({
+    answer: (number, letter) => model.send({ number, letter }),
+    open: (number) => (number === model.get("question").number ? show() : model.send({ number })),
+  });
+  const show = () => predictions.ask(model.get("question"));
+  el.append(predictions.element);
+  model.on("change:question", show);
+  show();
+  return () => {
+    model.off("change:question", show);
+    predictions.close();
+  };
+}
+
+/** @param {{model: Model}} context */
+function initialize({ model }) {
+  void bypassLoadTimeout(model);
+}
+
+export default { initialize, render };
