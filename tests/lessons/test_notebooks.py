@@ -78,7 +78,7 @@ def test_an_answer_in_a_notebook_is_on_the_sheet_of_the_runner(lesson: Lesson):
     assert (widget.question["number"], widget.question["right"]) == (2, 3)
     widget._handle_custom_msg({"number": 2, "letter": "D"}, [])
     said = lesson.predict("next_leader", 1, "b")
-    assert "So it is." in said.text
+    assert said.text.startswith("Correct")
     assert "S2→S1 vote request" in repr(said)
     assert lesson.here is not None
     assert judge(lesson.here, "3.1").score == "2 of 5"

@@ -314,7 +314,7 @@ export class Stage {
 
   #explain() {
     const { beat } = this;
-    if (!beat) return;
+    if (!beat?.why) return;
     this.#hasEnded = false;
     this.pause();
     this.#popup.open(

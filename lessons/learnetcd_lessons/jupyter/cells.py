@@ -40,7 +40,7 @@ from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
-from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.judge_process import failing_run
 from learnetcd_lessons.grading.judging import judge_exercise, judge_run, with_reasons
 from learnetcd_lessons.grading.progress import Progress
@@ -189,9 +189,8 @@ class Lesson:
         self.notebook.answer(id_, number, answer.strip().upper())
         run, _ = answer_sheet.played(one)
         right = answer_sheet.right_option(one, run.world)
-        ending = "So it is." if place == right else f"It is: {options[right]}."
         session = pages.played(answer_sheet.scene_of(one))
-        return Said(f"You say: {options[place]}. {ending}", picture_of(session))
+        return Said(explanations.reply(one, place, right), picture_of(session))
 
     # -- checking ---------------------------------------------------------------------------------
 

@@ -14,7 +14,7 @@ from typing import Any
 from learnetcd.session.stage import Stage
 from learnetcd.widgets.stage_script import recorded_script
 from learnetcd_lessons.checks.exercise import Predict, Round
-from learnetcd_lessons.grading import answer_sheet
+from learnetcd_lessons.grading import answer_sheet, explanations
 from learnetcd_lessons.terminal import pages
 
 MAX_BEATS = 60
@@ -54,19 +54,12 @@ def question(exercise: Predict, number: int) -> dict[str, Any]:
         "text": one.question,
         "commands": outlook(one),
         "options": [
-            {"text": option.text, "feedback": feedback(one, chosen, right)}
+            {"text": option.text, "feedback": explanations.reply(one, chosen, right)}
             for chosen, option in enumerate(one.options)
         ],
         "right": right,
         "script": script | {"title": f"{exercise.title}, question {number}"},
     }
-
-
-def feedback(one: Round, chosen: int, right: int) -> str:
-    """The reply to an answer."""
-    return (
-        "Correct." if chosen == right else f"Incorrect. The answer is: {one.options[right].text}."
-    )
 
 
 def outlook(one: Round) -> str:
