@@ -14,7 +14,7 @@ Source: gRPC over HTTP2, "Requests" and "Responses".
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 
 from learnetcd.core.wire.rpcpb.errors import Status
 
@@ -28,11 +28,6 @@ UNITS_S = {"H": 3600.0, "M": 60.0, "S": 1.0, "m": 1e-3, "u": 1e-6, "n": 1e-9}
 TIMEOUT = re.compile("([0-9]{1,8}|[+-][0-9]{1,7})[HMSmun]")
 NOT_PLAIN = re.compile(r"[^ -$&-~]")
 """The characters to percent-encode: the percent sign, and all but printable ASCII."""
-
-
-def as_text(headers: Iterable[tuple[bytes, bytes]]) -> dict[str, str]:
-    """Decode request headers into a dictionary, with one character per byte."""
-    return {name.decode("latin-1"): value.decode("latin-1") for name, value in headers}
 
 
 def is_grpc(headers: Mapping[str, str]) -> bool:

@@ -9,7 +9,7 @@
 
 | topic | modules, in reading order |
 |---|---|
-| a call | `call` `service` `grpc_call` `keepalive` `header_cache` `http2` `grpc_connection` |
+| a call | `call` `service` `grpc_call` `keepalive` `grpc_connection` |
 | | `gateway` `capture` |
 | its response | `member_requests` `callers` `accounts` `leases` `watch` `member_watch` |
 | | `lock_waiters` `lock_service` `members` `large_reads` `maintenance` `health` `handlers` |

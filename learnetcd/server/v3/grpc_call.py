@@ -24,6 +24,7 @@ from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 from learnetcd.etcd.api.meters import CallCounts
 from learnetcd.etcd.v3.frames import HEAD, FrameReader, framed
+from learnetcd.etcd.v3.http2_streams import DataReceived
 from learnetcd.etcd.v3.pieces import encode_into, is_large
 from learnetcd.etcd.v3.services import Method
 from learnetcd.server.pacing import pace
@@ -46,7 +47,6 @@ class GrpcCall(Call):
         "_unacknowledged",
         "counts",
         "ended_by",
-        "has_begun",
         "has_client_finished",
         "metadata",
         "method",
@@ -74,8 +74,6 @@ class GrpcCall(Call):
         """The scope of the handler's task: cancelled when the call ends before its handler does."""
         self.ended_by: Status | None = errors.DEADLINE_EXCEEDED
         """Why it was cancelled; None if the client has disconnected."""
-        self.has_begun = False
-        """Whether the response headers have been sent."""
         encoding = metadata.get("grpc-encoding", "identity")
         self._frames = FrameReader(encoding, largest_message)
         self._unacknowledged = 0
@@ -114,16 +112,11 @@ class GrpcCall(Call):
             said = UNREADABLE_IN_STREAM if self.method.many else UNREADABLE
             raise Refused(Status(Code.INTERNAL, f"{said} {error}")) from None
 
-    def take(self, data: bytes, flow_controlled: int) -> None:
-        """Buffer received bytes."""
-        self._frames.feed(data)
-        self._unacknowledged += flow_controlled
-        if self._arrived is not None:
-            self._arrived.set()
-
-    def finish_requests(self) -> None:
-        """Record that the client has finished sending."""
-        self.has_client_finished = True
+    def receive(self, received: DataReceived) -> None:
+        """Buffer part of a request."""
+        self._frames.feed(received.data)
+        self._unacknowledged += received.size
+        self.has_client_finished = received.is_last
         if self._arrived is not None:
             self._arrived.set()
 

@@ -1,20 +1,17 @@
 """An HTTP/2 connection, which multiplexes many concurrent gRPC calls.
 
-    bytes ---> h2 ---> call 1 ---> its handler, a task ---> answers --+
-                  ---> call 3 ---> its handler ...                    |
-    bytes <--- h2 <---------------------------------------------------+
+    bytes ---> Http2 ---> call 1 ---> its handler, a task ---> responses --+
+                     ---> call 3 ---> its handler ...                      |
+    bytes <--- Http2 <-----------------------------------------------------+
 
-The `h2` library implements the protocol, turning received bytes into events and our responses into
-bytes (`http2`). This module dispatches each call to its handler.
+`Http2` implements the protocol, turning received bytes into events and our responses into bytes.
+This module dispatches each call to its handler.
 
 A response waits for both the client's flow control window and the socket, so a client that does not
 read costs us at most one buffered chunk.
 
 Differs: only gRPC is served over HTTP/2. With TLS, etcd serves all its endpoints there too; we use
 HTTP/1.1 with clients that support both protocols.
-
-Differs: if too many pings arrive at once, we acknowledge all of them before closing the connection.
-etcd acknowledges only those up to the one that exceeded the limit.
 
 Differs: a frame that violates HTTP/2 gets the error that RFC 9113 specifies. etcd ignores some such
 frames, and silently closes the connection after others.
@@ -25,38 +22,39 @@ Source: RFC 9113; gRPC over HTTP2; grpc-go internal/transport/http2_server.go.
 from __future__ import annotations
 
 import socket
-from contextlib import suppress
 from functools import partial
 
 import trio
-from h2.errors import ErrorCodes
-from h2.events import (
-    DataReceived,
-    Event,
-    PingReceived,
-    RemoteSettingsChanged,
-    RequestReceived,
-    StreamEnded,
-    StreamReset,
-    WindowUpdated,
-)
-from h2.exceptions import ProtocolError
 
 from learnetcd.core.wire.rpcpb import errors
 from learnetcd.core.wire.rpcpb.errors import Refused, Status
-from learnetcd.etcd.v3.headers import as_text, is_grpc, timeout_s
+from learnetcd.etcd.v3.headers import is_grpc, timeout_s
+from learnetcd.etcd.v3.http2 import Http2
+from learnetcd.etcd.v3.http2_frames import (
+    ENHANCE_YOUR_CALM,
+    MAX_PAYLOAD,
+    PROTOCOL_ERROR,
+    ProtocolError,
+)
+from learnetcd.etcd.v3.http2_streams import (
+    DataReceived,
+    Http2Event,
+    PingReceived,
+    StreamOpened,
+    StreamReset,
+    WindowChanged,
+)
 from learnetcd.etcd.v3.services import METHODS, unknown
 from learnetcd.server.http.buffered_socket import BufferedSocket
 from learnetcd.server.http.connection import HEAD_S, LINGER_S, TAKING_S
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.v3.call import Handler, status_of
 from learnetcd.server.v3.grpc_call import GrpcCall
-from learnetcd.server.v3.http2 import Http2
 from learnetcd.server.v3.keepalive import PingCount
 from learnetcd.server.v3.service import Service
 
 PIECE = 1 << 16
-"""The most bytes sent at a time, even if the client allows larger frames."""
+"""The most bytes that a response sends before other tasks get their turn."""
 MOST_UNSENT = 1 << 20
 """More than this accumulates only if a client keeps sending and never reads."""
 
@@ -72,19 +70,17 @@ class GrpcConnection:
         self._server = server
         self.certificate_name = certificate_name
         self.workers = server.slow_workers
-        self._h2 = Http2()
+        self._http2 = Http2()
         self.calls: dict[int, GrpcCall] = {}
         """Keyed by stream ID."""
         self.since = server.now
         """When we last heard from the client, or started waiting for it to read."""
-        self._has_greeted = False
-        """Whether the client's initial SETTINGS frame has arrived."""
         self._is_pinged = False
         self._pings = PingCount(service.keepalive)
         self._room = trio.lowlevel.ParkingLot()
         """Calls that wait for the client's window."""
         self._written = 0
-        """Bytes given to h2 since the last `flush`."""
+        """Bytes of responses written since the last `flush`."""
         self.ends = False
         """Whether we have sent our last frame."""
         self.is_closed = False
@@ -101,65 +97,51 @@ class GrpcConnection:
         self.since = self._server.now
         self._is_pinged = False
         try:
-            for event in self._h2.receive_data(data):
-                if not self.ends:  # by an event before this one
-                    self._happened(event)
-        except ProtocolError:
-            self._break_off()  # h2 has already queued the error
+            for event in self._http2.receive(data):
+                self._on_event(event)
+        except ProtocolError as error:
+            self._break_off(error)
         except Exception as error:
             self._server.on_failure("", error)
             self.close()
         else:
             self.flush()
 
-    def _happened(self, event: Event) -> None:
+    def _on_event(self, event: Http2Event) -> None:
         match event:
-            case RequestReceived():
-                headers = as_text(event.headers)
-                self._begin(event.stream_id, headers, is_whole=event.stream_ended is not None)
+            case StreamOpened():
+                self._begin(event)
             case DataReceived():
-                size = event.flow_controlled_length
-                if (call := self.calls.get(event.stream_id)) is not None:
-                    call.take(event.data, size)
-                else:
-                    self.acknowledge(event.stream_id, size)
-            case StreamEnded():
-                if (call := self.calls.get(event.stream_id)) is not None:
-                    call.finish_requests()
+                self.calls[event.stream_id].receive(event)
             case StreamReset():
-                if (call := self.calls.get(event.stream_id or 0)) is not None:
-                    call.end()
-            case WindowUpdated():
+                self.calls[event.stream_id].end()
+            case WindowChanged():
                 self._room.unpark_all()
-            case RemoteSettingsChanged():
-                self._has_greeted = True
-                self._room.unpark_all()
-            case PingReceived():  # h2 has already acknowledged it
+            case PingReceived():
                 if self._pings.is_one_too_many(trio.current_time(), has_calls=bool(self.calls)):
-                    self._h2.close_connection(ErrorCodes.ENHANCE_YOUR_CALM, b"too_many_pings")
-                    self._break_off()
+                    raise ProtocolError(ENHANCE_YOUR_CALM, "too_many_pings")
 
     def acknowledge(self, stream_id: int, size: int) -> None:
         """Credit `size` bytes back to the client's window."""
         if not self.ends:
-            self._h2.acknowledge_received_data(size, stream_id)
+            self._http2.release(stream_id, size)
             self.flush()
 
     def expect(self, stream_id: int, size: int) -> None:
         """Let the client send the remaining bytes of a message all at once."""
         if size and not self.ends:
-            self._h2.widen_window(stream_id, size)
+            self._http2.widen_window(stream_id, size)
             self.flush()
 
     # -- calls --------------------------------------------------------------------------------
 
-    def _begin(self, stream_id: int, headers: dict[str, str], *, is_whole: bool) -> None:
-        """Start a call's handler. `is_whole` means that the client has finished sending."""
+    def _begin(self, opened: StreamOpened) -> None:
+        """Start a call's handler."""
+        stream_id, headers = opened.stream_id, opened.headers
         path, seconds = headers.get(":path", ""), timeout_s(headers)
         try:
             if seconds is None or not is_grpc(headers):
-                with suppress(ProtocolError):  # the client may have left it already
-                    self._h2.reset_stream(stream_id, ErrorCodes.PROTOCOL_ERROR)
+                self._http2.reset(stream_id, PROTOCOL_ERROR)
             elif path not in self._service.handlers:
                 raise Refused(unknown(path))
             elif self._server.is_stopping:
@@ -168,11 +150,12 @@ class GrpcConnection:
                 service = self._service
                 method, counts = METHODS[path], service.counts[path]
                 call = GrpcCall(self, stream_id, method, headers, service.largest_message, counts)
+                call.has_client_finished = opened.is_last
                 job = partial(self._answer, call, service.handlers[path])
                 call.scope = self._server.tasks.start_soon(job, seconds)
                 self.calls[stream_id] = call
         except Refused as refused:
-            self._finish(stream_id, refused.status, is_whole=is_whole)
+            self._finish(stream_id, refused.status)
 
     async def _answer(self, call: GrpcCall, handler: Handler) -> None:
         """Run a call's handler until it finishes, the client leaves or the deadline passes."""
@@ -193,30 +176,17 @@ class GrpcConnection:
             await call.write(answer)
 
     def _conclude(self, call: GrpcCall, status: Status | None) -> None:
-        """Remove a call, sending its status to the client if there is one."""
+        """Remove a call, and send its status if the client is still there."""
         del self.calls[call.stream_id]
-        if status is not None:
-            self._finish(
-                call.stream_id,
-                status,
-                has_begun=call.has_begun,
-                is_whole=call.has_client_finished,
-            )
+        self._finish(call.stream_id, status or errors.STOPPED)
         call.acknowledge()
         self.flush()
         self._end_if_idle()
 
-    def _finish(
-        self, stream_id: int, status: Status, *, has_begun: bool = False, is_whole: bool
-    ) -> None:
-        """Send a call's status, and reset the stream if the client is still sending."""
-        if self.ends:
-            return
-        with suppress(ProtocolError):  # the client may have left it already
-            self._h2.end_answer(stream_id, status, has_begun=has_begun)
+    def _finish(self, stream_id: int, status: Status) -> None:
+        if not self.ends:
+            self._http2.finish(stream_id, status)
             self._pings.forgive()
-            if not is_whole:
-                self._h2.reset_stream(stream_id, ErrorCodes.NO_ERROR)
 
     def _cancel_calls(self, status: Status | None = None) -> None:
         for call in self.calls.values():
@@ -232,31 +202,26 @@ class GrpcConnection:
         """
         at = 0
         while at < len(data):
-            await trio.lowlevel.checkpoint_if_cancelled()  # h2 writes to no call that has ended
+            await trio.lowlevel.checkpoint_if_cancelled()  # a call that was reset has no stream
             if self.transport.unsent_bytes:
                 await self.transport.drained()
                 continue
-            if not call.has_begun:
-                call.has_begun = True
-                self._h2.begin_answer(call.stream_id)
-            room = min(self._h2.room(call.stream_id), PIECE)
-            if room <= 0:
+            size = self._http2.send_data(call.stream_id, data[at : at + MAX_PAYLOAD])
+            if size == 0:
                 self.flush()
                 await self._room.park()
                 continue
-            piece = data[at : at + room]
-            self._h2.send_piece(call.stream_id, piece)
-            at += len(piece)
-            self._written += len(piece)
+            at += size
+            self._written += size
             self._pings.forgive()
             if self._written >= PIECE:
                 self.flush()
                 await trio.lowlevel.cancel_shielded_checkpoint()  # other tasks get their turn
 
     def flush(self) -> None:
-        """Send what h2 has written."""
+        """Send the frames that have been written."""
         self._written = 0
-        self.transport.write(self._h2.data_to_send())
+        self.transport.write(self._http2.data_to_send())
         if self.transport.unsent_bytes > MOST_UNSENT:
             self.close()
 
@@ -267,26 +232,26 @@ class GrpcConnection:
         """How long the client may keep us waiting now."""
         if self.ends:
             return TAKING_S if self.transport.unsent_bytes else LINGER_S
-        if not self._has_greeted:
+        if not self._http2.has_settings:
             return HEAD_S
         rules = self._service.keepalive
         return rules.answer_s if self._is_pinged else rules.silence_s
 
     def time_is_up(self) -> None:
         """Handle a silent client: ping it, or close the connection."""
-        if self.ends or self._is_pinged or not self._has_greeted:
+        if self.ends or self._is_pinged or not self._http2.has_settings:
             self.close()
         else:
             self._is_pinged = True
             self.since = self._server.now
-            self._h2.ping(bytes(8))
+            self._http2.ping()
             self.flush()
 
     def stop(self) -> None:
         """Stop accepting calls, and end the streaming ones."""
         if self.ends:
             return
-        self._h2.go_away()
+        self._http2.go_away()
         self.flush()
         for call in self.calls.values():
             if call.method.many:
@@ -301,8 +266,9 @@ class GrpcConnection:
         if self._server.is_stopping and not self.calls:
             self._end()
 
-    def _break_off(self) -> None:
-        """Cancel all calls, send h2's final frames and end the connection."""
+    def _break_off(self, error: ProtocolError) -> None:
+        """Tell the client what it did wrong, cancel all calls and end the connection."""
+        self._http2.go_away(error.code, str(error))
         self._cancel_calls()
         self.flush()
         self._end()

@@ -1,10 +1,11 @@
 """The gRPC load generator: a minimal HTTP/2 client, optimized for a single process.
 
-    python -m learnetcd.verification.bench.grpc_load ask PORT Put|Range KEY SECONDS CONNECTIONS
+    python -m learnetcd.verification.bench.grpc_load ask PORT METHOD KEY SECONDS CONNECTIONS
     python -m learnetcd.verification.bench.grpc_load watch PORT KEY WATCHERS
 
-Each connection has one request in flight at a time. The client builds frames directly, reusing the
-same bytes for each request except for the stream ID, and parses only frame headers.
+METHOD is `Put` or `Range`, optionally followed by `+deadline`. Each connection has one request in
+flight at a time. The client builds frames directly from prepared bytes, and parses only frame
+headers.
 
 Its output is the same as that of `load`. Each watcher is a separate call, with a hundred per
 connection.
@@ -20,6 +21,8 @@ import socket
 import sys
 import time
 from collections.abc import Callable, Iterator
+from functools import cache
+from itertools import cycle
 from struct import pack, unpack_from
 
 from hpack import Encoder
@@ -36,6 +39,9 @@ CALLS: dict[str, Callable[[bytes], Message]] = {
 }
 ON_A_CONNECTION = 100
 """The number of watchers per connection."""
+PREPARED_CALLS = 1000
+TABLE_SIZE = 4096
+"""The default size of HPACK's table, in bytes."""
 
 DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
 END_STREAM = ACK = 1
@@ -51,25 +57,39 @@ def frame(kind: int, flags: int, stream: int, content: bytes = b"") -> bytes:
     return pack(">I", len(content))[1:] + pack(">BBI", kind, flags, stream) + content
 
 
+@cache
+def header_blocks(method: str, has_deadline: bool) -> tuple[bytes, ...]:
+    """Encode the headers of consecutive calls. The sequence resets HPACK's table, so it can repeat.
+
+    Like Go's client, it sends the remaining time, which differs for each call.
+    """
+    encoder = Encoder()
+    encoder.header_table_size = 0
+    encoder.header_table_size = TABLE_SIZE
+    headers = [
+        (":method", "POST"),
+        (":scheme", "http"),
+        (":path", f"/etcdserverpb.{method}"),
+        (":authority", "127.0.0.1"),
+        ("content-type", "application/grpc"),
+        ("te", "trailers"),
+    ]
+    timeouts = (("grpc-timeout", f"{59_999_999 - number}u") for number in range(PREPARED_CALLS))
+    return tuple(encoder.encode([*headers, one] if has_deadline else headers) for one in timeouts)
+
+
 class Client:
     """One connection."""
 
     def __init__(self, port: int, method: str, key: str, request: Message | None = None) -> None:
         """Connect and encode the call, using `request` or the default request for the key."""
+        method, _, deadline = method.partition("+")
         self.socket: socket.socket = connect(port)
         settings = frame(SETTINGS, 0, 0, pack(">H", INITIAL_WINDOW_SIZE) + WINDOW)
         self.socket.sendall(GREETING + settings + frame(WINDOW_UPDATE, 0, 0, WINDOW))
         message = (request or CALLS[method](key.encode())).encode()
         self._message = b"\0" + pack(">I", len(message)) + message
-        self._names = [
-            (":method", "POST"),
-            (":scheme", "http"),
-            (":path", f"/etcdserverpb.{method}"),
-            (":authority", "127.0.0.1"),
-            ("content-type", "application/grpc"),
-            ("te", "trailers"),
-        ]
-        self._encoder = Encoder()
+        self._headers = cycle(header_blocks(method, bool(deadline)))
         self._stream = -1
         self._unread = b""
         assert list(self.frames()), "the server greets, too"
@@ -77,9 +97,8 @@ class Client:
     def call(self, *, ends: bool = True) -> None:
         """Start the next call. `ends` means that it consists of a single request."""
         self._stream += 2
-        head = self._encoder.encode(self._names)
         self.socket.sendall(
-            frame(HEADERS, END_HEADERS, self._stream, head)
+            frame(HEADERS, END_HEADERS, self._stream, next(self._headers))
             + frame(DATA, END_STREAM if ends else 0, self._stream, self._message)
         )
 

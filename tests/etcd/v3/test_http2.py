@@ -1,0 +1,267 @@
+"""Our side of HTTP/2, with the `h2` and `hpack` libraries as its client."""
+
+from contextlib import suppress
+from random import Random
+
+import pytest
+from h2 import events
+from h2.connection import H2Connection
+from h2.settings import SettingCodes
+from hpack import Decoder, Encoder, NeverIndexedHeaderTuple
+from hypothesis import given
+from hypothesis import strategies as st
+
+from learnetcd.core.wire.rpcpb.errors import DONE, KEY_NOT_PROVIDED, Code, Status
+from learnetcd.etcd.v3 import http2_frames as frames
+from learnetcd.etcd.v3.header_blocks import HeaderDecoder, encode_headers
+from learnetcd.etcd.v3.headers import BEGIN, trailers
+from learnetcd.etcd.v3.http2 import CONNECTION_WINDOW, Http2
+from learnetcd.etcd.v3.http2_frames import ProtocolError, frame
+from learnetcd.etcd.v3.http2_streams import DataReceived, StreamOpened, StreamReset
+
+REQUEST = {":method": "POST", ":scheme": "http", ":path": "/", ":authority": "x"}
+BLOCK = encode_headers(tuple(REQUEST.items()))
+
+
+class Pair:
+    """Both sides of a connection."""
+
+    def __init__(self, piece=1 << 30):
+        self.client, self.server, self.piece = H2Connection(), Http2(), piece
+        self.client.initiate_connection()
+        self.to_server()
+        self.to_client()
+
+    def to_server(self):
+        data = self.client.data_to_send()
+        pieces = [data[at : at + self.piece] for at in range(0, len(data), self.piece)]
+        return [event for piece in pieces for event in self.server.receive(piece)]
+
+    def to_client(self):
+        return self.client.receive_data(self.server.data_to_send())
+
+    def call(self):
+        stream_id = self.client.get_next_available_stream_id()
+        self.client.send_headers(stream_id, REQUEST.items())
+        assert self.to_server() == [StreamOpened(stream_id, REQUEST, False)]
+        return stream_id
+
+    def upload(self, stream_id, size):
+        """Send a request as the windows allow, and return how many bytes the server got."""
+        received = 0
+        while room := min(size, self.client.local_flow_control_window(stream_id), 16_000):
+            self.client.send_data(stream_id, bytes(room))
+            size -= room
+            for event in self.to_server():
+                received += len(event.data)
+                self.server.release(stream_id, event.size)
+            self.to_client()
+        return received
+
+    def download(self, stream_id, size, status):
+        """Send a response as the windows allow, and return the client's events."""
+        seen = []
+        while size:
+            sent = self.server.send_data(stream_id, bytes(size))
+            seen += self.to_client()
+            if not sent:
+                self.client.increment_flow_control_window(5000)
+                self.client.increment_flow_control_window(5000, stream_id)
+                self.to_server()
+            size -= sent
+        self.server.finish(stream_id, status)
+        return seen + self.to_client()
+
+
+CALLS = st.tuples(
+    st.integers(0, 200_000),
+    st.integers(0, 200_000),
+    st.sampled_from([DONE, KEY_NOT_PROVIDED]),
+    st.sampled_from([0, 100, 4096]),
+    st.sampled_from([0, 1000, 65_535, 1 << 20]),
+)
+
+
+@given(st.lists(CALLS, max_size=4), st.sampled_from([1000, 1 << 30]))
+def test_calls_of_any_size_arrive_whole_while_the_settings_change(calls, piece):
+    pair = Pair(piece)
+    for request_size, response_size, status, table_size, window in calls:
+        stream_id = pair.call()
+        pair.client.update_settings(
+            {SettingCodes.HEADER_TABLE_SIZE: table_size, SettingCodes.INITIAL_WINDOW_SIZE: window}
+        )
+        pair.to_server()
+        pair.to_client()
+        assert pair.upload(stream_id, request_size) == request_size
+        pair.client.end_stream(stream_id)
+        assert pair.to_server() == [DataReceived(stream_id, b"", 0, True)]
+
+        seen = pair.download(stream_id, response_size, status)
+        data = [event.data for event in seen if isinstance(event, events.DataReceived)]
+        headers = [pair for event in seen for pair in getattr(event, "headers", ())]
+        assert sum(map(len, data)) == response_size
+        assert [(a.decode(), b.decode()) for a, b in headers] == [*BEGIN, *trailers(status)]
+        assert isinstance(seen[-1], events.StreamEnded)
+
+
+def test_a_long_status_is_split_into_several_frames():
+    pair, message = Pair(), "why" * 12_000
+    received = pair.download(pair.call(), 0, Status(Code.INTERNAL, message))[0]
+    assert dict(received.headers)[b"grpc-message"].decode() == message
+
+
+def test_the_window_of_the_connection_is_renewed():
+    pair = Pair()
+    assert pair.upload(pair.call(), CONNECTION_WINDOW + 1) == CONNECTION_WINDOW + 1
+
+
+def test_a_widened_window_is_used_only_once():
+    pair = Pair()
+    stream_id = pair.call()
+    pair.server.widen_window(stream_id, 1 << 20)
+    pair.to_client()
+    assert pair.client.local_flow_control_window(stream_id) == 1 << 20
+    pair.upload(stream_id, 1 << 21)
+    assert pair.client.local_flow_control_window(stream_id) < 1 << 16
+
+
+def test_padding_priorities_long_headers_and_trailers_are_understood():
+    pair = Pair(piece=37)
+    headers = REQUEST | {"token": "x" * 20_000}
+    pair.client.send_headers(1, headers.items())
+    pair.client.prioritize(1, weight=7)
+    pair.client.send_data(1, b"abc", pad_length=10)
+    pair.client.send_headers(1, [("last", "words")], end_stream=True, priority_weight=5)
+    assert pair.to_server() == [
+        StreamOpened(1, headers, False),
+        DataReceived(1, b"abc", 14, False),
+        DataReceived(1, b"", 0, True),
+    ]
+
+
+def test_a_call_that_the_client_has_reset_gets_no_trailers():
+    pair = Pair()
+    pair.client.reset_stream(pair.call())
+    assert pair.to_server() == [StreamReset(1)]
+    pair.server.finish(1, DONE)
+    assert pair.server.data_to_send() == b""
+
+
+def test_frames_that_cross_the_end_of_a_call_are_discarded():
+    pair = Pair()
+    pair.server.finish(pair.call(), KEY_NOT_PROVIDED)
+    pair.client.send_data(1, b"late")
+    pair.client.send_headers(1, [("last", "words")], end_stream=True)
+    pair.client.reset_stream(1)
+    assert pair.to_server() == []
+    assert pair.call() == 3
+
+
+def test_data_after_the_end_of_a_request_ends_only_that_call():
+    pair = Pair()
+    pair.client.end_stream(pair.call())
+    pair.to_server()
+    assert list(pair.server.receive(frame(frames.DATA, 0, 1, b"x"))) == [StreamReset(1)]
+    assert [event.error_code for event in pair.to_client()] == [frames.STREAM_CLOSED]
+
+
+def setting(name, value):
+    return frame(frames.SETTINGS, 0, 0, frames.SETTING.pack(name, value))
+
+
+def call_3(block, flags=frames.END_HEADERS):
+    return frame(frames.HEADERS, flags, 3, block)
+
+
+VIOLATIONS = {
+    frames.PROTOCOL_ERROR: [
+        frame(frames.DATA, 0, 0),
+        frame(frames.DATA, 0, 3),
+        frame(frames.DATA, frames.PADDED, 1, b"\5abc"),
+        frame(frames.DATA, frames.PADDED, 1),
+        frame(frames.HEADERS, frames.END_HEADERS, 2, BLOCK),
+        frame(frames.HEADERS, frames.END_HEADERS, 1, BLOCK),
+        frame(frames.CONTINUATION, frames.END_HEADERS, 1),
+        call_3(BLOCK, flags=0) + frame(frames.PING, 0, 0, bytes(8)),
+        frame(frames.PUSH_PROMISE, 0, 1, bytes(4)),
+        frame(frames.RST_STREAM, 0, 3, bytes(4)),
+        frame(frames.PING, 0, 1, bytes(8)),
+        frame(frames.WINDOW_UPDATE, 0, 0, bytes(4)),
+        setting(frames.ENABLE_PUSH, 2),
+        setting(frames.MAX_FRAME_SIZE, 100),
+    ],
+    frames.FRAME_SIZE_ERROR: [
+        frame(frames.DATA, 0, 1, bytes(frames.MAX_PAYLOAD + 1))[:9],
+        frame(frames.PING, 0, 0, bytes(7)),
+        frame(frames.SETTINGS, 0, 0, bytes(5)),
+    ],
+    frames.FLOW_CONTROL_ERROR: [
+        frame(frames.DATA, 0, 1, bytes(frames.MAX_PAYLOAD)) * 4,
+        frame(frames.WINDOW_UPDATE, 0, 1, b"\x7f\xff\xff\xff"),
+        setting(frames.INITIAL_WINDOW_SIZE, 1 << 31),
+    ],
+    frames.COMPRESSION_ERROR: [
+        call_3(block)
+        for block in (b"\x80", b"\xfe", b"\0\5a", b"\xff" * 9, b"\x3f\xff\x7f", b"\1\x81\xff")
+    ],
+    frames.ENHANCE_YOUR_CALM: [
+        call_3(b"\x82" * 2000),
+        call_3(b"", flags=0) + frame(frames.CONTINUATION, 0, 3, bytes(16_000)) * 5,
+    ],
+}
+
+
+@pytest.mark.parametrize(
+    ("code", "number"),
+    [(code, number) for code, inputs in VIOLATIONS.items() for number in range(len(inputs))],
+)
+def test_a_violation_gets_the_error_code_of_the_standard(code, number):
+    pair = Pair()
+    pair.call()
+    with pytest.raises(ProtocolError) as raised:
+        list(pair.server.receive(VIOLATIONS[code][number]))
+    assert raised.value.code == code
+
+
+@pytest.mark.parametrize("start", [b"GET / HTTP/1.1\r\n", frames.PREFACE + call_3(BLOCK)])
+def test_a_connection_must_begin_with_the_preface_and_settings(start):
+    with pytest.raises(ProtocolError):
+        list(Http2().receive(start))
+
+
+def test_corrupt_bytes_cause_nothing_but_a_protocol_error():
+    client, chance, rejected = H2Connection(), Random(0), 0
+    client.initiate_connection()
+    for stream_id in (1, 3):
+        client.send_headers(stream_id, REQUEST.items(), priority_weight=1)
+        client.send_data(stream_id, b"abc", pad_length=1)
+        client.increment_flow_control_window(1, stream_id)
+        client.ping(bytes(8))
+    client.reset_stream(1)
+    valid = client.data_to_send()
+    for _ in range(3000):
+        data = bytearray(valid)
+        for at in chance.sample(range(len(frames.PREFACE), len(data)), 2):
+            data[at] = chance.choice((chance.randrange(10), chance.randrange(256)))
+        rejected += 1
+        with suppress(ProtocolError):
+            list(Http2().receive(bytes(data)))
+            rejected -= 1
+    assert 0 < rejected < 3000
+
+
+@pytest.mark.parametrize("kinds", [2, 20, 500])
+def test_headers_are_decoded_while_the_table_changes(kinds):
+    chance, encoder, decoder = Random(kinds), Encoder(), HeaderDecoder()
+    for _ in range(500):
+        if chance.random() < 0.02:
+            encoder.header_table_size = chance.choice((0, 100, 4096))
+        names = chance.sample([":path", "te", "token", "grpc-timeout"], chance.randrange(4))
+        headers = {name: "ab" * chance.randrange(kinds) for name in names}
+        pairs = [chance.choice((pair, NeverIndexedHeaderTuple(*pair))) for pair in headers.items()]
+        assert decoder.decode(encoder.encode(pairs, huffman=chance.random() < 0.5)) == headers
+
+
+@pytest.mark.parametrize("length", [0, 126, 127, 128, 254, 255, 256, 16_510, 16_511, 20_000])
+def test_a_header_of_any_length_is_encoded(length):
+    assert Decoder().decode(encode_headers((("a", "b" * length),))) == [("a", "b" * length)]
