@@ -23,11 +23,11 @@ def unknown_name(kind: str, name: str, known_names: Iterable[str]) -> UserError:
     """Build an error for an unknown name, with the closest match and all valid names.
 
     >>> print(unknown_name("profile", "papr", ["paper", "etcd-3.3"]))
-    There is no profile 'papr'. Did you mean 'paper'? There are: etcd-3.3, paper.
+    There is no profile 'papr'. Did you mean 'paper'? Choose from: etcd-3.3, paper.
     """
     known = sorted(known_names)
     words = [f"There is no {kind} {name!r}.", did_you_mean(name, known)]
-    words.append(f"There are: {', '.join(known)}.")
+    words.append(f"Choose from: {', '.join(known)}.")
     return UserError(" ".join(word for word in words if word))
 
 
@@ -45,7 +45,7 @@ def would_be_written(words: str, examples: Iterable[str]) -> str:
         two = words.split()[:2]
         nearer = [example for example in alike if example.split()[:2] == two]
         return f"For example: {', or '.join(nearer or alike)}."
-    return f"{did_you_mean(first, by_word)} There are: {', '.join(sorted(by_word))}.".strip()
+    return f"{did_you_mean(first, by_word)} Choose from: {', '.join(sorted(by_word))}.".strip()
 
 
 def did_you_mean(word: str, known_words: Iterable[str]) -> str:

@@ -296,7 +296,7 @@ def steps_that_lead_nowhere(root: Path, heading: str) -> list[str]:
 def next_page(root: Path, path: str) -> str | None:
     """Which page a page names as the next one."""
     text = ast.get_docstring(parsed((root / path).read_text(encoding="utf-8"))) or ""
-    found = re.search(r"Next page: `([\w.]*)`", text)
+    found = re.search(r"Read next: `([\w.]*)`", text)
     return found[1].split(".")[-1] if found else None
 
 
@@ -397,7 +397,7 @@ def test_a_next_page_and_a_list_that_miss_a_page_are_noticed(tmp_path: Path):
     write(
         tmp_path, "learnetcd/core/raft/__init__.py", '"""Raft. Pages, in reading order: `log`."""'
     )
-    write(tmp_path, "learnetcd/core/raft/log.py", '"""Log. Next page: `learnetcd.core.store`."""')
+    write(tmp_path, "learnetcd/core/raft/log.py", '"""Log. Read next: `learnetcd.core.store`."""')
     write(tmp_path, "learnetcd/core/raft/roles.py", '"""Roles."""')
     pages = "1. `learnetcd/core/raft/log.py`: x\n2. `learnetcd/core/raft/roles.py`: x\n"
     write(tmp_path, "docs/architecture.md", f"## The reading order\n{pages}")

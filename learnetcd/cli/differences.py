@@ -62,7 +62,7 @@ the entries that mention a word.
 learnetcd differences --markdown > docs/differences.md -->"""
 
 _BEGINS = re.compile(r"(?<!`)\bDiffers: ")
-_ENDS = re.compile(r"\s(?=(?:Source|Left out|Next page|Raises): )")
+_ENDS = re.compile(r"\s(?=(?:Source|Left out|Read next|Raises): )")
 
 
 @dataclass(frozen=True, slots=True)

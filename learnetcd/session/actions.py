@@ -64,7 +64,7 @@ from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, fault_sentence
 from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.language import acts, limits
 from learnetcd.simulator.network import parse_cut
-from learnetcd.simulator.words import KINDS
+from learnetcd.simulator.words import NAMES, kind_named
 
 __all__ = ["DISK_FAULTS", "Actions"]
 
@@ -200,9 +200,9 @@ class Actions(Navigation):
         session.lose_next(3, "vote")                 the next 3 votes
         session.lose_next(2, link=(1, 3))            the next 2 messages from S1 to S3
         """
-        kinds = ["message", *KINDS.values()]
-        if kind not in kinds:
-            raise unknown_name("kind of message", kind, kinds)
+        kind = kind_named(kind)
+        if kind not in ("message", *NAMES):
+            raise unknown_name("kind of message", kind, ["message", *NAMES.values()])
         self._act(LoseNext(*link, limits.MESSAGES.read(count), kind.replace(" ", "-")))
 
     def hold(self, packet: PacketView) -> None:

@@ -24,7 +24,7 @@ from learnetcd.simulator.decisions import (
     Report,
     Sync,
 )
-from learnetcd.simulator.words import message_kind
+from learnetcd.simulator.words import message_name
 from learnetcd.simulator.world import World
 
 
@@ -57,9 +57,9 @@ def choice_text(world: World, decision: Decision) -> str:
             through = f" up to {task.number}" if task else ""
             return f"{member_name(member)} store: apply{through}"
         case KeepSnapshot(member=member):
-            return f"{member_name(member)} disk: keep its snapshot"
+            return f"{member_name(member)} disk: save its snapshot"
         case Report(member=member, peer=peer):
-            return f"{member_name(member)} hears what became of its snapshot to {member_name(peer)}"
+            return f"{member_name(member)} learns the status of its snapshot to {member_name(peer)}"
         case _:
             return decision.text()
 
@@ -67,14 +67,14 @@ def choice_text(world: World, decision: Decision) -> str:
 def _message_text(world: World, decision: Deliver | Drop | Duplicate) -> str:
     sender, receiver, number = decision.sender, decision.receiver, decision.number
     packet = world.network.packets.get((sender, receiver, number, decision.copy))
-    kind = message_kind(packet.message) if packet else "message"
+    kind = message_name(packet.message) if packet else "message"
     copy = f".{decision.copy}" if decision.copy else ""
     what = f"{kind} {member_name(sender)}→{member_name(receiver)} ({number}{copy})"
     match decision:
         case Deliver():
             return f"deliver {what}"
         case Duplicate():
-            return f"double {what}"
+            return f"duplicate {what}"
         case Drop():
             at_cut = (sender, receiver) in world.cuts
             why = "cut" if at_cut else "lost" if world.alive(receiver) else "down"
@@ -89,7 +89,7 @@ def _timer_text(world: World, member: int) -> str:
         world.member(member).started_at + tick * raft.config.tick_ms
     )
     if not is_raft:
-        return "gives up on a client's request"
+        return "request timeout"
     return "heartbeat timer" if isinstance(raft.role, Leader) else "election timer"
 
 

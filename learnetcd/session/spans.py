@@ -37,7 +37,7 @@ from learnetcd.simulator.words import (
     client_line,
     key_text,
     log_text,
-    message_kind,
+    message_name,
     message_text,
     node_text,
     request_text,
@@ -218,12 +218,14 @@ class Walk:
 
 def label_of(message: Message) -> str:
     """Return a label of one or two words for a message."""
-    kind = message_kind(message)
+    kind = message_name(message)
     match message:
         case AppendEntries(entries=entries) if entries:
             return f"{kind} {log_text(entries)}"
-        case RequestVoteReply(granted=granted) | PreVoteReply(granted=granted):
-            return f"{kind} {'yes' if granted else 'no'}"
+        case RequestVoteReply(granted=granted):
+            return f"vote {'granted' if granted else 'rejected'}"
+        case PreVoteReply(granted=granted):
+            return f"pre-vote {'granted' if granted else 'rejected'}"
         case AppendEntriesReply(rejected=rejected):
             return f"no match at {message.index}" if rejected else f"match {message.index}"
         case _:

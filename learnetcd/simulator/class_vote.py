@@ -1,6 +1,6 @@
 """Class votes: a question put to a class about a run, and the answers given.
 
-    class-vote {"question": "Who stands first?", "options": ["S1", "S2"], "counts": [4, 19], ...
+    class-vote {"question": "Who times out first?", "options": ["S1", "S2"], "counts": [4, 19], ...
 
 During a lecture (`learnetcd class`), the audience is polled and the run reveals the correct answer.
 A recording stores each vote as a line like the one above, so later readers can see what the class
@@ -50,7 +50,7 @@ class ClassVote:
         try:
             return ClassVote.of(json.loads(line.removeprefix(f"{WORD} ")))
         except (ValueError, TypeError, KeyError, AttributeError):
-            raise UserError(f"{line[:60]!r} is no vote of a class.") from None
+            raise UserError(f"{line[:60]!r} is not a valid class vote.") from None
 
     @staticmethod
     def of(kept: dict[str, Any]) -> ClassVote:
@@ -61,12 +61,12 @@ class ClassVote:
         vote.options, vote.counts = [*map(printable, vote.options)], [*map(int, vote.counts)]
         letters = ascii_uppercase[: len(vote.options)]
         if not len(vote.counts) == len(vote.options) == len(letters):
-            raise ValueError("each option has a letter and a count")
+            raise ValueError("each option needs a letter and a count")
         if vote.right not in (None, *range(len(letters))):
-            raise ValueError("the right option is one of them")
+            raise ValueError("the correct option must be one of the options")
         is_open = vote.right is None  # then `answered_at` has no meaning yet
         if vote.asked_at < 0 or not (is_open or vote.asked_at <= vote.answered_at):
-            raise ValueError("a question comes before its answer")
+            raise ValueError("a question must come before its answer")
         return vote
 
     def told(self) -> Iterator[tuple[int, str]]:
@@ -80,5 +80,5 @@ class ClassVote:
             because = f": {self.why}" if self.why else "."
             yield (
                 self.answered_at,
-                f"The class answered: {answers}. {ascii_uppercase[self.right]} is right{because}",
+                f"The class answered: {answers}. {ascii_uppercase[self.right]} is correct{because}",
             )

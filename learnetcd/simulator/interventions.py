@@ -110,7 +110,7 @@ def intervene(world: World, decision: Decision) -> None:
         case Cut() | Heal() | Delay() | SetWeather() | PassTime():
             _change_surroundings(world, decision)
         case _:
-            raise AssertionError(f"no world knows the decision {decision}")
+            raise AssertionError(f"unknown decision {decision}")
 
 
 def _meddle(world: World, decision: Drop | Hold | Release | Duplicate) -> None:
@@ -125,7 +125,7 @@ def _meddle(world: World, decision: Drop | Hold | Release | Duplicate) -> None:
             world.lose(key)
         case Hold():
             if packet.held:
-                raise Impossible(f"Message {packet_name(key)} is held already.")
+                raise Impossible(f"Message {packet_name(key)} is already held.")
             world.happens(world.now)
             world.network.hold(key)
         case Release():
@@ -135,7 +135,9 @@ def _meddle(world: World, decision: Drop | Hold | Release | Duplicate) -> None:
             world.network.release(key, world.now)
         case Duplicate():
             if packet.copy:
-                raise Impossible(f"Message {packet_name(key)} is a copy: duplicate the original.")
+                raise Impossible(
+                    f"Message {packet_name(key)} is a copy. Duplicate the original instead."
+                )
             world.happens(packet.arrives_at if packet.doubled else world.now, packet.sent_in)
             world.network.duplicate(key, world.now, world.step)
         case _:
@@ -191,7 +193,7 @@ def message_of(data: str) -> Message:
     except (ValueError, SavedStoreRefused, DataRefused):
         message = None
     if message is None:
-        raise Impossible(f"{data[:20]!r} is no message of a member.")
+        raise Impossible(f"{data[:20]!r} is not a valid Raft message.")
     return message
 
 
@@ -202,20 +204,20 @@ def _end_or_begin(world: World, decision: Crash | Restart | StartMember) -> None
         case Crash(member, kept, torn):
             world.member(member)  # it must be alive
             if torn and world.setup.disks != FILES:
-                raise Impossible("Only files can be torn, and these disks keep values.")
+                raise Impossible("A torn write needs real file formats. Add `setup: disks files`.")
             world.happens(world.now)
             world.crash(member, kept, torn)
         case Restart(member):
             machine = world.machine(member)
             if machine.member is not None:
-                raise Impossible(f"{name} runs already.")
+                raise Impossible(f"{name} is already running.")
             if machine.disk_fault in NO_START:
                 why = NO_START[machine.disk_fault].format(me=name)
-                raise Impossible(f"{name} can't start: {why}.")
+                raise Impossible(f"{name} cannot start: {why}.")
             try:
                 machine.disk.recovered()
             except DiskRefused as refused:
-                found = f"can't start from its disk: {refused}"
+                found = f"cannot start from its disk: {refused}"
                 if machine.config.parts.wal is None:
                     raise Impossible(f"{name} {found}.") from None
                 world.happens(world.now)
@@ -225,7 +227,7 @@ def _end_or_begin(world: World, decision: Crash | Restart | StartMember) -> None
             world.start(member)
         case StartMember(member):
             if world.alive(member) or not within_7([member]):
-                raise Impossible(f"{name} can't be started: it runs, or is not one of S1 to S7.")
+                raise Impossible(f"Cannot start {name}: it is running, or is not one of S1 to S7.")
             world.happens(world.now)
             # The log records members added later but not the initial ones, so supply those here.
             # Otherwise a new member would take the first added member for the only one.
@@ -258,7 +260,9 @@ def _hinder(
                 raise unknown_name("gate", gate, GATES)
             holds = isinstance(decision, HoldGate)
             if holds == (gate in world.machine(member).held):
-                raise Impossible(f"The gate {gate} of {name} is {'held' if holds else 'open'}.")
+                raise Impossible(
+                    f"{name}'s gate {gate!r} is already {'held' if holds else 'open'}."
+                )
             machine = world.own(member)
             world.happens(world.now)
             machine.held = machine.held | {gate} if holds else machine.held - {gate}
@@ -266,7 +270,7 @@ def _hinder(
                 world.network.unpark(member)
         case Skew(member, rate):
             if rate <= 0:
-                raise Impossible(f"A clock can't run at {rate} per mille: it never stands still.")
+                raise Impossible(f"Expected a positive clock rate (1000 is normal), found {rate}.")
             machine = world.own(member)
             world.happens(world.now)
             machine.set_rate(rate, world.now, world.step)
@@ -290,7 +294,7 @@ def _fail_disk(world: World, decision: FailDisk) -> None:
         raise unknown_name("disk fault", fault, DISK_FAULTS)
     if world.machine(member).disk_fault == FLIPPED:
         name = member_name(member)
-        raise Impossible(f"A byte in {name}'s log has changed: only an empty disk helps.")
+        raise Impossible(f"{name}'s WAL is corrupt. Use `start {name}` for an empty disk.")
     world.happens(world.now)
     world.own(member).fail_disk(fault)
 
@@ -353,4 +357,4 @@ def _change_surroundings(
 
 def _check_range(low: int, high: int) -> None:
     if low > high:
-        raise Impossible(f"Nothing takes from {low} to {high} ms: the first must be the lower.")
+        raise Impossible(f"Invalid range: {low:,} to {high:,} ms. Give the lower number first.")

@@ -227,8 +227,8 @@ def decision_of(member: int, input: Input) -> Decision:
             return Report(member, peer)
         case MessageReceived() | RulesChanged():
             raise UserError(
-                "this recording began with a single member and can't hold messages of others: start"
-                " the server again to record it as one of several"
+                "this recording began with a single member and cannot include peer messages."
+                " Restart the server to record it as part of a cluster"
             )
         case _:
             assert_never(input)

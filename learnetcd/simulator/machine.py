@@ -42,11 +42,11 @@ in the same millisecond as the election timeout still counts.
 """
 
 GATES = {
-    "due": "its timers run out, and it is not told",
-    "received": "clients ask, and wait to be let in",
-    "synced": "its disk is done, and it is not told",
-    "delivered": "messages arrive, and it is not told",
-    "committed": "entries are committed, and not applied",
+    "due": "expired timers are not delivered to it",
+    "received": "client requests wait in a queue",
+    "synced": "completed fsyncs are not reported to it",
+    "delivered": "incoming messages wait in a queue",
+    "committed": "committed entries are not applied",
 }
 """The kinds of input to a member. Each can be held (`learnetcd.server.gates`)."""
 
@@ -279,7 +279,7 @@ class Machine:
         if self.disk_fault == TORN:
             self.disk_fault = SOUND
             written = self.disk.written - self.disk.synced
-            raise WriteFailed("the power fails while it writes", kept=written // 2)
+            raise WriteFailed("it lost power during a write", kept=written // 2)
 
     def die(self, kept: int, torn: int) -> None:
         """Crash the member, losing everything except the disk."""

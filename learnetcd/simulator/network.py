@@ -315,8 +315,8 @@ def parse_cut(text: str, members: Iterable[int]) -> tuple[Link, ...]:
     if not links or any(sender == receiver for sender, receiver in links):
         names = ", ".join(f"S{member}" for member in known)
         raise UserError(
-            f"{text!r} cuts nothing between {names}. Type groups such as 1|23, "
-            "or one way such as 1>3."
+            f"{text!r} does not separate any of {names}. Use groups such as 1|23, "
+            "or a one-way link such as 1>3."
         )
     return tuple(sorted(links))
 

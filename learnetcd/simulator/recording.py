@@ -58,8 +58,8 @@ VERSION_WITHOUT_WRITER = "2"
 VERSION_WITH_VOTES = "4"
 """The same format, plus class votes. It is used only for recordings that contain votes."""
 HEADER = "learnetcd recording"
-BREAKS_OFF = "Here the recording breaks off: nobody wrote its end."
-ELSEWHERE = "by another version of learnetcd, or with parts of your own (tui --own plays those)"
+BREAKS_OFF = "The recording is truncated: it ends here, without an end marker."
+ELSEWHERE = "by another version of learnetcd, or with your own Raft code (replay it with tui --own)"
 """Why a replay may differ from its recording. Kept for programs written against 0.1.0."""
 
 _CHECK = re.compile(r"(check|end) (\d+) at (\d+) ms: world ([0-9a-f]{16}), text ([0-9a-f]{16})")
@@ -169,7 +169,7 @@ class Recording:
     def ends_early(self, difference: str, last_step: int) -> str:
         """Explain why a replay that stopped at `last_step` is incomplete, or return ""."""
         if difference:
-            return f"{difference} Here it ends at step {last_step}."
+            return f"{difference} The replay stops at step {last_step}."
         return BREAKS_OFF if self.breaks_off else ""
 
     def play(self, judge: Judge | None = None) -> Timeline:
@@ -194,7 +194,7 @@ class Recording:
                 decision = self.decisions[step - 1]
             except UserError as unknown:  # written by a later version of learnetcd
                 raise UserError(
-                    f"Step {step} of the recording can't be read: {unknown} {self._elsewhere()}"
+                    f"Cannot read step {step} of the recording: {unknown} {self._elsewhere()}"
                 ) from None
             try:
                 decide(decision)
@@ -210,16 +210,15 @@ class Recording:
         mark = marks.get(world.step)
         if mark is not None and mark_of(world, last=mark.is_last) != mark:
             raise UserError(
-                f"After step {mark.step} the run is not the one that was recorded. "
-                f"{self._elsewhere()}"
+                f"After step {mark.step} the run differs from the recording. {self._elsewhere()}"
             )
 
     def _elsewhere(self) -> str:
         """Why a replay may differ from the recorded run."""
-        writer = f"learnetcd {self.written_by}" if self.written_by else "another learnetcd"
+        writer = f"learnetcd {self.written_by}" if self.written_by else "another version"
         return (
-            f"It was written by {writer} (this is {__version__}), or with parts of your own "
-            "(tui --own plays those)."
+            f"It was written by {writer} (this is {__version__}), or with your own Raft code "
+            "(replay it with tui --own)."
         )
 
 
@@ -274,7 +273,7 @@ def header(written_by: str, version: str = VERSION) -> str:
 def refuse_two_lines(title: str) -> None:
     """Reject a multiline title, whose second line would be parsed as part of the setup."""
     if "\n" in title or "\r" in title:
-        raise UserError("The title of a recording is one line.")
+        raise UserError("The title of a recording must be a single line.")
 
 
 def mark_of(world: World, last: bool) -> Mark:
@@ -290,7 +289,7 @@ def _hash(lines: Iterable[str], hasher: blake2b | None = None) -> blake2b:
     return hasher
 
 
-def _refusal(number: int, what: str) -> UserError:
+def _line_error(number: int, what: str) -> UserError:
     end = "" if what.endswith("?") else "."
     return UserError(f"Line {number} of the recording: {what}{end}")
 
@@ -312,7 +311,7 @@ def _verified_lines(text: str) -> list[str]:
             raise _blame(block, first + 1)
         if found[1] == "end":
             if place + 1 < len(lines):
-                raise _refusal(place + 2, f"nothing may follow the end, and here is {lines[-1]!r}")
+                raise _line_error(place + 2, f"found {lines[-1]!r} after the end marker")
             return lines
         first = place
     return lines
@@ -321,12 +320,12 @@ def _verified_lines(text: str) -> list[str]:
 def _writer(line: str) -> str:
     """Extract the writer's learnetcd version from a recording's first line."""
     if not line.startswith(f"{HEADER} "):
-        raise _refusal(1, f"it says {line[:40]!r}, so this is no recording of learnetcd")
+        raise _line_error(1, f"found {line[:40]!r}, so this is not a learnetcd recording")
     version, _, writer = line.removeprefix(f"{HEADER} ").partition(" by ")
     if version not in (VERSION_WITHOUT_WRITER, VERSION, VERSION_WITH_VOTES):
         by = f", written by learnetcd {writer[:40]}" if writer else ""
         known = f"{VERSION_WITHOUT_WRITER} to {VERSION_WITH_VOTES}"
-        raise _refusal(1, f"it is of version {version[:40]!r}{by}; this learnetcd reads {known}")
+        raise _line_error(1, f"found format {version[:40]!r}{by}; expected {known}")
     return writer
 
 
@@ -338,19 +337,17 @@ def _blame(block: list[str], first: int) -> UserError:
         try:
             parse(line)
         except UserError as error:
-            return _refusal(number, f"it was damaged: {error}".removesuffix("."))
+            return _line_error(number, f"the line is corrupt: {error}".removesuffix("."))
     last = first + len(block)
-    return _refusal(
-        last, f"it does not match the lines from {first} on: one of them was changed or is missing"
+    return _line_error(
+        last, f"checksum mismatch: one of lines {first} to {last} was changed or removed"
     )
 
 
 def _read(text: str) -> Recording:
     lines = _verified_lines(text)
     if "run" not in lines:
-        raise _refusal(
-            max(1, len(lines)), "after it the recording breaks off, before the run begins"
-        )
+        raise _line_error(max(1, len(lines)), "the file is truncated before the run begins")
     start = lines.index("run")
     title = printable(lines[1].removeprefix("title ")) if lines[1].startswith("title ") else ""
     head = lines[2 if title else 1 : start]
@@ -358,7 +355,7 @@ def _read(text: str) -> Recording:
         votes = [ClassVote.parse(line) for line in head if line.startswith(f"{WORD} ")]
         setup = Setup.parse(line for line in head if not line.startswith(f"{WORD} "))
     except UserError as error:
-        raise _refusal(start + 1, f"the setup above it can't be read: {error}") from None
+        raise _line_error(start + 1, f"the setup above it is invalid: {error}") from None
     decisions: list[str] = []
     marks: list[Mark] = []
     for number, line in enumerate(lines[start + 1 :], start + 2):
@@ -366,7 +363,7 @@ def _read(text: str) -> Recording:
         if found is None:
             decisions.append(line)
         elif int(found[2]) != len(decisions):
-            raise _refusal(number, f"it says {found[2]} steps, and there are {len(decisions)} here")
+            raise _line_error(number, f"expected {found[2]} steps, found {len(decisions)}")
         else:
             marks.append(Mark(int(found[2]), int(found[3]), found[4], found[1] == "end"))
     checked = marks[-1].step if marks else 0
@@ -374,6 +371,6 @@ def _read(text: str) -> Recording:
         try:  # no later check line covers this line, so validate it now
             parse(line)
         except UserError as error:
-            raise _refusal(number, f"{error}".removesuffix(".")) from None
+            raise _line_error(number, f"{error}".removesuffix(".")) from None
     writer = _writer(lines[0])
     return Recording(setup, Lines(decisions), tuple(marks), title, writer, tuple(votes))

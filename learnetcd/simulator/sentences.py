@@ -11,19 +11,18 @@ take their sentences from here, which keeps the wording consistent.
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 from learnetcd.core.member.command import Expiry
 from learnetcd.core.member.request import KeyRequest
-from learnetcd.core.tracing import TraceEvent, member_name
+from learnetcd.core.tracing import TraceEvent, member_name, name_list
 from learnetcd.core.tracing.clients import (
     RequestAnswered,
-    RequestForgotten,
     RequestReceived,
     RequestTimedOut,
     WatchBegan,
     WatcherTold,
-    WatchLost,
 )
 from learnetcd.core.tracing.elections import OldTermIgnored
 from learnetcd.core.tracing.storage import DeadlineSet, EntryApplied, KeysExpired
@@ -66,60 +65,54 @@ from learnetcd.simulator.machine import EXACT, GATES
 from learnetcd.simulator.network import describe_cut
 from learnetcd.simulator.words import (
     KINDS,
+    NAMES,
     answer_text,
-    message_kind,
-    message_text,
+    key_text,
+    message_name,
     moment_text,
     request_text,
 )
 from learnetcd.simulator.world import World
-from learnetcd.text import printed
+from learnetcd.text import count, printed
 
-KINDS_BY_NAME = {kind.__name__: words for kind, words in KINDS.items()}
+KINDS_BY_NAME = {message.__name__: NAMES[kind] for message, kind in KINDS.items()}
 """The display name of each message type, keyed by class name."""
 
 
 @printed
 def event_sentence(event: TraceEvent, member: int) -> str:
-    """Describe a trace event, formatting requests as the TUI does."""
+    """Describe a trace event, formatting requests and their IDs (`c3`) as the TUI does."""
     me = member_name(member)
+    if isinstance(event, EntryApplied) and isinstance(event.command, Expiry):
+        when = moment_text(event.command.cutoff_ns)
+        return f"{me} applies entry {event.index}: the leader's clock reads {when}."
+    sentence = _in_short_notation(event).sentence(me)
+    if hasattr(event, "request_id"):
+        return re.sub(r"(request|watcher) (?=\d)", r"\1 c", sentence, count=1)
+    return sentence
+
+
+def _in_short_notation(event: TraceEvent) -> TraceEvent:
+    """Return the event with its requests, keys and message types written as in `words`."""
     match event:
-        case RequestReceived(request_id=number, request=request):
-            return f"{me} is asked by client c{number}: {request_text(request)}."  # type: ignore[arg-type]  # tracing knows no requests
-        case RequestAnswered(request_id=number, request=request, answer=answer):
-            return f"{me} answers client {asked(number, request)}: {answer_text(request, answer)}."  # type: ignore[arg-type]  # see above
-        case RequestTimedOut(request_id=number, request=request, waited_ms=waited):
-            return (
-                f"{me} gives up on client {asked(number, request)} after {waited} ms: "
-                "it may have happened, and it may still happen."
+        case RequestAnswered(request=request, answer=answer):
+            return replace(
+                event,
+                request=request_text(request),  # type: ignore[arg-type]  # tracing knows no requests
+                answer=answer_text(request, answer),  # type: ignore[arg-type]  # see above
             )
-        case WatchBegan(request_id=number, request=request):
-            return f"{me} lets client {asked(number, request)} wait for an event."
-        case WatcherTold(request_id=number, action=action, key=key, etcd_index=index):
-            what = f"{action} {key.lstrip('/')} at etcd index {index}"
-            return f"{me} tells client c{number}, who watches: {what}."
-        case WatchLost():
-            return event.sentence(me).replace("request ", "client c", 1)
-        case RequestForgotten(request_id=number):
-            return f"{me} forgets client c{number}, who went away."
-        case EntryApplied(command=Expiry(cutoff_ns=cutoff_ns)):
-            when = moment_text(cutoff_ns)
-            return f"{me} applies entry {event.index}: it is {when} by the leader's clock."
+        case RequestReceived() | RequestTimedOut() | WatchBegan():
+            return replace(event, request=request_text(event.request))  # type: ignore[arg-type]  # see above
         case EntryApplied(command=KeyRequest() as command):
-            return replace(event, command=request_text(command)).sentence(me)
-        case DeadlineSet(key=key):
-            return replace(event, key=key.lstrip("/")).sentence(me)
+            return replace(event, command=request_text(command))
+        case DeadlineSet() | WatcherTold():
+            return replace(event, key=key_text(event.key))
         case KeysExpired(keys=keys):
-            return replace(event, keys=tuple(key.lstrip("/") for key in keys)).sentence(me)
+            return replace(event, keys=tuple(map(key_text, keys)))
         case OldTermIgnored(what=what):
-            return replace(event, what=KINDS_BY_NAME.get(what, what)).sentence(me)
+            return replace(event, what=KINDS_BY_NAME.get(what, what))
         case _:
-            return event.sentence(me)
-
-
-def asked(number: int, request: object) -> str:
-    """A client and its request: `c3 (put x=B)`."""
-    return f"c{number} ({request_text(request)})"  # type: ignore[arg-type]  # see above
+            return event
 
 
 # --- what happens to the world ------------------------------------------------------------------
@@ -130,31 +123,31 @@ def act_sentence(world: World, decision: Decision) -> str:
     """Describe a fault or a command. Returns "" for a member's own step."""
     match decision:
         case Cut(links=links):
-            return _cut_sentence(describe_cut(links, world.member_ids))
+            return _partition_sentence(describe_cut(links, world.member_ids))
         case Heal():
-            return "All links are whole again."
+            return "The network heals: all links work again."
         case Crash(member=member, kept=kept, torn=torn):
-            also = f" and {kept} record{'s' * (kept > 1)} more" if kept else ""
-            also += ", and maybe parts of what was being written" if torn else ""
-            return f"{member_name(member)} crashes: all is lost but what its disk had synced{also}."
+            also = f", plus {count(kept, 'unsynced record')}" if kept else ""
+            also += ", and possibly part of its last write" if torn else ""
+            return f"{member_name(member)} crashes: it keeps only what it synced to disk{also}."
         case Restart(member=member):
-            return f"{member_name(member)} starts again from its disk."
+            return f"{member_name(member)} restarts."
         case StartMember(member=member):
-            return f"{member_name(member)} starts, with an empty disk."
+            return f"{member_name(member)} is started with an empty disk."
         case Pause(member=member):
-            return f"{member_name(member)} is paused: its clock goes on, its process does not."
+            return f"{member_name(member)} is paused: its process stops, but time keeps passing."
         case HoldGate(member=member, gate=gate):
-            return f"The gate {gate} of {member_name(member)} is held: {GATES[gate]}."
+            return f"{member_name(member)} is held at the gate '{gate}': {GATES[gate]}."
         case OpenGate(member=member, gate=gate):
-            return f"The gate {gate} of {member_name(member)} is open again."
+            return f"{member_name(member)} is no longer held at the gate '{gate}'."
         case Resume(member=member):
-            return f"{member_name(member)} goes on."
+            return f"{member_name(member)} resumes."
         case Skew(member=member, rate=rate):
-            return f"{member_name(member)}'s clock runs {rate / EXACT:g} times as fast from now on."
+            return f"{member_name(member)}'s clock now runs at {rate / EXACT:g} times normal speed."
         case SetWallClock(member=member, wall_ms=wall_ms):
-            return f"{member_name(member)} looks at a wall clock: {moment_text(wall_ms * 10**6)}."
+            return f"{member_name(member)}'s wall clock reads {moment_text(wall_ms * 10**6)}."
         case Cancel(member=member, request_id=number):
-            return f"Client c{number} of {member_name(member)} goes away."
+            return f"The client of request c{number} disconnects from {member_name(member)}."
         case FailDisk(member=member, fault=fault):
             return fault_sentence(member, fault)
         case SlowDisk(member=member, low=low, high=high):
@@ -164,24 +157,25 @@ def act_sentence(world: World, decision: Decision) -> str:
             quota = world.config(member).quota_bytes
             full = f" (quota: {quota:,})" if 10 * size > quota else ""
             return f"{member_name(member)}'s database file has {size:,} bytes{full}."
-        case LoseNext(sender=sender, receiver=receiver, count=count, kind=kind):
-            what = f"{kind.replace('-', ' ')}{'s' * (count > 1)}"
-            sent = f" from {member_name(sender)}" if sender else ""
-            sent += f" to {member_name(receiver)}" if receiver else ""
-            return f"The next {f'{count} {what}' if count > 1 else what}{sent} will be lost."
+        case LoseNext():
+            return _loss_sentence(decision)
         case SetTimer(member=member, ticks=ticks):
-            return f"{member_name(member)}'s election timer is set to fire in {ticks} ticks."
+            return f"{member_name(member)}'s election timer is set to {count(ticks, 'tick')}."
         case SetRule(rule=rule, on=on, member=member):
-            whose = f" at {member_name(member)}" if member else ""
-            return f"The rule {rule} is {'on' if on else 'off'} from now on{whose}."
+            where = f" on {member_name(member)}" if member else ""
+            return f"The rule {rule} is now {'enabled' if on else 'disabled'}{where}."
         case SetProfile(profile=profile, member=member):
-            whose = member_name(member) if member else "each member"
-            return f"The profile {profile} holds from the next start of {whose}."
+            who = member_name(member) if member else "Each member"
+            return f"{who} will use the profile {profile} after its next restart."
         case Delay(sender=sender, receiver=receiver, low=low, high=high):
             link = f"from {member_name(sender)} to {member_name(receiver)}"
-            return f"Messages {link} take {low} to {high} ms from now on."
-        case SetWeather():
-            return "The weather on the network changes."
+            delay = f"{low:,}" if low == high else f"{low:,} to {high:,}"
+            return f"Messages {link} now take {delay} ms."
+        case SetWeather(loss=loss, duplicates=duplicates, overtaking=reordered):
+            return (
+                f"Of every 1,000 messages, the network now loses {loss}, "
+                f"duplicates {duplicates} and reorders {reordered}."
+            )
         case PassTime():
             return "Time passes."
         case Drop() | Hold() | Release() | Duplicate():
@@ -190,37 +184,48 @@ def act_sentence(world: World, decision: Decision) -> str:
             return ""
 
 
-def _cut_sentence(cut: str) -> str:
+def _partition_sentence(cut: str) -> str:
     """Describe a partition: `1|23` separates groups, and `1>3 3>2` cuts one-way links."""
     if "|" in cut:
-        sides = (" ".join(member_name(int(digit)) for digit in side) for side in cut.split("|"))
-        return f"Cut {cut}: no message passes between {' and '.join(sides)}."
-    ways = (f"S{way[0]} no longer reaches S{way[-1]}" for way in cut.split())
-    return f"Cut: {', '.join(ways)}."
+        sides = [name_list(map(int, side)) for side in cut.split("|")]
+        return f"A network partition separates {' from '.join(sides)}."
+    links = [f"S{link[0]} to S{link[-1]}" for link in cut.split()]
+    return f"Messages can no longer travel from {', or from '.join(links)}."
+
+
+def _loss_sentence(loss: LoseNext) -> str:
+    """Describe messages that are going to be lost."""
+    names = {kind.replace(" ", "-"): name for kind, name in NAMES.items()}
+    noun = names.get(loss.kind, "message")
+    if noun[0].isupper() and " " not in noun:  # a name such as AppendEntries has no plural
+        noun += " message"
+    sender = f" from {member_name(loss.sender)}" if loss.sender else ""
+    receiver = f" to {member_name(loss.receiver)}" if loss.receiver else ""
+    what = noun if loss.count == 1 else count(loss.count, noun)
+    return f"The next {what}{sender}{receiver} will be lost."
 
 
 def _message_sentence(world: World, decision: Drop | Hold | Release | Duplicate) -> str:
     """Describe a message being dropped, held, released or duplicated."""
     sender, receiver = decision.sender, decision.receiver
-    key = (sender, receiver, decision.number, decision.copy)
-    packet = world.network.packets.get(key)
-    link = f"{member_name(sender)}→{member_name(receiver)}"
-    what = f"{message_text(packet.message)} {link}" if packet else "A message"
+    packet = world.network.packets.get((sender, receiver, decision.number, decision.copy))
+    name = message_name(packet.message) if packet else "message"
+    what = f"{member_name(sender)}'s {name} to {member_name(receiver)}"
     match decision:
         case Hold():
-            return f"Held: {what}."
+            return f"{what} is held."
         case Release():
-            return f"Released: {what}."
+            return f"{what} is released."
         case Duplicate():
-            return f"Doubled: {what}."
+            return f"{what} is duplicated."
         case Drop():
-            return f"Lost{_why_lost(world, sender, receiver)}: {what}."
+            return f"{what} is lost{_why_lost(world, sender, receiver)}."
 
 
 def _why_lost(world: World, sender: int, receiver: int) -> str:
     if not world.alive(receiver):
-        return f", because {member_name(receiver)} is down"
-    return " at the cut" if (sender, receiver) in world.cuts else ""
+        return f": {member_name(receiver)} is down"
+    return ": the link is cut" if (sender, receiver) in world.cuts else ""
 
 
 def arrival_sentence(world: World, decision: Decision) -> str:
@@ -228,16 +233,15 @@ def arrival_sentence(world: World, decision: Decision) -> str:
     match decision:
         case Deliver(sender=sender, receiver=receiver, number=number, copy=copy):
             packet = world.network.packets.get((sender, receiver, number, copy))
-            what = message_kind(packet.message) if packet else "message"
-            return (
-                f"{member_name(receiver)} heard the {what} of {member_name(sender)}: nothing new."
-            )
+            what = message_name(packet.message) if packet else "message"
+            return f"{member_name(receiver)} receives {member_name(sender)}'s {what}: no change."
         case Receive(member=member, data=data):
             message = message_of(data)
-            what = f"{message_kind(message)} of {member_name(message.sender)}"
-            return f"{member_name(member)} heard the {what}: nothing new."
+            what = f"{member_name(message.sender)}'s {message_name(message)}"
+            return f"{member_name(member)} receives {what}: no change."
         case Submit(member=member, request_id=number):
-            return f"{member_name(member)} is down: client c{number} is refused."
+            return (
+                f"{member_name(member)} is down: the connection for request c{number} is refused."
+            )
         case _:
-            name = member_name(world_queries.member_of(decision))
-            return f"{name} went on: nothing new."
+            return f"{member_name(world_queries.member_of(decision))} takes a step: no change."

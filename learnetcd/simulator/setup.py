@@ -112,7 +112,7 @@ class Setup:
         everybody = (*self.members, *self.learners)
         can_be = bool(self.beginnings) or within_7(everybody)  # real ids are big numbers
         if not self.members or len(set(everybody)) < len(everybody) or not can_be:
-            raise UserError(f"A cluster has members of S1 to S7, each once; found {everybody}.")
+            raise UserError(f"Expected distinct members from S1 to S7, found {everybody}.")
         if self.profile not in PROFILES:
             raise unknown_name("profile", self.profile, PROFILES)
         if self.disks not in (VALUES, FILES):
@@ -127,7 +127,7 @@ class Setup:
             *(x[2:] for x in self.link_ms),
         ):
             if not 0 <= low <= high:
-                raise UserError(f"A delay of {low} to {high} ms makes no sense: 0 <= from <= to.")
+                raise UserError(f"Invalid delay: {low} to {high} ms. Expected 0 <= from <= to.")
         for member in everybody:
             self.config(member)
 
@@ -157,7 +157,7 @@ class Setup:
             changes: dict[str, Any] = {name: _knob(name, value) for name, value in knobs.items()}
             config = replace(config, **changes)
         except ValueError as error:
-            raise UserError(f"S{member} can't be set up: {error}.") from None
+            raise UserError(f"Invalid settings for S{member}: {error}.") from None
         for rule in self.broken_rules:
             config = replace(config, rules=config.rules.without(rule))
         parts = dict(self.parts).get(member)
@@ -214,7 +214,7 @@ class Setup:
         try:
             values["beginnings"] = initial_disk.parse(beginnings)
         except ValueError as error:
-            raise UserError(f"What is on a disk at the beginning can't be read: {error}") from None
+            raise UserError(f"Cannot read the initial contents of a disk: {error}") from None
         return Setup(**values)  # type: ignore[arg-type]  # `_read_line` made them of the right types
 
 
@@ -243,7 +243,7 @@ def _knob(name: str, value: Knob) -> object:
     if types[name] == "ReadOption":
         return ReadOption(value)
     if type(value).__name__ != types[name]:
-        raise UserError(f"The knob {name} is of kind {types[name]}, and {value!r} is not.")
+        raise UserError(f"The setting {name} takes a value of type {types[name]}, found {value!r}.")
     return value
 
 
@@ -270,7 +270,7 @@ def _value(word: str) -> Knob:
 
 def _member(word: str) -> int:
     if not word.startswith("S"):
-        raise ValueError(f"{word!r} names no member")
+        raise ValueError(f"{word!r} is not a member")
     return int(word[1:])
 
 
@@ -310,4 +310,4 @@ def _read_line(values: dict[str, object], words: list[str]) -> None:
         case ["wall-clock", wall_ms]:
             values["wall_ms"] = int(wall_ms)
         case _:
-            raise ValueError("no such line")
+            raise ValueError("unknown kind of line")

@@ -68,7 +68,7 @@ def read_code(code: str) -> Recording:
     except (ValueError, binascii.Error, zlib.error):
         whole = False
     if not whole:
-        raise UserError("This share code is damaged: was it copied to its last letter?")
+        raise UserError("This share code is corrupt. Check that you copied all of it.")
     start = lines.index("run")
     timeline = Timeline(Setup.parse(lines[:start]))
     decisions = tuple(parse(line) for line in lines[start + 1 :])

@@ -134,7 +134,7 @@ class Timeline:
     def decision(self, step: int) -> Decision:
         """The decision that led from `step` - 1 to `step` of the current branch."""
         if not 1 <= step <= self.length:
-            raise UserError(f"There is no step {step}: {self.branch} has {self.length}.")
+            raise UserError(f"There is no step {step}: {self.branch} ends at {self.length}.")
         return self._path.owner(step).decision(step)
 
     def decisions(self, branch: str | None = None) -> list[Decision]:
@@ -287,7 +287,7 @@ class Timeline:
         """Rebuild the world at `step` by replaying from the nearest earlier one."""
         self.make_ready(step)
         if not 0 <= step <= self.length:
-            raise UserError(f"There is no step {step}: {self.branch} has {self.length}.")
+            raise UserError(f"There is no step {step}: {self.branch} ends at {self.length}.")
         world = self._nearest(step).fork()
         while True:
             if keep and world.step > step - TRAIL:
@@ -321,7 +321,7 @@ class Timeline:
         path = self._named(branch)
         step = min(self.step, path.length) if step is None else step
         if not 0 <= step <= path.length:
-            raise UserError(f"There is no step {step}: {branch} has {path.length}.")
+            raise UserError(f"There is no step {step}: {branch} ends at {path.length}.")
         shared = _shared_steps(self._path, path)
         self._path, self._trail = path, {}
         if self.step > shared:
@@ -335,7 +335,7 @@ class Timeline:
     def rename(self, branch: str, name: str) -> None:
         """Rename a branch."""
         if name in {path.name for path in self._paths}:
-            raise UserError(f"There is a branch {name!r} already.")
+            raise UserError(f"A branch named {name!r} already exists.")
         self._named(branch).name = name
 
     def _named(self, branch: str) -> _Path:

@@ -88,9 +88,9 @@ def _deliver(world: World, decision: Deliver) -> None:
     key = (decision.sender, decision.receiver, decision.number, decision.copy)
     packet = world.packet(key)
     if packet.held:
-        raise Impossible(f"Message {packet_name(key)} is held: release it first.")
+        raise Impossible(f"Message {packet_name(key)} is held. Release it first.")
     if world.paused(packet.receiver):
-        raise Impossible(f"{member_name(packet.receiver)} is paused: resume it first.")
+        raise Impossible(f"{member_name(packet.receiver)} is paused. Resume it first.")
     world.happens(packet.arrives_at, packet.sent_in)
     if not world.alive(packet.receiver) or world.network.blocked(packet):
         world.lose(key)
@@ -103,7 +103,7 @@ def _deliver(world: World, decision: Deliver) -> None:
 
 def _sync(world: World, machine: Machine, batch: int) -> None:
     sync = machine.sync
-    what = f"a sync of batch {batch} under way" if batch else "a sync under way"
+    what = f"a pending fsync for batch {batch}" if batch else "a pending fsync"
     is_too_early = sync is not None and 0 < batch < sync.number
     _task_happens(world, machine, None if is_too_early else sync, what)
     done = machine.finish_sync(world.now, batch)
@@ -124,7 +124,7 @@ def _fire_timer(world: World, machine: Machine) -> None:
 
 def _keep_snapshot(world: World, machine: Machine) -> None:
     oldest = machine.snapshots[0][0] if machine.snapshots else None
-    _task_happens(world, machine, oldest, "a snapshot of its own under way")
+    _task_happens(world, machine, oldest, "a snapshot to save")
     try:
         index = machine.finish_snapshot()
     except DiskFailed as failed:
@@ -154,7 +154,7 @@ def _report(world: World, machine: Machine, peer: int) -> None:
     report = world.network.find_report(machine.id, peer)
     if report is None:
         name, other = member_name(machine.id), member_name(peer)
-        raise Impossible(f"{name} does not wait for a report about a snapshot for {other}.")
+        raise Impossible(f"{name} is not waiting for the status of a snapshot sent to {other}.")
     world.happens(report.at, report.sent_in)
     world.network.take_report(report)
     clock = machine.clock(world.now)
@@ -164,7 +164,7 @@ def _report(world: World, machine: Machine, peer: int) -> None:
 def _submit(world: World, member: int, request_id: int, request: Request) -> None:
     last_id = world.clients.last_id
     if request_id <= last_id and not world.setup.beginnings:
-        raise Impossible(f"Request ids grow: c{request_id} can't follow c{last_id}.")
+        raise Impossible(f"Request IDs must increase, but c{request_id} follows c{last_id}.")
     alive = world.alive(member)
     machine = world.living(member) if alive else world.machine(member)
     world.happens(world.now)
@@ -180,7 +180,7 @@ def _submit(world: World, member: int, request_id: int, request: Request) -> Non
 def _cancel(world: World, machine: Machine, request_id: int) -> None:
     waiting = (*world.clients.pending, *world.clients.watching)
     if request_id not in waiting or world.clients[request_id].member != machine.id:
-        raise Impossible(f"Client c{request_id} waits for nothing at {member_name(machine.id)}.")
+        raise Impossible(f"Request c{request_id} is not pending on {member_name(machine.id)}.")
     world.happens(world.now)
     world.clients.leave(request_id, world.now, world.step)
     world.feed(machine, RequestCancelled(machine.clock(world.now), request_id))

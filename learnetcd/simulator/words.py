@@ -1,7 +1,7 @@
 """Short, human-readable forms of entries, messages, records and requests.
 
     entry      x=1   -x   (empty)   +S4   get x
-    message    append t2 after 3@2 [z=4] commit 2
+    message    AppendEntries t2 after 3@2 [z=4] commit 2
     record     entry 4@2 z=4      term 2, vote S1, commit 3
     request    put x=1            get x (quorum)
 
@@ -84,7 +84,7 @@ def command_text(command: Command | Expiry | V3Command | Foreign) -> str:
         case Command(request=KeyRequest() as request, expires_ns=int() as expires_ns):
             return f"{key_request_text(request)} until {moment_text(expires_ns)}"
         case _:
-            raise AssertionError(f"no command: {command}")
+            raise AssertionError(f"not a command: {command}")
 
 
 LONGEST_RUN_MS = 30 * 86_400_000
@@ -124,8 +124,8 @@ def key_text(key: str) -> str:
 
 def options_text(request: KeyRequest) -> str:
     """The options of a request: ` (prev_value 1)`; empty for most."""
-    said = ", ".join(f"{name} {value}" for name, value in request.options.items())
-    return f" ({said})" if said else ""
+    options = ", ".join(f"{name} {value}" for name, value in request.options.items())
+    return f" ({options})" if options else ""
 
 
 def change_text(change: ConfigChange) -> str:
@@ -171,29 +171,34 @@ def node_text(node: Node) -> str:
 
 
 def answer_text(request: Request, answer: Answer) -> str:
-    """A response: `done at etcd index 2`, `x=B at etcd index 2`, `refused, ...`."""
+    """A response: `done at etcd index 2`, `x=B at etcd index 2`, `rejected, ...`."""
     if answer.event is None or answer.outcome is not Outcome.DONE:
         return str(answer)
-    told = answer.outcome.value
+    result = answer.outcome.text
     if isinstance(request, KeyRequest) and request.method is Method.GET:
-        told = node_text(answer.event.node)
-    return f"{told} at etcd index {answer.etcd_index}"
+        result = node_text(answer.event.node)
+    return f"{result} at etcd index {answer.etcd_index}"
+
+
+def outcome_text(outcome: str) -> str:
+    """The word to display for `ClientRecord.outcome`, whose values are stable identifiers."""
+    return {"refused": "rejected", "told": "notified"}.get(outcome, outcome)
 
 
 def client_line(record: ClientRecord) -> str:
     """The state of a request, in a few words: `c1 done`, `c2 done x=1`, `c3 unknown`."""
     name, answer, request = f"c{record.request_id}", record.answer, record.request
+    state = f"{name} {outcome_text(record.outcome)}"
     if answer is None or answer.outcome is Outcome.WAITING:
-        return " ".join([name, record.outcome, notices_text(record.notices)]).rstrip()
+        return f"{state} {notices_text(record.notices)}".rstrip()
     if isinstance(answer, V3Answer):
-        told = answer.refused or content_in_words(answer.response)
-        return f"{name} {answer.outcome.value} {told}"
+        return f"{state} {answer.refused or content_in_words(answer.response)}"
     if answer.outcome is Outcome.DONE and isinstance(request, KeyRequest):
         if request.method is Method.GET and answer.event is not None:
-            return f"{name} done {node_text(answer.event.node)}"
+            return f"{state} {node_text(answer.event.node)}"
     elif answer.outcome is Outcome.REFUSED and answer.error is not None:
-        return f"{name} refused {answer.error.code}"
-    return f"{name} {answer.outcome.value}"
+        return f"{state} {answer.error.code}"
+    return state
 
 
 def notices_text(notices: tuple[Event | WatchResponse, ...]) -> str:
@@ -229,25 +234,53 @@ KINDS: dict[type[Message], str] = {
     ForwardRead: "read question",
     ForwardReadReply: "read index",
 }
-"""The name of each kind of message."""
+"""The stable identifier of each kind of message, as used in recordings and by programs."""
+
+NAMES = {
+    "vote request": "RequestVote",
+    "vote": "RequestVote response",
+    "pre-vote request": "PreVote",
+    "pre-vote": "PreVote response",
+    "append": "AppendEntries",
+    "append reply": "AppendEntries response",
+    "heartbeat": "heartbeat",
+    "heartbeat reply": "heartbeat response",
+    "snapshot": "InstallSnapshot",
+    "stand now": "TimeoutNow",
+    "proposal": "proposal",
+    "transfer wish": "transfer request",
+    "read question": "ReadIndex",
+    "read index": "ReadIndex response",
+}
+"""The name under which each kind is displayed. Commands accept the kind as well as the name."""
 
 
 def message_kind(message: Message) -> str:
-    """The name of a message: `append`, `vote request`."""
+    """The identifier of a message's kind: `append`, `vote request`."""
     return KINDS[type(message)]
+
+
+def message_name(message: Message) -> str:
+    """The name of a message for display: `AppendEntries`, `RequestVote`."""
+    return NAMES[message_kind(message)]
+
+
+def kind_named(name: str) -> str:
+    """The kind that has this display name. Any other text is returned unchanged."""
+    return next((kind for kind, shown in NAMES.items() if shown == name), name)
 
 
 def message_text(message: Message) -> str:
     """A message in one line."""
-    kind = message_kind(message)
+    kind = message_name(message)
     match message:
         case (
             RequestVote(last_index=index, last_term=term)
             | RequestPreVote(last_index=index, last_term=term)
         ):
-            return f"{kind} t{message.term} log ends {index}@{term}"
+            return f"{kind} t{message.term} last entry {index}@{term}"
         case RequestVoteReply(granted=granted) | RequestPreVoteReply(granted=granted):
-            return f"{kind} t{message.term} {'yes' if granted else 'no'}"
+            return f"{kind} t{message.term} {'granted' if granted else 'rejected'}"
         case AppendEntries():
             after = f"after {message.previous_index}@{message.previous_term}"
             entries = f" {log_text(message.entries)}" if message.entries else ""
@@ -279,7 +312,7 @@ def log_text(entries: tuple[Entry, ...]) -> str:
 
 
 def message_fields(message: Message) -> tuple[tuple[str, str], ...]:
-    """Every field of a message with its name in the paper's words."""
+    """Every field of a message with its name."""
     texts = {field.name: _field_text(getattr(message, field.name)) for field in fields(message)}
     ends = {"sender": member_name(message.sender), "receiver": member_name(message.receiver)}
     return tuple((texts | ends).items())

@@ -151,14 +151,14 @@ class World:
     def machine(self, member: int) -> Machine:
         """The member's disk, clock and pending tasks. Treat the result as read-only."""
         if member not in self._machines:
-            raise Impossible(f"There is no {member_name(member)}.")
+            raise Impossible(f"There is no member {member_name(member)}.")
         return self._machines[member]
 
     def member(self, member: int) -> Member:
         """A running member. Treat the result as read-only."""
         found = self.machine(member).member
         if found is None:
-            raise Impossible(f"{member_name(member)} is dead: restart it first.")
+            raise Impossible(f"{member_name(member)} is down. Restart it first.")
         return found
 
     def disk(self, member: int) -> Disk:
@@ -195,7 +195,7 @@ class World:
         """Return the in-flight message with this key, or raise `Impossible`."""
         found = self.network.packets.get(key)
         if found is None:
-            raise Impossible(f"Message {packet_name(key)} is not on its way.")
+            raise Impossible(f"Message {packet_name(key)} is not in flight.")
         return found
 
     # -- what can happen ----------------------------------------------------------------------
@@ -290,7 +290,7 @@ class World:
         """Return a writable machine for a member that is running and not paused."""
         self.member(member)
         if self.paused(member):
-            raise Impossible(f"{member_name(member)} is paused: resume it first.")
+            raise Impossible(f"{member_name(member)} is paused. Resume it first.")
         return self.own(member)
 
     def own(self, member: int) -> Machine:
@@ -304,7 +304,7 @@ class World:
     def feed(self, machine: Machine, input: Input) -> None:
         """Feed a member one input and execute the resulting effects."""
         member = machine.member
-        assert member is not None, f"{member_name(machine.id)} is dead"
+        assert member is not None, f"{member_name(machine.id)} is down"
         try:
             effects = member.step(input)
         except AssertionError as error:

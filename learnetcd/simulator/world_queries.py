@@ -60,9 +60,9 @@ def core(world: World, member: int) -> Raft:
     """A member's Raft core; `UserError` if the member is down."""
     if member not in world.member_ids:
         known = ", ".join(member_name(known) for known in members(world))
-        raise UserError(f"There is no member {member_name(member)}. There are: {known}.")
+        raise UserError(f"There is no member {member_name(member)}. The members are {known}.")
     if not world.alive(member):
-        raise UserError(f"{member_name(member)} is down: it has no memory. Start it again first.")
+        raise UserError(f"{member_name(member)} is down. Restart it first.")
     return world.member(member).raft
 
 
@@ -117,7 +117,7 @@ def last_index(world: World, member: int) -> int:
     return stored.snapshot.index + len(stored.entries)
 
 
-def last_forgotten(world: World, member: int) -> int:
+def last_compacted(world: World, member: int) -> int:
     """The index of the last entry compacted from the member's log, or 0 if there is none."""
     if world.alive(member):
         return world.member(member).raft.log.snapshot_index
@@ -264,7 +264,7 @@ def state_of_request(world: World, request_id: int) -> str:
     return "" if record is None else client_line(record)
 
 
-def times_told(world: World, request_id: int) -> int:
+def notification_count(world: World, request_id: int) -> int:
     """The number of events a watcher has received."""
     record = world.clients.get(request_id)
     return 0 if record is None else len(record.notices)

@@ -15,7 +15,7 @@ PAGE = '''"""A page.
 Differs: etcd does one thing,
 we the other.
 
-Source: etcd. Differs: said here as well. Next page: `x`.
+Source: etcd. Differs: said here as well. Read next: `x`.
 """
 
 

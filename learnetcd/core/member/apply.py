@@ -16,7 +16,7 @@ member rejects it in the same way.
 
 Source: Raft Figure 2, rules for all servers; etcd 2.3 etcdserver/server.go, apply.
 
-Next page: `member`.
+Read next: `member`.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 def queue_up(member: Member, entries: tuple[Entry, ...], effects: list[Effect]) -> None:
     """Queue committed entries from the core, and ask the driver to schedule them."""
     queue = member.apply_queue
-    assert entries[0].index == queue.end, f"after {queue.end - 1} comes {entries[0].index}"
+    assert entries[0].index == queue.end, f"expected entry {queue.end}, got {entries[0].index}"
     queue.extend(entries)
     effects.append(Apply(entries[-1].index))
 

@@ -274,7 +274,7 @@ def answer_fresh_reads(member: Member, effects: list[Effect]) -> None:
             if isinstance(request, V3Request):
                 v3_clients.is_fresh(member, request_id, request, effects)
                 continue
-            assert isinstance(request, KeyRequest), f"request {request_id} is no read: {request}"
+            assert isinstance(request, KeyRequest), f"request {request_id} is not a read: {request}"
             answer_waiting(member, request_id, read(member, request), effects)
 
 

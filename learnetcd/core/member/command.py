@@ -100,7 +100,7 @@ class Expiry:
 
     def __str__(self) -> str:
         """Describe the command."""
-        return f"let expire what was due by {self.cutoff_ns / SECOND_NS:.3f} s"
+        return f"expire keys due by {self.cutoff_ns / SECOND_NS:.3f} s"
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -109,7 +109,7 @@ class Foreign:
 
     def __str__(self) -> str:
         """Describe the command."""
-        return "what has no effect here"
+        return "an entry that has no effect"
 
 
 Written: TypeAlias = Command | Expiry | V3Command | Foreign

@@ -13,7 +13,7 @@ results as further inputs. A driver is essentially a `match` over these few clas
 
 A driver may merge several syncs and confirm only the highest batch (group commit).
 
-Next page: `proposing`.
+Read next: `proposing`.
 """
 
 from __future__ import annotations

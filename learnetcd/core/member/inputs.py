@@ -4,7 +4,7 @@ An input is a fact: a timer fired, a message arrived, or a disk write finished. 
 the member's clock in milliseconds, which is the member's only source of time. A member's inputs are
 its complete history, and replaying them produces the same effects.
 
-Next page: `effects`.
+Read next: `effects`.
 """
 
 from __future__ import annotations

@@ -39,7 +39,7 @@ leadership transfer. Ours appends pending proposals as a batch, and forwards the
 leader. etcd also accepts a write of nearly 10 MiB and then cannot read its own log on restart; we
 reject such a write.
 
-Next page: `apply`.
+Read next: `apply`.
 """
 
 from __future__ import annotations
@@ -95,7 +95,7 @@ def why_to_wait(member: Member) -> str:
     if not member.config.hold_proposals:
         return ""
     if member.raft.leader == NO_MEMBER:  # a leader may exist that this member has not heard from
-        return "it is waiting to hear from a leader"
+        return "it does not know of a leader"
     return refusal(member.raft) or ("its disk is busy" if member.unsaved else "")
 
 

@@ -84,7 +84,7 @@ class KeyRequest:
         refuse_nothing(self.path)
         refuse_what_is_no_text(self.path, self.value, self.prev_value)
         if not 0 <= self.prev_index < 1 << 64:
-            raise UserError(f"An index is a number of up to 64 bits, and {self.prev_index} is not.")
+            raise UserError(f"Expected an unsigned 64-bit index, found {self.prev_index}.")
 
     @property
     def key(self) -> str:
@@ -172,7 +172,7 @@ class ClusterRequest:
     def __post_init__(self) -> None:
         """Raise `UserError` if the path is not under `/0` or the text is invalid."""
         if not self.path.startswith("/0/"):
-            raise UserError(f"The keys of the cluster lie below /0, and {self.path!r} does not.")
+            raise UserError(f"Expected a cluster key under /0, found {self.path!r}.")
         refuse_what_is_no_text(self.path, self.value)
 
     def __str__(self) -> str:
@@ -214,7 +214,7 @@ Request = KeyRequest | WatchRequest | ClusterRequest | AuthRequest | MembershipR
 def refuse_nothing(path: str) -> None:
     """Reject an empty path."""
     if not path:
-        raise UserError("A key is needed, such as /x; the root is /.")
+        raise UserError("The key is missing. Use a path such as /x, or / for the root.")
 
 
 def refuse_what_is_no_text(*texts: str) -> None:
@@ -229,7 +229,9 @@ def refuse_what_is_no_text(*texts: str) -> None:
             try:
                 text.encode("utf-8", "surrogateescape")
             except UnicodeEncodeError:
-                raise UserError(f"{text!r} is no text: a half of a character is in it.") from None
+                raise UserError(
+                    f"{text!r} is not valid text: it contains a lone surrogate."
+                ) from None
 
 
 class Outcome(Enum):
@@ -243,6 +245,11 @@ class Outcome(Enum):
     """The request may have taken effect, may do so later, or may never do so."""
     WAITING = "waiting"
     """The watch is registered. Events will be delivered by `NotifyWatcher`."""
+
+    @property
+    def text(self) -> str:
+        """The word for display. The values are identifiers, which programs compare."""
+        return "rejected" if self is Outcome.REFUSED else str(self.value)
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -262,15 +269,15 @@ class Answer:
     def __str__(self) -> str:
         """Describe the response."""
         if self.error is not None:
-            return f"{self.outcome.value}, {self.error}"
+            return f"{self.outcome.text}, {self.error}"
         if self.event is None:
-            return f"{self.outcome.value}"
+            return f"{self.outcome.text}"
         node = self.event.node
         if self.event.is_removal:
-            now = "is gone"
+            now = "was removed"
         else:
             now = "is a directory" if node.is_dir else f"is {node.value!r}"
-        return f"{self.outcome.value}, {node.key} {now} at etcd index {self.etcd_index}"
+        return f"{self.outcome.text}, {node.key} {now} at etcd index {self.etcd_index}"
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -285,9 +292,9 @@ class V3Answer(Answer):
     def __str__(self) -> str:
         """Describe the response."""
         if self.refused is None:
-            return f"{self.outcome.value}, {response_in_words(self.response)}"
+            return f"{self.outcome.text}, {response_in_words(self.response)}"
         why = f" ({self.refused.because()})" if isinstance(self.refused, RefusedByRule) else ""
-        return f"{self.outcome.value}, {self.refused}{why}"
+        return f"{self.outcome.text}, {self.refused}{why}"
 
 
 def stamped(change: ConfigChange, request_id: int) -> ConfigChange:

@@ -79,7 +79,7 @@ def take_if_due(member: Member, effects: list[Effect]) -> None:
     if not enough or member.own_snapshot is not None:
         return
     term = member.raft.log.term_at(member.applied_index)
-    assert term is not None, f"entry {member.applied_index} was applied, and is not in the log"
+    assert term is not None, f"entry {member.applied_index} was applied but is not in the log"
     snapshot = picture(member, member.applied_index, term)
     member.own_snapshot = snapshot
     member.snapshot_index = snapshot.index
@@ -138,7 +138,7 @@ def receive(member: Member, snapshot: Snapshot) -> None:
 def restore(member: Member, snapshot: Snapshot, effects: list[Effect]) -> None:
     """Replace the stores with the leader's snapshot, which is now durable on this member."""
     assert snapshot.index > member.applied_index, (
-        f"the snapshot at {snapshot.index} would take back what was applied: {member.applied_index}"
+        f"the snapshot at {snapshot.index} is older than the applied index, {member.applied_index}"
     )
     etcd_index = member.store.etcd_index
     member.store = store_of(snapshot, member.config)

@@ -58,7 +58,7 @@ def is_spoken_here(version: str) -> bool:
     etcdserver/cluster_util.go, isCompatibleWithVers.
     """
     found, ours = release(version), release(SERVER_VERSION)
-    assert ours is not None, "we know what we speak"
+    assert ours is not None, "our own version is valid"
     return found is None or OLDEST <= found <= ours
 
 

@@ -71,8 +71,8 @@ def _find(kind: str) -> Rule[NameFacts]:
             Clause(
                 f"{kind} is there",
                 lambda facts: facts.exists,
-                lambda facts: f"there is a {kind} {printable(facts.name)}",
-                lambda facts: f"there is no {kind} {printable(facts.name)}",
+                lambda facts: f"the {kind} {printable(facts.name)} exists",
+                lambda facts: f"the {kind} {printable(facts.name)} does not exist",
             ),
         ),
     )
@@ -93,14 +93,14 @@ def _add(kind: str) -> Rule[NameFacts]:
             Clause(
                 f"name of the {kind} is short enough",
                 lambda facts: len(facts.name.encode("utf-8", "surrogateescape")) <= LONGEST_NAME,
-                lambda _: f"the name has no more than {LONGEST_NAME} bytes",
-                lambda _: f"the name has more than {LONGEST_NAME} bytes",
+                lambda _: f"the name is at most {LONGEST_NAME} bytes",
+                lambda _: f"the name is longer than {LONGEST_NAME} bytes",
             ),
             Clause(
                 f"name of the {kind} is free",
                 lambda facts: not facts.exists,
-                lambda facts: f"there is no {kind} {printable(facts.name)} yet",
-                lambda facts: f"there is a {kind} {printable(facts.name)} already",
+                lambda facts: f"the {kind} {printable(facts.name)} does not exist yet",
+                lambda facts: f"the {kind} {printable(facts.name)} already exists",
             ),
         ),
     )
@@ -121,21 +121,21 @@ class RootFacts:
 
 
 SWITCH_ON: Rule[RootFacts] = Rule(
-    name="switch authentication on",
+    name="enable authentication",
     source="learnetcd.core.mvcc.accounts:Accounts.enable",
     citation="etcd 3.4 auth/store.go, AuthEnable",
     clauses=(
         Clause(
             "root is there",
             lambda facts: facts.exists,
-            lambda _: "there is a user root",
-            lambda _: "there is no user root, so no client could switch it off again",
+            lambda _: "the user root exists",
+            lambda _: "the user root does not exist, so no client could disable it again",
         ),
         Clause(
             "root has its role",
             lambda facts: facts.has_role,
             lambda _: "the user root has the role root",
-            lambda _: "the user root has not the role root",
+            lambda _: "the user root does not have the role root",
         ),
     ),
 )
@@ -153,15 +153,15 @@ class LossFacts:
 
 
 KEEP_ROOT: Rule[LossFacts] = Rule(
-    name="take away a user or a role",
+    name="remove a user or a role",
     source="learnetcd.core.mvcc.accounts:Accounts.keep_root",
     citation="etcd 3.4 auth/store.go, UserDelete, UserRevokeRole and RoleDelete",
     clauses=(
         Clause(
             "root keeps its rights",
             lambda facts: not (facts.enabled and facts.is_of_root),
-            lambda facts: f"the cluster can do without {printable(facts.what)}",
-            lambda facts: f"authentication is on, and needs {printable(facts.what)}",
+            lambda facts: f"the cluster does not need {printable(facts.what)}",
+            lambda facts: f"authentication is enabled and requires {printable(facts.what)}",
         ),
     ),
 )
@@ -188,7 +188,9 @@ def _revoke(kind: str, asks: str) -> Rule[GrantedFacts]:
                 f"{kind} is granted",
                 lambda facts: facts.is_granted,
                 lambda facts: f"{printable(facts.owner)} has the {kind} {printable(facts.what)}",
-                lambda facts: f"{printable(facts.owner)} has no {kind} {printable(facts.what)}",
+                lambda facts: (
+                    f"{printable(facts.owner)} does not have the {kind} {printable(facts.what)}"
+                ),
             ),
         ),
     )
@@ -211,15 +213,15 @@ class LogInFacts:
 
 
 LOG_IN: Rule[LogInFacts] = Rule(
-    name="give a user a token",
+    name="authenticate a user",
     source="learnetcd.core.mvcc.accounts:Accounts.log_in",
     citation="etcd 3.4 auth/store.go, Authenticate",
     clauses=(
         Clause(
             "authentication is on",
             lambda facts: facts.enabled,
-            lambda _: "authentication is on",
-            lambda _: "authentication is off, so no client needs a token",
+            lambda _: "authentication is enabled",
+            lambda _: "authentication is disabled, so no client needs a token",
         ),
         Clause(
             "user has a password",
@@ -247,7 +249,7 @@ class AccessFacts:
 def _wish(facts: AccessFacts) -> str:
     """Describe the requested access, such as `read a to c`."""
     low, high = facts.keys
-    to = " and all after it" if high is None else f" to {shown(high)}"
+    to = " and all later keys" if high is None else f" to {shown(high)}"
     is_one = high == low + b"\0"
     return f"{facts.kind.name.lower()} {shown(low)}{'' if is_one else to}"
 
@@ -261,13 +263,13 @@ ACCESS: Rule[AccessFacts] = Rule(
             "client has a name",
             lambda facts: facts.caller.auth_revision > 0,
             lambda facts: f"the client is {printable(facts.caller.name)}",
-            lambda _: "the client has not said who it is",
+            lambda _: "the client is not authenticated",
         ),
         Clause(
             "users and roles are the same",
             lambda facts: facts.caller.auth_revision >= facts.auth_revision,
-            lambda _: "no user and no role has changed since the client was let in",
-            lambda _: "users or roles have changed since the client was let in",
+            lambda _: "no user or role has changed since the client authenticated",
+            lambda _: "users or roles have changed since the client authenticated",
         ),
         Clause(
             "a role opens the keys",
@@ -299,13 +301,13 @@ ADMINISTER: Rule[AdminFacts] = Rule(
             "administrator has a name",
             lambda facts: facts.name != "",
             lambda facts: f"the client is {printable(facts.name)}",
-            lambda _: "the client has not said who it is",
+            lambda _: "the client is not authenticated",
         ),
         Clause(
             "administrator has the role root",
             lambda facts: facts.has_role,
             lambda facts: f"{printable(facts.name)} has the role root",
-            lambda facts: f"{printable(facts.name) or 'the client'} has not the role root",
+            lambda facts: f"{printable(facts.name) or 'the client'} does not have the role root",
         ),
     ),
 )

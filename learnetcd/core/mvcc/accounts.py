@@ -190,7 +190,7 @@ class Accounts:
 
     def revoke_role(self, name: str, role: str) -> None:
         """Revoke a role from a user."""
-        self.keep_root("root in its role", is_of_root=name == role == ROOT)
+        self.keep_root("the user root's role", is_of_root=name == role == ROOT)
         user = self.user(name)
         require(REVOKE_ROLE, GrantedFacts(role, name, role in user.roles))
         self.keep_user(without(user, role))

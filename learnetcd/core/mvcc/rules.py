@@ -66,14 +66,14 @@ class RevisionFacts:
 IN_THE_PAST: Clause[RevisionFacts] = Clause(
     "revision is there already",
     lambda facts: facts.revision <= facts.current,
-    lambda facts: f"revision {facts.revision} is not above {facts.current}, the current one",
-    lambda facts: f"revision {facts.revision} is above {facts.current}, the current one",
+    lambda facts: f"revision {facts.revision} is not in the future (current: {facts.current})",
+    lambda facts: f"revision {facts.revision} is in the future (current: {facts.current})",
 )
 ABOVE_COMPACTION: Clause[RevisionFacts] = Clause(
     "revision is above the last compaction",
     lambda facts: facts.revision > facts.compacted,
-    lambda facts: f"revision {facts.revision} is above {facts.compacted}, the last compaction",
-    lambda facts: f"revision {facts.revision} is not above {facts.compacted}, the last compaction",
+    lambda facts: f"revision {facts.revision} is after the last compaction ({facts.compacted})",
+    lambda facts: f"revision {facts.revision} is not after the last compaction ({facts.compacted})",
 )
 
 READ_AT: Rule[RevisionFacts] = Rule(
@@ -85,8 +85,8 @@ READ_AT: Rule[RevisionFacts] = Rule(
         Clause(
             "revision is not compacted",
             lambda facts: facts.revision >= facts.compacted,
-            lambda facts: f"everything from revision {facts.compacted} on is kept",
-            lambda facts: f"what was before revision {facts.compacted} is forgotten",
+            lambda facts: f"the history goes back to revision {facts.compacted}",
+            lambda facts: f"the history before revision {facts.compacted} was compacted",
         ),
     ),
 )
@@ -117,8 +117,8 @@ class LeaseFacts:
 LEASE_IS_THERE: Clause[LeaseFacts] = Clause(
     "lease is there",
     lambda facts: facts.exists,
-    lambda facts: f"lease {id_text(facts.lease)} is there",
-    lambda facts: f"there is no lease {id_text(facts.lease)}",
+    lambda facts: f"lease {id_text(facts.lease)} exists",
+    lambda facts: f"lease {id_text(facts.lease)} does not exist",
 )
 ATTACH: Rule[LeaseFacts] = Rule(
     name="attach a key to a lease",
@@ -150,8 +150,8 @@ KEEP: Rule[KeyFacts] = Rule(
         Clause(
             "key is there",
             lambda facts: facts.exists,
-            lambda facts: f"{shown(facts.key)} has a value and may have a lease",
-            lambda facts: f"there is no {shown(facts.key)} whose value or lease could be kept",
+            lambda facts: f"the key {shown(facts.key)} exists",
+            lambda facts: f"{shown(facts.key)} does not exist, so it has no value or lease to keep",
         ),
     ),
 )
@@ -176,20 +176,20 @@ GRANT: Rule[GrantFacts] = Rule(
         Clause(
             "lease has an id",
             lambda facts: facts.lease != 0,
-            lambda facts: f"the member that proposed it chose {id_text(facts.lease)}",
-            lambda _: "0 stands for no lease: the member that proposes one must choose its id",
+            lambda facts: f"the proposing member chose the ID {id_text(facts.lease)}",
+            lambda _: "the ID 0 means no lease, so the proposing member must choose another",
         ),
         Clause(
             "time to live is not too long",
             lambda facts: facts.ttl <= LONGEST_TTL,
-            lambda facts: f"{facts.ttl} seconds are not more than {LONGEST_TTL}",
-            lambda facts: f"{facts.ttl} seconds are more than {LONGEST_TTL}",
+            lambda facts: f"the TTL of {facts.ttl:,} s is within the limit of {LONGEST_TTL:,} s",
+            lambda facts: f"the TTL of {facts.ttl:,} s exceeds the limit of {LONGEST_TTL:,} s",
         ),
         Clause(
             "id is free",
             lambda facts: not facts.exists,
-            lambda facts: f"there is no lease {id_text(facts.lease)} yet",
-            lambda facts: f"there is a lease {id_text(facts.lease)} already",
+            lambda facts: f"lease {id_text(facts.lease)} does not exist yet",
+            lambda facts: f"lease {id_text(facts.lease)} already exists",
         ),
     ),
 )
@@ -207,21 +207,21 @@ class AlarmFacts:
 
 
 WRITE: Rule[AlarmFacts] = Rule(
-    name="write while an alarm stands",
+    name="write while an alarm is active",
     source="learnetcd.core.mvcc.mvcc:Mvcc._check_alarms",
     citation="etcd 3.4 etcdserver/apply.go, applierV3Capped; etcdserver/corrupt.go",
     clauses=(
         Clause(
             "members agree",
             lambda facts: AlarmType.CORRUPT not in facts.alarms,
-            lambda _: "no member found that its keys differ from those of others",
-            lambda _: "the alarm CORRUPT stands: the keys of the members differ",
+            lambda _: "no member has detected corruption",
+            lambda _: "the CORRUPT alarm is active: the members' stores differ",
         ),
         Clause(
             "there is space",
             lambda facts: AlarmType.NOSPACE not in facts.alarms or not facts.cost,
             lambda _: "the database is below its quota, or the request needs no space",
-            lambda _: "the alarm NOSPACE stands: free space, then disarm it",
+            lambda _: "the NOSPACE alarm is active: free some space, then disarm it",
         ),
     ),
 )
@@ -291,9 +291,9 @@ def _comparison_in_words(facts: CompareFacts) -> str:
     if kv is not None:
         state = f"the {target} of {shown(kv.key)} is {found}"
     elif compare.target == CompareTarget.VALUE:
-        return f"there is no {key}, so no comparison with its value holds"
+        return f"{key} does not exist, so any comparison with its value is false"
     else:
-        state = f"there is no {key}, so its {target} counts as 0"
+        state = f"{key} does not exist, so its {target} is 0"
     return f"{state}, {'' if _comparison_holds(facts) else 'not '}{relation} {wanted}"
 
 

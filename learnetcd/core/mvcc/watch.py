@@ -152,7 +152,7 @@ class WatcherHub:
 
     def watch(self, watcher_id: int, request: WatchCreateRequest, keys: KeySpace) -> None:
         """Add a watcher, raising `Refused` if its key range is empty."""
-        assert watcher_id not in self._watchers, f"watcher {watcher_id} waits already"
+        assert watcher_id not in self._watchers, f"watcher {watcher_id} already exists"
         watched = key_range(request.key or b"\0", request.range_end)
         if watched.high is not None and watched.high <= watched.low:
             raise Refused(EMPTY_WATCH)

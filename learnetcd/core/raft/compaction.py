@@ -48,15 +48,15 @@ def accept_snapshot(raft: Raft, message: InstallSnapshot) -> None:
     snapshot, log = message.snapshot, raft.log
     reason = ""
     if snapshot.index <= log.commit_index:
-        reason = f"all up to {log.commit_index} is committed here"
+        reason = f"it has committed up to entry {log.commit_index}"
     elif not snapshot.configuration.is_voter(raft.id) and not snapshot.configuration.is_learner(
         raft.id
     ):
-        reason = "it is of a time when this member was none"
+        reason = "it is not a member in that snapshot"
     elif log.matches(snapshot.index, snapshot.term):
         # Figure 13, step 6: what follows the snapshot's last entry may be acknowledged; keep it.
         replication.learn_commit(raft, snapshot.index)
-        reason = "the log has its last entry already"
+        reason = "its log already has that entry"
     if reason:
         raft.trace(SnapshotNotNeeded(message.sender, snapshot.index, reason))
     else:
@@ -93,7 +93,7 @@ def snapshot_reported(raft: Raft, member: int, delivered: bool) -> None:
         return
     if not delivered:
         progress.pending_snapshot = 0
-    reason = "its snapshot was delivered" if delivered else "its snapshot was lost"
+    reason = "the snapshot was delivered" if delivered else "the snapshot was lost"
     replication.change_mode(raft, member, progress, Mode.PROBE, reason)
     # Send the next append only after the follower's acknowledgment or the next heartbeat.
     progress.waiting = True

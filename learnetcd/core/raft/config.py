@@ -119,14 +119,14 @@ class Config:
         if self.election_ticks <= self.heartbeat_ticks:
             raise ValueError(
                 f"election_ticks is {self.election_ticks}, expected more than "
-                f"heartbeat_ticks ({self.heartbeat_ticks}): followers must not give up between"
+                f"heartbeat_ticks ({self.heartbeat_ticks}), or followers would time out"
             )
         if self.step_work <= 0:
             raise ValueError(f"step_work is {self.step_work}, expected at least 1")
         if not 1 <= self.kept_events <= 1000:
-            raise ValueError(f"kept_events is {self.kept_events}, expected 1 to 1000")
+            raise ValueError(f"kept_events is {self.kept_events}, expected 1 to 1,000")
         if self.read_option is ReadOption.LEASE and not self.check_quorum:
-            raise ValueError("lease reads need check_quorum: without it a lease never ends")
+            raise ValueError("lease reads require check_quorum, or the lease would never expire")
 
 
 PROFILES = {

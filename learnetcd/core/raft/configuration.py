@@ -157,7 +157,7 @@ class ConfigChange:
     def __post_init__(self) -> None:
         """Check that a legacy change can be expressed in the older encoding."""
         if self.legacy:
-            assert len(self.changes) == 1, f"a legacy change holds one, not {len(self.changes)}"
+            assert len(self.changes) == 1, f"a legacy change has one step, not {len(self.changes)}"
             assert self.transition is Transition.AUTO, f"legacy cannot say {self.transition.value}"
 
     @property
@@ -219,8 +219,8 @@ def simple(configuration: Configuration, changes: Iterable[Change]) -> Configura
     if len(moved) > 1:
         raise ConfigChangeRefused(
             "more than one voter changed without entering joint config",
-            f"changes of the voters {_listed(tuple(moved))} at once",
-            "one at most, or a joint change",
+            f"simultaneous changes to the voters {_listed(tuple(moved))}",
+            "at most one, or a joint change",
         )
     check_invariants(result)
     return result
@@ -272,7 +272,7 @@ def _with_changes(configuration: Configuration, changes: Iterable[Change]) -> Co
     # A cluster may start with no voters, which is how the first one is added, but it may never
     # return to that state: it could not commit anything again, not even a new voter.
     if not result.voters:
-        raise ConfigChangeRefused("removed all voters", result, "at least one voter to be left")
+        raise ConfigChangeRefused("removed all voters", result, "at least one remaining voter")
     return result
 
 
@@ -335,23 +335,25 @@ def check_invariants(configuration: Configuration) -> None:
     ):
         if 0 in members or list(members) != sorted(set(members)):
             raise ConfigChangeRefused(
-                "members out of order", _listed(members), "each id once, above 0, ascending"
+                "members out of order", _listed(members), "unique positive IDs in ascending order"
             )
     voters = {*configuration.voters, *configuration.outgoing}
     if voters.intersection(configuration.learners):
         raise ConfigChangeRefused(
-            "a learner votes", configuration, "learners to be in neither half of the voters"
+            "a learner is a voter", configuration, "learners to be in neither half of the voters"
         )
     # A member is in learners_next only because it still votes in the outgoing half.
     if not set(configuration.learners_next).issubset(configuration.outgoing):
         raise ConfigChangeRefused(
-            "a learner waits for nothing", configuration, "learners_next to be outgoing voters"
+            "a future learner is not an outgoing voter",
+            configuration,
+            "learners_next to be outgoing voters",
         )
     if set(configuration.learners_next).intersection(configuration.voters):
         raise ConfigChangeRefused(
-            "a demoted voter stays a voter",
+            "a demoted voter is still a voter",
             configuration,
-            "learners_next to be no voters of the incoming half",
+            "learners_next not to be incoming voters",
         )
     if configuration.auto_leave and not configuration.joint:
         raise ConfigChangeRefused(
@@ -370,7 +372,7 @@ def members_in_words(configuration: Configuration, name: Callable[[int], str] = 
     def listed(members: tuple[int, ...]) -> str:
         return " ".join(name(member) for member in members)
 
-    words = listed(configuration.voters) or "nobody"
+    words = listed(configuration.voters) or "no voters"
     if configuration.outgoing:
         words += f" jointly with {listed(configuration.outgoing)}"
     if configuration.learners:
@@ -385,9 +387,9 @@ def describe(change: ConfigChange, name: Callable[[int], str] = short_name) -> s
     if change.leaves_joint:
         return "leave the joint configuration"
     parts = [f"{one.kind.value} {name(one.member)}" for one in change.changes if one.member != 0]
-    words = ", ".join(parts) or "change no member"
+    words = ", ".join(parts) or "no change"
     if change.transition is Transition.JOINT_IMPLICIT:
-        return f"{words}, by a joint configuration"
+        return f"{words}, using joint consensus"
     if change.transition is Transition.JOINT_EXPLICIT:
-        return f"{words}, by a joint configuration that stays until told to leave"
+        return f"{words}, using joint consensus until told to leave it"
     return words

@@ -13,7 +13,7 @@ Source: Raft §5.2, §5.4.1, Figure 2; Thesis §9.6 for pre-vote, §6.2 for chec
 Without these rules, one term could have two leaders, or a leader could lack a committed entry.
 There is a scene for each. Left out: priorities.
 
-Next page: `replication`.
+Read next: `replication`.
 """
 
 from __future__ import annotations
@@ -89,10 +89,10 @@ def start_election(raft: Raft, reason: str, transfer: bool = False) -> None:
     if isinstance(raft.role, Leader):
         return
     if not raft.promotable:
-        raft.trace(ElectionNotStarted("it is no voter, or has no whole log yet"))
+        raft.trace(ElectionNotStarted("it is not a voter, or is installing a snapshot"))
     elif has_unapplied_change(raft):
         # etcd #7280: a member that has not applied a committed change counts a wrong quorum.
-        raft.trace(ElectionNotStarted("a committed change of members is not applied yet"))
+        raft.trace(ElectionNotStarted("it has not applied a committed membership change"))
     elif raft.config.pre_vote and not transfer:
         become_pre_candidate(raft)
         campaign(raft, reason, raft.term + 1, transfer)
@@ -189,7 +189,7 @@ def count_vote(raft: Raft, reply: RequestVoteReply | RequestPreVoteReply) -> Non
     match result_of(raft, candidate.votes):
         case VoteResult.WON if candidate.pre_vote:
             become_candidate(raft)
-            campaign(raft, "a quorum would vote for it", raft.term, transfer=False)
+            campaign(raft, "it won the pre-vote", raft.term, transfer=False)
         case VoteResult.WON:
             become_leader(raft)
             replication.broadcast_append(raft)
@@ -206,7 +206,7 @@ def count_vote(raft: Raft, reply: RequestVoteReply | RequestPreVoteReply) -> Non
 def enter_role(raft: Raft, role: Role) -> None:
     """Change roles, asserting that the transition is legal."""
     change = (raft.role.name, role.name)
-    assert change in TRANSITIONS, f"no {change[0]} becomes {change[1]}"
+    assert change in TRANSITIONS, f"a {change[0]} cannot become a {change[1]}"
     raft.role = role
 
 
@@ -242,9 +242,9 @@ def become_follower(raft: Raft, term: int, leader: int) -> None:
     enter_role(raft, Follower(leader))
     if isinstance(old_role, Leader):
         is_voter = raft.configuration.is_voter(raft.id)
-        reason = "it heard no quorum" if is_voter else "it is no voter any more"
+        reason = "it lost contact with a quorum" if is_voter else "it is no longer a voter"
         if term > old_term:
-            reason = f"it heard of term {term}"
+            reason = f"it saw a higher term, {term}"
         raft.trace(LeaderSteppedDown(old_term, term, reason))
     elif isinstance(old_role, Candidate):
         raft.trace(CandidateGaveUp(term))
@@ -302,7 +302,7 @@ def check_quorum(raft: Raft) -> None:
     """Step down unless a quorum responded during the last election timeout (Thesis §6.2)."""
     if not raft.config.check_quorum:
         return
-    assert isinstance(raft.role, Leader), "only a leader counts who answers"
+    assert isinstance(raft.role, Leader), "only a leader checks its quorum"
     progress = raft.role.progress
     active = {
         member: progress[member].recent_active for member in voters(raft) if member in progress

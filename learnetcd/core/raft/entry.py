@@ -12,7 +12,7 @@ A payload is either a client's command, which is opaque to the core, or a `Confi
 core interprets. An empty payload is the no-op entry that an etcd leader appends at the start of its
 term.
 
-Next page: `rules`.
+Read next: `rules`.
 """
 
 from __future__ import annotations

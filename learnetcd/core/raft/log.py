@@ -19,7 +19,7 @@ is never truncated, which is asserted.
 Left out: reading entries from disk. As in etcd, a member keeps all entries since its last
 compaction in memory.
 
-Next page: `roles`.
+Read next: `roles`.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ class RaftLog:
         self.saving_index = self.durable_index = self.last_index
         self.commit_index = max(self.snapshot_index, stored.hard_state.commit_index)
         assert self.commit_index <= self.last_index, (
-            f"the disk says that {self.commit_index} is committed, "
+            f"the commit index on disk is {self.commit_index}, but "
             f"the log ends at {self.last_index}"
         )
 
@@ -136,7 +136,7 @@ class RaftLog:
 
     def remove_from(self, index: int) -> None:
         """Remove the entry at `index` and all that follow it."""
-        assert index > self.commit_index, f"entry {index} is committed, and would be removed"
+        assert index > self.commit_index, f"entry {index} is committed and cannot be removed"
         self._entries.truncate(index)
         self.saving_index = min(self.saving_index, index - 1)
         self.durable_index = min(self.durable_index, index - 1)
@@ -145,7 +145,7 @@ class RaftLog:
         """Advance the commit index, which never decreases (Raft Figure 2)."""
         if index > self.commit_index:
             assert index <= self.last_index, (
-                f"{index} can't be committed: the log ends at {self.last_index}"
+                f"entry {index} cannot be committed: the log ends at {self.last_index}"
             )
             self.commit_index = index
 

@@ -16,7 +16,7 @@ Differs: in the paper, a heartbeat is an empty AppendEntries. As in etcd, ours i
 with no consistency check, so it is small and can be acknowledged immediately. In exchange, its
 commit index must never exceed the last entry that the receiver is known to have.
 
-Next page: `log`.
+Read next: `log`.
 """
 
 from __future__ import annotations

@@ -15,7 +15,7 @@ Time is measured in ticks. `elapse_to(now)` advances the clock without firing ti
 returns when the next timer is due, and `fire_timer()` fires the due timers. A host can also call
 `tick()` once per tick.
 
-Next page: `election`.
+Read next: `election`.
 """
 
 from __future__ import annotations
@@ -189,7 +189,7 @@ class Raft:
         if not isinstance(self.role, Leader):
             if self.promotable and self.election_elapsed >= self.election_timeout:
                 self.election_started_at = self.now
-                election.start_election(self, "its election timer fired")
+                election.start_election(self, "its election timer expired")
             return
         if self.election_elapsed >= self.config.election_ticks:
             self.election_started_at = self.now
@@ -218,7 +218,7 @@ class Raft:
 
     def campaign(self) -> None:
         """Start an election now, as if the election timer had fired."""
-        election.start_election(self, "it was told to")
+        election.start_election(self, "it was forced to time out")
 
     def transfer(self, target: int) -> None:
         """Transfer leadership to `target`. A follower forwards the request to its leader."""
@@ -247,7 +247,7 @@ class Raft:
     def compact(self, index: int) -> None:
         """Discard the log entries up to `index`, which must be covered by a snapshot."""
         assert index <= self.log.snapshot.index, (
-            f"entries up to {index} would be forgotten, but the last snapshot is at "
+            f"entries up to {index} would be compacted, but the last snapshot is at "
             f"{self.log.snapshot.index}"
         )
         (self.config.parts.compact or RaftLog.compact)(self.log, index)
@@ -305,7 +305,7 @@ class Raft:
             case ForwardTransfer():
                 transfer.transfer(self, message.target)
             case _:
-                raise AssertionError(f"no member says {type(message).__name__}")
+                raise AssertionError(f"unknown message type {type(message).__name__}")
 
     def ignores_candidate(self, message: Message) -> bool:
         """Whether to ignore a vote request because this member recently heard from a leader."""

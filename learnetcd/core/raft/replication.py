@@ -12,7 +12,7 @@ entries of its own term. Older entries are committed along with those.
 Source: Raft §5.3, §5.4.2, Figure 2; etcd/raft for separate heartbeat messages, the window of
 in-flight appends, and moving next_index back by whole terms.
 
-Next page: `send_after_sync`.
+Read next: `send_after_sync`.
 """
 
 from __future__ import annotations
@@ -76,7 +76,7 @@ def propose(raft: Raft, payloads: Payloads) -> None:
         if append_as_leader(raft, checked):
             broadcast_append(raft)
             return
-        reason = "too much is uncommitted already"
+        reason = "it has too much uncommitted data"
     if reason:
         raft.trace(ProposalDropped(reason))
         raise ProposalRefused(reason)
@@ -94,15 +94,15 @@ def refusal(raft: Raft) -> str:
     """Return why this member cannot accept a proposal, or an empty string if it can."""
     match raft.role:
         case Leader(progress=progress) if raft.id not in progress:
-            return "this leader was removed"
+            return "it has been removed from the cluster"
         case Leader(transfer_target=target) if target != NO_MEMBER:
-            return "leadership is being handed over"
+            return "it is transferring leadership"
         case Leader():
             return ""
         case Follower(leader=leader) if leader != NO_MEMBER:
-            return "" if raft.config.forward_proposals else "this member does not lead"
+            return "" if raft.config.forward_proposals else "it is not the leader"
         case _:
-            return f"nobody leads term {raft.term}"
+            return f"it knows of no leader in term {raft.term}"
 
 
 def append_as_leader(raft: Raft, payloads: Payloads) -> bool:
@@ -262,7 +262,7 @@ def first_to_write(raft: Raft, entries: Sequence[Entry]) -> int:
         if entry.index > log.last_index:
             return position
         own_term = log.term_at(entry.index)
-        assert own_term is not None, f"entry {entry.index} is compacted and yet not committed"
+        assert own_term is not None, f"entry {entry.index} is compacted but not committed"
         verdict = raft.config.rules.truncate.verdict(
             TruncateFacts(entry.index, own_term, entry.term)
         )
@@ -334,7 +334,7 @@ def look_further_back(raft: Raft, reply: AppendEntriesReply, progress: Progress)
         return
     raft.trace(NextIndexMovedBack(reply.sender, reply.index, progress.next_index))
     if progress.mode is Mode.REPLICATE:
-        change_mode(raft, reply.sender, progress, Mode.PROBE, "it refused an append")
+        change_mode(raft, reply.sender, progress, Mode.PROBE, "it rejected AppendEntries")
     send_append(raft, reply.sender)
 
 
@@ -342,12 +342,14 @@ def agreed(raft: Raft, reply: AppendEntriesReply, progress: Progress) -> None:
     """Act on an acknowledgment: speed up replication, commit, and continue any transfer."""
     member = reply.sender
     if progress.mode is Mode.PROBE:
-        change_mode(raft, member, progress, Mode.REPLICATE, f"the logs agree at {reply.index}")
+        change_mode(
+            raft, member, progress, Mode.REPLICATE, f"their logs match at index {reply.index}"
+        )
     elif progress.mode is Mode.REPLICATE:
         progress.inflight.free_to(reply.index)
     elif progress.match_index + 1 >= raft.log.first_index:
         # Any acknowledgment that reaches the leader's log will do, not just the snapshot's.
-        change_mode(raft, member, progress, Mode.REPLICATE, "its log reaches the leader's again")
+        change_mode(raft, member, progress, Mode.REPLICATE, "it no longer needs a snapshot")
     if not commit_and_tell(raft) and member != raft.id and can_bump_commit(raft, progress):
         send_append(raft, member)
     if member != raft.id:
@@ -396,7 +398,7 @@ def unreachable(raft: Raft, member: int) -> None:
 
 def quorum_index(raft: Raft) -> int:
     """Return the highest index that the leader knows to be durable on a quorum."""
-    assert isinstance(raft.role, Leader), "only a leader knows what others hold"
+    assert isinstance(raft.role, Leader), "only a leader tracks match indexes"
     configuration = raft.configuration
     acknowledged = {member: known.match_index for member, known in raft.role.progress.items()}
     count = raft.config.parts.commit_index or committed_index

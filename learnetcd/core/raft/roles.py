@@ -17,7 +17,7 @@ only a `Leader` has progress. With pre-vote enabled, a candidate first checks wh
 
 Source: Raft §5.1, Figures 2 and 4.
 
-Next page: `raft`.
+Read next: `raft`.
 """
 
 from __future__ import annotations
@@ -115,20 +115,20 @@ Role = Follower | Candidate | Leader
 
 FIRST_ROLE = Follower.name
 
-TIMES_OUT = "its election timer fires"
-TIMES_OUT_AGAIN = "its election timer fires again: nobody won"
+TIMES_OUT = "its election timer expires"
+TIMES_OUT_AGAIN = "its election timer expires again without a winner"
 
 TRANSITIONS = {
-    ("follower", "follower"): "it hears of a higher term",
+    ("follower", "follower"): "it sees a higher term",
     ("follower", "candidate"): TIMES_OUT,
     ("follower", "pre-candidate"): f"{TIMES_OUT} (with pre-vote)",
     ("pre-candidate", "pre-candidate"): TIMES_OUT_AGAIN,
-    ("pre-candidate", "candidate"): "a quorum would vote for it",
-    ("pre-candidate", "follower"): "a quorum would not, or it hears of a leader or a higher term",
+    ("pre-candidate", "candidate"): "it wins the pre-vote",
+    ("pre-candidate", "follower"): "it loses the pre-vote, or discovers a leader or a higher term",
     ("candidate", "candidate"): TIMES_OUT_AGAIN,
     ("candidate", "pre-candidate"): f"{TIMES_OUT_AGAIN} (with pre-vote)",
     ("candidate", "leader"): "a quorum votes for it",
-    ("candidate", "follower"): "a quorum refuses, or it hears of a leader or a higher term",
-    ("leader", "follower"): "it hears of a higher term, or of no quorum, or is no voter any more",
+    ("candidate", "follower"): "a quorum rejects it, or it discovers a leader or a higher term",
+    ("leader", "follower"): "it sees a higher term, loses its quorum, or is no longer a voter",
 }
 """The legal role changes, with their causes (Raft Figure 4; Thesis §9.6)."""

@@ -21,7 +21,7 @@ clients rejects broken rules.
 The last two rules are not part of Raft; `learnetcd.core.member` and `learnetcd.etcd.disk` use them.
 They are defined here because they are disabled in the same way as the others.
 
-Next page: `messages`.
+Read next: `messages`.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from dataclasses import fields, replace
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.core.raft.entry import NO_MEMBER
-from learnetcd.core.tracing import Clause, Rule, member_name
+from learnetcd.core.tracing import Clause, Rule, member_name, name_list
 from learnetcd.fast_dataclass import fast_dataclass
 
 
@@ -59,10 +59,10 @@ def _is_free_to_vote(facts: VoteFacts) -> bool:
 
 def _why_free(facts: VoteFacts) -> str:
     if facts.pre_vote and facts.term > facts.current_term:
-        return f"a pre-vote for term {facts.term} binds nobody"
+        return "a pre-vote is not binding"
     if facts.vote == facts.candidate:
         return f"it already voted for {member_name(facts.candidate)} in term {facts.term}"
-    return f"it has not voted in term {facts.term}"
+    return "it has not voted in this term"
 
 
 def _why_not_free(facts: VoteFacts) -> str:
@@ -76,13 +76,14 @@ def _candidate_is_up_to_date(facts: VoteFacts) -> bool:
     return theirs >= (facts.last_term, facts.last_index)
 
 
-def _ends(facts: VoteFacts) -> str:
-    theirs, own = facts.candidate_last_index, facts.last_index
-    if not theirs and not own:
+def _compare_logs(facts: VoteFacts) -> str:
+    index, own_index = facts.candidate_last_index, facts.last_index
+    if not index and not own_index:
         return "both logs are empty"
-    their_end = f"ends with {theirs}@{facts.candidate_last_term}" if theirs else "is empty"
-    own_end = f"{'' if theirs else 'ends '}with {own}@{facts.last_term}" if own else "is empty"
-    return f"{member_name(facts.candidate)}'s log {their_end}, its own {own_end}"
+    theirs = f"{index}@{facts.candidate_last_term}" if index else "empty"
+    own = f"{own_index}@{facts.last_term}" if own_index else "empty"
+    state = "up to date" if _candidate_is_up_to_date(facts) else "behind"
+    return f"{member_name(facts.candidate)}'s log is {state} ({theirs} vs. {own})"
 
 
 GRANT_VOTE: Rule[VoteFacts] = Rule(
@@ -90,12 +91,12 @@ GRANT_VOTE: Rule[VoteFacts] = Rule(
     source="learnetcd.core.raft.election:answer_vote_request",
     citation="Raft §5.2, §5.4.1; Figure 2, RequestVote",
     clauses=(
-        Clause("one vote a term", _is_free_to_vote, _why_free, _why_not_free),
+        Clause("one vote per term", _is_free_to_vote, _why_free, _why_not_free),
         Clause(
             "candidate's log is up to date",
             _candidate_is_up_to_date,
-            lambda facts: f"{_ends(facts)}: not behind",
-            lambda facts: f"{_ends(facts)}: a leader must have all that this voter has",
+            _compare_logs,
+            _compare_logs,
         ),
     ),
 )
@@ -110,16 +111,16 @@ class MemoryFacts:
 
 
 REMEMBER_VOTE: Rule[MemoryFacts] = Rule(
-    name="start without a vote",
+    name="restart without a vote",
     source="learnetcd.core.raft.raft:Raft.__init__",
     citation="Raft Figure 2: votedFor is persistent",
     clauses=(
         Clause(
-            "no vote is on the disk",
+            "no vote is on disk",
             lambda facts: facts.vote_on_disk == NO_MEMBER,
-            lambda facts: f"its disk holds no vote of term {facts.term}",
+            lambda facts: f"its disk has no vote for term {facts.term}",
             lambda facts: (
-                f"its disk says: voted for {member_name(facts.vote_on_disk)} in term {facts.term}"
+                f"its disk has a vote for {member_name(facts.vote_on_disk)} in term {facts.term}"
             ),
         ),
     ),
@@ -144,20 +145,20 @@ ACCEPT_APPEND: Rule[AppendFacts] = Rule(
     citation="Raft §5.3; Figure 2, AppendEntries step 2",
     clauses=(
         Clause(
-            "previous entry is there",
+            "previous entry exists",
             lambda facts: facts.previous_index <= facts.last_index,
-            lambda facts: f"the log reaches {facts.previous_index}",
-            lambda facts: f"the log ends at {facts.last_index}, before {facts.previous_index}",
+            lambda facts: f"its log reaches index {facts.previous_index}",
+            lambda facts: f"it does not have entry {facts.previous_index}",
         ),
         Clause(
             "previous entry has the same term",
             lambda facts: facts.term_there is None or facts.term_there == facts.previous_term,
             lambda facts: (
-                f"entry {facts.previous_index} is of term {facts.previous_term} in both logs"
+                f"entry {facts.previous_index} has term {facts.previous_term} in both logs"
             ),
             lambda facts: (
-                f"entry {facts.previous_index} is of term {facts.term_there} here and of term "
-                f"{facts.previous_term} at the leader"
+                f"its entry {facts.previous_index} has term {facts.term_there}, "
+                f"not {facts.previous_term}"
             ),
         ),
     ),
@@ -182,8 +183,8 @@ TRUNCATE: Rule[TruncateFacts] = Rule(
             "terms differ",
             lambda facts: facts.own_term != facts.arriving_term,
             lambda facts: (
-                f"entry {facts.index} is of term {facts.own_term} here, of term "
-                f"{facts.arriving_term} at the leader"
+                f"its entry {facts.index} has term {facts.own_term}, "
+                f"but the leader's has term {facts.arriving_term}"
             ),
             lambda facts: f"entry {facts.index} is the same in both logs",
         ),
@@ -202,15 +203,15 @@ class PromiseFacts:
 
 
 PROMISE: Rule[PromiseFacts] = Rule(
-    name="send a promise",
+    name="send a vote or an acknowledgment",
     source="learnetcd.core.raft.send_after_sync:release_promises",
     citation="Raft Figure 2: updated on stable storage before responding to RPCs",
     clauses=(
         Clause(
-            "what it promises is durable",
+            "promised state is durable",
             lambda facts: facts.batch <= facts.saved_batch,
             lambda facts: f"batch {facts.batch} of its writes is durable",
-            lambda facts: f"batch {facts.batch} of its writes waits for the disk",
+            lambda facts: f"batch {facts.batch} of its writes is waiting for an fsync",
         ),
     ),
 )
@@ -230,10 +231,10 @@ COUNT_SELF: Rule[CountSelfFacts] = Rule(
     citation="Thesis §10.2.1",
     clauses=(
         Clause(
-            "own copy is durable",
+            "leader's copy is durable",
             lambda facts: facts.index <= facts.durable_index,
-            lambda facts: f"entry {facts.index} is durable at the leader",
-            lambda facts: f"entry {facts.index} waits for the leader's own disk",
+            lambda facts: f"entry {facts.index} is on the leader's disk",
+            lambda facts: f"entry {facts.index} is not on the leader's disk yet",
         ),
     ),
 )
@@ -254,9 +255,14 @@ class CommitFacts:
     """The highest index that a quorum has stored durably."""
 
 
-def _holders(facts: CommitFacts) -> str:
-    names = ", ".join(member_name(member) for member in facts.copies) or "nobody"
-    return f"durable at {names}: {len(facts.copies)} of {facts.needed} needed"
+def _who_has_it(facts: CommitFacts) -> str:
+    return f"{name_list(facts.copies) or 'no member'} {'have' if facts.copies[1:] else 'has'} it"
+
+
+def _why_no_quorum(facts: CommitFacts) -> str:
+    if len(facts.copies) >= facts.needed:
+        return f"{_who_has_it(facts)}, but joint consensus needs a majority of both configurations"
+    return f"so far, {_who_has_it(facts)} on disk ({facts.needed} needed)"
 
 
 COMMIT: Rule[CommitFacts] = Rule(
@@ -265,19 +271,16 @@ COMMIT: Rule[CommitFacts] = Rule(
     citation="Raft §5.3, §5.4.2; Figure 2, rules for leaders",
     clauses=(
         Clause(
-            "a quorum holds it",
+            "a quorum has stored it",
             lambda facts: facts.index <= facts.quorum_index,
-            _holders,
-            _holders,
+            lambda facts: f"{_who_has_it(facts)} ({facts.needed} needed)",
+            _why_no_quorum,
         ),
         Clause(
-            "entry is of the leader's own term",
+            "entry is from the current term",
             lambda facts: facts.entry_term == facts.current_term,
-            lambda facts: f"it is of term {facts.entry_term}, the leader's own",
-            lambda facts: (
-                f"it is of term {facts.entry_term} and the leader leads term {facts.current_term}: "
-                "it commits together with the first entry of that term"
-            ),
+            lambda facts: "it is from the current term",
+            lambda facts: f"it is from term {facts.entry_term}, not term {facts.current_term}",
         ),
     ),
 )
@@ -295,29 +298,29 @@ class ChangeFacts:
 
 
 START_CHANGE: Rule[ChangeFacts] = Rule(
-    name="start a change of members",
+    name="start a membership change",
     source="learnetcd.core.raft.membership:checked_payload",
     citation="Thesis §4.1, §4.3",
     clauses=(
         Clause(
             "one change at a time",
             lambda facts: facts.pending_index <= facts.applied_index,
-            lambda facts: f"everything up to {facts.pending_index} is applied",
+            lambda facts: f"all entries up to {facts.pending_index} are applied",
             lambda facts: (
-                f"a change may wait at {facts.pending_index}, applied is {facts.applied_index}"
+                f"entry {facts.pending_index} may be another change and is not applied yet"
             ),
         ),
         Clause(
-            "joint configuration is left first",
+            "no change during joint consensus",
             lambda facts: not facts.joint or facts.leaves_joint,
-            lambda facts: "no joint configuration is in the way",
-            lambda facts: "the joint configuration must be left first",
+            lambda facts: "no joint consensus is in progress",
+            lambda facts: "the cluster must leave joint consensus first",
         ),
         Clause(
-            "only a joint configuration is left",
+            "only joint consensus can be left",
             lambda facts: facts.joint or not facts.leaves_joint,
             lambda facts: "there is something to change",
-            lambda facts: "the configuration is not joint: there is nothing to leave",
+            lambda facts: "there is no joint configuration to leave",
         ),
     ),
 )
@@ -341,28 +344,25 @@ class ReadFacts:
 
 
 SERVE_READ: Rule[ReadFacts] = Rule(
-    name="give out a read index",
+    name="return a read index",
     source="learnetcd.core.raft.reads:release_reads",
     citation="Raft §8; Thesis §6.4",
     clauses=(
         Clause(
-            "an entry of the own term is committed",
+            "an entry from the current term is committed",
             lambda facts: facts.commit_term == facts.current_term,
-            lambda facts: f"an entry of term {facts.current_term} is committed",
-            lambda facts: (
-                f"its last committed entry is of term {facts.commit_term}: it can't know "
-                "yet what the leader before it committed"
-            ),
+            lambda facts: f"it has committed in term {facts.current_term}",
+            lambda facts: f"it has not committed an entry in term {facts.current_term} yet",
         ),
         Clause(
-            "a quorum confirmed that it leads",
+            "a quorum confirmed its leadership",
             lambda facts: facts.confirmed,
             lambda facts: (
-                "its lease holds, by its own clock"
+                "its clock says that its lease is valid"
                 if facts.lease
-                else "a quorum answered a later heartbeat"
+                else "a quorum confirmed its leadership"
             ),
-            lambda facts: "no quorum has answered since the question: somebody else may lead",
+            lambda facts: "a quorum has not confirmed that it is still the leader",
         ),
     ),
 )
@@ -377,15 +377,15 @@ class ExpiryFacts:
 
 
 LET_EXPIRE: Rule[ExpiryFacts] = Rule(
-    name="let keys expire",
+    name="expire keys",
     source="learnetcd.core.member.expiry:apply",
     citation="etcd #2802",
     clauses=(
         Clause(
-            "an entry says the time",
+            "the time comes from the log",
             lambda facts: facts.by_entry,
-            lambda facts: "an entry of the leader says what time it is, to all members alike",
-            lambda facts: "only its own clock says that it is time",
+            lambda facts: "a log entry gives every member the same time",
+            lambda facts: "the time comes only from its own clock",
         ),
     ),
 )
@@ -400,15 +400,15 @@ class RecordFacts:
 
 
 READ_RECORD: Rule[RecordFacts] = Rule(
-    name="take a record from the disk",
+    name="accept a WAL record",
     source="learnetcd.etcd.disk.scan:sum_after",
     citation="etcd 3.4 wal/decoder.go: every record has a running checksum",
     clauses=(
         Clause(
-            "its checksum is right",
+            "checksum matches",
             lambda facts: facts.sum_is_right,
-            lambda facts: "the data give the checksum that the record says",
-            lambda facts: "the data do not give the checksum: some of its sectors are missing",
+            lambda facts: "the data matches the record's checksum",
+            lambda facts: "the data does not match the checksum: some sectors are missing",
         ),
     ),
 )

@@ -85,7 +85,7 @@ def abort_transfer(raft: Raft) -> None:
 def stand_now(raft: Raft) -> None:
     """Handle TimeoutNow: start an election immediately, skipping the pre-vote."""
     if isinstance(raft.role, Follower):
-        election.start_election(raft, "its leader hands over to it", transfer=True)
+        election.start_election(raft, "it received TimeoutNow", transfer=True)
 
 
 def forget_leader(raft: Raft) -> None:

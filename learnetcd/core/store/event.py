@@ -13,7 +13,7 @@ up all of the key's watchers, so refresh events are flagged and never delivered 
 
 Source: etcd 2.3 store/event.go.
 
-Next page: `store`.
+Read next: `store`.
 """
 
 from __future__ import annotations

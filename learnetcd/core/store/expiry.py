@@ -61,7 +61,7 @@ class Deadlines:
         place = self._row_of(due)
         row = list(self._rows[place])
         at = bisect_left(row, due)
-        assert row[at] == due, f"{due} is no deadline"
+        assert row[at] == due, f"{due} is not a deadline"
         del row[at]
         return self._with_row(place, row)
 

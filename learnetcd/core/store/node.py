@@ -20,7 +20,7 @@ nothing in this package reads a clock.
 
 Source: etcd 2.3 store/node.go, store/node_extern.go (NodeExtern).
 
-Next page: `event`.
+Read next: `event`.
 """
 
 from __future__ import annotations

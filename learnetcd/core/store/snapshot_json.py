@@ -142,10 +142,10 @@ def restored(data: bytes) -> Store:
     try:
         document = _read_json(data)
         if document["CurrentVersion"] != VERSION:
-            raise ValueError(f"version {document['CurrentVersion']!r} where {VERSION} was expected")
+            raise ValueError(f"found version {document['CurrentVersion']!r}, expected {VERSION}")
         root = _read_item(document["Root"], ROOT)
         if not isinstance(root, Directory):
-            raise ValueError("the root is no directory")
+            raise ValueError("the root is not a directory")
         etcd_index = _number(document, "CurrentIndex")
         for node in nodes_in(root):
             if not node.created_index <= node.modified_index <= etcd_index:
@@ -153,11 +153,11 @@ def restored(data: bytes) -> Store:
         events = _read_events(document["WatcherHub"]["EventHistory"], etcd_index)
         counters = {name: _number(document["Stats"], name) for name in NAMES}
     except RecursionError:
-        raise SavedStoreRefused("This is no saved store: it is nested too deep.") from None
+        raise SavedStoreRefused("Invalid store snapshot: it is nested too deeply.") from None
     except KeyError as error:
-        raise SavedStoreRefused(f"This is no saved store: it has no {error}.") from None
+        raise SavedStoreRefused(f"Invalid store snapshot: {error} is missing.") from None
     except (ValueError, TypeError, AttributeError) as error:
-        raise SavedStoreRefused(f"This is no saved store: {error}.") from None
+        raise SavedStoreRefused(f"Invalid store snapshot: {error}.") from None
     return Store.of(etcd_index, root, events, counters)
 
 
@@ -182,7 +182,7 @@ def _read_json(data: bytes) -> Any:  # noqa: ANN401
 
 def _read_item(document: dict[str, Any], key: str) -> Item:
     if document["Path"] != key or clean(key) != key:
-        raise ValueError(f"{document['Path']!r} lies where {key!r} was expected")
+        raise ValueError(f"found the path {document['Path']!r}, expected {key!r}")
     if len(names_in(key)) > MOST_NAMES:
         raise ValueError(f"{key[:40]!r}... has more than {MOST_NAMES} parts")
     created, modified = _number(document, "CreatedIndex"), _number(document, "ModifiedIndex")
@@ -192,7 +192,7 @@ def _read_item(document: dict[str, Any], key: str) -> Item:
     children: HashTrie[Item] = HashTrie()
     for name, one in below.items():
         if "/" in name:
-            raise ValueError(f"{name!r} in {key} is no name")
+            raise ValueError(f"{name!r} in {key} is not a valid name")
         children = children.with_item(name, _read_item(one, child(key, name)))
     return Directory(Node(key, None, created, modified, True, expires), children)
 
@@ -212,7 +212,7 @@ def _read_events(document: dict[str, Any], etcd_index: int) -> list[Event]:
 def _read_event(document: dict[str, Any]) -> Event:
     action, previous = document["action"], document.get("prevNode")
     if action not in ACTIONS:
-        raise ValueError(f"an event of a kind that is not known: {action!r}")
+        raise ValueError(f"unknown event action {action!r}")
     return Event(
         cast(Action, action),
         _read_node(document["node"]),
@@ -238,14 +238,14 @@ def _read_node(document: dict[str, Any]) -> Node:
 
 def _text(document: dict[str, Any], name: str) -> str:
     if not isinstance(document[name], str):
-        raise ValueError(f"{name} is no text: {document[name]!r}")
+        raise ValueError(f"{name} is not a string: {document[name]!r}")
     return cast(str, document[name])
 
 
 def _number(document: dict[str, Any], name: str) -> int:
     value = document[name]
     if type(value) is not int or value < 0:
-        raise ValueError(f"{name} is no index and no count: {value!r}")
+        raise ValueError(f"{name} is not a valid index or count: {value!r}")
     return value
 
 

@@ -28,7 +28,7 @@ Source: etcd 2.3 store/store.go.
 Differs: a key with more than 200 path components is rejected, so that a recursive walk cannot
 overflow the stack. etcd accepts any depth.
 
-Next page: `watch`.
+Read next: `watch`.
 """
 
 from __future__ import annotations

@@ -44,11 +44,11 @@ def read(text: str) -> int:
     """Parse a timestamp in any time zone. Raises `ValueError` if it is invalid."""
     match = _FORM.fullmatch(text)
     if match is None:
-        raise ValueError(f"{text!r} is no time")
+        raise ValueError(f"{text!r} is not a valid timestamp")
     year, month, day, hour, minute, second = (int(part) for part in match.groups()[:6])
     fraction, sign, zone_hours, zone_minutes = match.groups()[6:]
     if not (year and 1 <= month <= 12 and 1 <= day <= _days_in(year, month)) or hour > 23:
-        raise ValueError(f"{text!r} is no day of the calendar, or no hour of a day")
+        raise ValueError(f"{text!r} has an invalid date or time of day")
     days = _days_before(year) - _days_before(1970) + day - 1
     days += sum(_days_in(year, earlier) for earlier in range(1, month))
     seconds = days * DAY + hour * 3600 + minute * 60 + second

@@ -66,7 +66,7 @@ def with_item(directory: Directory, names: list[str], item: Item) -> Directory:
     name, *rest = names
     if rest:
         child = directory.children.get(name)
-        assert isinstance(child, Directory), f"{name} is no directory in {directory.node.key}"
+        assert isinstance(child, Directory), f"{name} is not a directory in {directory.node.key}"
         item = with_item(child, rest, item)
     return Directory(directory.node, directory.children.with_item(name, item))
 
@@ -77,7 +77,7 @@ def without(directory: Directory, names: list[str]) -> Directory:
     if not rest:
         return Directory(directory.node, directory.children.without(name))
     child = directory.children.get(name)
-    assert isinstance(child, Directory), f"{name} is no directory in {directory.node.key}"
+    assert isinstance(child, Directory), f"{name} is not a directory in {directory.node.key}"
     return Directory(directory.node, directory.children.with_item(name, without(child, rest)))
 
 

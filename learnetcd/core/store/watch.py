@@ -24,7 +24,7 @@ Source: etcd 2.3 store/watcher_hub.go, store/watcher.go.
 Left out: the 100-event channel between the hub and the client, and dropping a watcher whose channel
 is full. The server decides how much to buffer for a slow client.
 
-Next page: `core.member.inputs`.
+Read next: `core.member.inputs`.
 """
 
 from __future__ import annotations
@@ -115,7 +115,7 @@ class WatcherHub:
         registering a watcher. This applies even to streams: as in etcd, a stream that starts with a
         past event delivers only that event.
         """
-        assert watcher_id not in self._keys, f"watcher {watcher_id} waits already"
+        assert watcher_id not in self._keys, f"watcher {watcher_id} already exists"
         key = clean(path)
         since_index = since_index or store.etcd_index + 1
         event = store.history.scan(key, since_index, recursive=recursive)

@@ -1,6 +1,6 @@
 """Trace events, which describe a run as it happens, and rules that can explain their decisions.
 
-A *trace event* records something that happened ("S3 refused its vote for S2"). The code emits one,
+A *trace event* records something that happened ("S3 rejects S2's RequestVote"). The code emits one,
 in a single line, after every state change that a teacher would point out. A *rule* is a tuple of
 named clauses. A decision and its explanation evaluate the same clauses, so they cannot contradict
 each other.
@@ -9,10 +9,27 @@ This package is the lowest layer: it depends on no other package, and every othe
 it.
 
 Modules, in reading order: `rule`, `event`, then the event types: `elections`, `replication`,
-`membership`, `storage`, `clients`, `v3`; and `guard`.
+`membership`, `storage`, `clients`, `v3`; and `guard` and `old_clause_names`.
 """
 
-from learnetcd.core.tracing.event import TraceEvent, Tracer, discard, member_name
+from learnetcd.core.tracing.event import (
+    TraceEvent,
+    Tracer,
+    and_list,
+    discard,
+    member_name,
+    name_list,
+)
 from learnetcd.core.tracing.rule import Clause, Rule, Verdict
 
-__all__ = ["Clause", "Rule", "TraceEvent", "Tracer", "Verdict", "discard", "member_name"]
+__all__ = [
+    "Clause",
+    "Rule",
+    "TraceEvent",
+    "Tracer",
+    "Verdict",
+    "and_list",
+    "discard",
+    "member_name",
+    "name_list",
+]

@@ -7,6 +7,7 @@ from typing import ClassVar
 from learnetcd.core.tracing.elections import Name
 from learnetcd.core.tracing.event import TraceEvent, member_name
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.text import count
 
 
 @fast_dataclass(slots=True)
@@ -20,7 +21,7 @@ class RequestReceived(TraceEvent):
     """An object that can describe itself. It is only converted to text when displayed."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} is asked by a client (request {self.request_id}): {self.request}."
+        return f"{me} receives request {self.request_id} from a client: {self.request}."
 
 
 @fast_dataclass(slots=True)
@@ -33,7 +34,7 @@ class ProposalHeld(TraceEvent):
     reason: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} does not propose request {self.request_id} yet: {self.reason}."
+        return f"{me} cannot propose request {self.request_id} yet: {self.reason}."
 
 
 @fast_dataclass(slots=True)
@@ -48,8 +49,8 @@ class ReadAnswerWaits(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} holds the answer to request {self.request_id} back until it has applied entry "
-            f"{self.read_index}; it has applied up to {self.applied_index}."
+            f"{me} delays request {self.request_id} until it has applied entry "
+            f"{self.read_index} (applied index: {self.applied_index})."
         )
 
 
@@ -65,7 +66,7 @@ class RequestAnswered(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} answers request {self.request_id} ({self.request}): {self.answer}."
+        return f"{me} responds to request {self.request_id} ({self.request}): {self.answer}."
 
 
 @fast_dataclass(slots=True)
@@ -73,7 +74,7 @@ class LocalReadAnswered(RequestAnswered):
     """A read was served from this member's local store, without contacting other members."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:submit"
-    citation: ClassVar[str] = "etcd v2: a plain GET may be old"
+    citation: ClassVar[str] = "etcd v2: a local read may be stale"
 
 
 @fast_dataclass(slots=True)
@@ -86,7 +87,7 @@ class WatchBegan(TraceEvent):
     request: object
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} lets request {self.request_id} wait for an event: {self.request}."
+        return f"{me} registers watcher {self.request_id} ({self.request})."
 
 
 @fast_dataclass(slots=True)
@@ -94,7 +95,7 @@ class WatcherTold(TraceEvent):
     """A watcher was notified of an event."""
 
     source: ClassVar[str] = "learnetcd.core.member.watching:tell_one"
-    citation: ClassVar[str] = "etcd v2: a watcher is told once, a stream again and again"
+    citation: ClassVar[str] = "etcd v2: a watch returns one event, unless it is a stream"
     request_id: int
     action: str
     key: str
@@ -103,7 +104,7 @@ class WatcherTold(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} tells the watcher of request {self.request_id}: {self.action} {self.key} "
+            f"{me} notifies watcher {self.request_id}: {self.action} {self.key} "
             f"at etcd index {self.etcd_index}."
         )
 
@@ -113,7 +114,7 @@ class WatchLost(TraceEvent):
     """A watcher missed events that are no longer in the history."""
 
     source: ClassVar[str] = "learnetcd.core.member.watching:catch_one_up"
-    citation: ClassVar[str] = "etcd v2: the last 1000 events are kept; error 401"
+    citation: ClassVar[str] = "etcd v2: the last 1,000 events are kept; error 401"
     request_id: int
     since_index: int
     start_index: int
@@ -121,8 +122,8 @@ class WatchLost(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} ends the watch of request {self.request_id}: it missed events from etcd index "
-            f"{self.since_index} on, and those before {self.start_index} are forgotten."
+            f"{me} cancels watcher {self.request_id}: it needs etcd index {self.since_index}, "
+            f"but the history starts at {self.start_index}."
         )
 
 
@@ -131,11 +132,11 @@ class RequestForgotten(TraceEvent):
     """A client disconnected before its request was complete."""
 
     source: ClassVar[str] = "learnetcd.core.member.clients:forget"
-    citation: ClassVar[str] = "Raft §8: what it asked for may happen all the same"
+    citation: ClassVar[str] = "Raft §8: the request may still take effect"
     request_id: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} forgets request {self.request_id}: its client went away."
+        return f"{me} stops tracking request {self.request_id}: its client disconnected."
 
 
 @fast_dataclass(slots=True)
@@ -143,16 +144,14 @@ class ExpiryProposed(TraceEvent):
     """The leader proposed its current time, so that keys can expire."""
 
     source: ClassVar[str] = "learnetcd.core.member.expiry:propose_if_due"
-    citation: ClassVar[str] = "etcd: SYNC, every 500 ms by the leader"
+    citation: ClassVar[str] = "etcd: the leader proposes SYNC every 500 ms"
     deadlines: int
     """The number of keys that have a deadline."""
     aside: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return (
-            f"{me} puts the time by its clock into the log, for what is due to expire "
-            f"(deadlines: {self.deadlines})."
-        )
+        keys = count(self.deadlines, "key")
+        return f"{me} proposes the current time, so that keys can expire ({keys} with a TTL)."
 
 
 @fast_dataclass(slots=True)
@@ -169,5 +168,5 @@ class RequestTimedOut(TraceEvent):
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
             f"{me} gives up on request {self.request_id} ({self.request}) "
-            f"after {self.waited_ms} ms: it may have happened, and it may still happen."
+            f"after {self.waited_ms:,} ms: its outcome is unknown."
         )

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, ClassVar
 
-from learnetcd.core.tracing.event import TraceEvent, member_name
+from learnetcd.core.tracing.event import TraceEvent, member_name, name_list
 from learnetcd.core.tracing.rule import Verdict
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.text import count
 
 Name = Callable[[int], str]
 
@@ -17,12 +18,12 @@ class ElectionTimerDrawn(TraceEvent):
     """A member will start an election unless it hears from a leader before this timeout."""
 
     source: ClassVar[str] = "learnetcd.core.raft.election:draw_timeout"
-    citation: ClassVar[str] = "Raft §5.2: randomised election timeouts"
+    citation: ClassVar[str] = "Raft §5.2: randomized election timeouts"
     aside: ClassVar[bool] = True
     ticks: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} drew a new election timeout: {self.ticks} ticks without a leader."
+        return f"{me} picks a new random election timeout: {count(self.ticks, 'tick')}."
 
 
 @fast_dataclass(slots=True)
@@ -37,9 +38,8 @@ class ElectionStarted(TraceEvent):
     needed: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        act = "asks whether it could win" if self.pre_vote else "votes for itself and stands in"
-        votes = "1 vote" if self.needed == 1 else f"{self.needed} votes"
-        return f"{me} {act} term {self.term}: {self.reason}. It needs {votes}."
+        what = "a pre-vote" if self.pre_vote else "an election"
+        return f"{me} starts {what} for term {self.term}: {self.reason}."
 
 
 @fast_dataclass(slots=True)
@@ -52,7 +52,7 @@ class BecameCandidate(TraceEvent):
     term: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} is a candidate now, in term {self.term}."
+        return f"{me} becomes a candidate in term {self.term}."
 
 
 @fast_dataclass(slots=True)
@@ -64,7 +64,7 @@ class ElectionNotStarted(TraceEvent):
     reason: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} does not stand for election: {self.reason}."
+        return f"{me} does not start an election: {self.reason}."
 
 
 @fast_dataclass(slots=True)
@@ -79,10 +79,8 @@ class VoteGranted(TraceEvent):
     verdict: Verdict[Any]
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        act = "would vote" if self.pre_vote else "votes"
-        return (
-            f"{me} {act} for {name(self.candidate)} in term {self.term}: {self.verdict.because()}."
-        )
+        votes, candidate = "would vote" if self.pre_vote else "votes", name(self.candidate)
+        return f"{me} {votes} for {candidate} in term {self.term}: {self.verdict.because()}."
 
 
 @fast_dataclass(slots=True)
@@ -97,8 +95,8 @@ class VoteRefused(TraceEvent):
     verdict: Verdict[Any]
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = "pre-vote" if self.pre_vote else "vote"
-        return f"{me} refused its {what} for {name(self.candidate)}: {self.verdict.because()}."
+        request = "PreVote" if self.pre_vote else "RequestVote"
+        return f"{me} rejects {name(self.candidate)}'s {request}: {self.verdict.because()}."
 
 
 @fast_dataclass(slots=True)
@@ -113,9 +111,10 @@ class VoteCounted(TraceEvent):
     needed: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        said = "yes" if self.granted else "no"
-        who = "itself" if name(self.voter) == me else name(self.voter)
-        return f"{me} has a {said} from {who}: {self.votes} of {self.needed} votes."
+        voter = name(self.voter)
+        what = "its own vote" if voter == me else f"{voter}'s vote"
+        what = what if self.granted else f"a rejection from {voter}"
+        return f"{me} counts {what}: it has {count(self.votes, 'vote')} and needs {self.needed}."
 
 
 @fast_dataclass(slots=True)
@@ -129,8 +128,9 @@ class BecameLeader(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        voters = ", ".join(name(voter) for voter in self.voters)
-        return f"{me} leads term {self.term}: it has the votes of {voters}."
+        voters = name_list(self.voters, name)
+        votes = "its own vote" if voters == me else f"votes from {voters}"
+        return f"{me} becomes the leader of term {self.term} with {votes}."
 
 
 @fast_dataclass(slots=True)
@@ -143,8 +143,8 @@ class ElectionLost(TraceEvent):
     pre_vote: bool
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = "would not win" if self.pre_vote else "can't win"
-        return f"{me} {what} term {self.term}: too many refused."
+        what = "pre-vote" if self.pre_vote else "election"
+        return f"{me} loses the {what} for term {self.term}: too many members rejected it."
 
 
 @fast_dataclass(slots=True)
@@ -158,8 +158,8 @@ class TermRaised(TraceEvent):
     vote_cleared: bool
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        free = " and is free to vote again" if self.vote_cleared else ""
-        return f"{me} heard of term {self.new}: it leaves term {self.old} behind{free}."
+        cleared = ", and clears its vote" if self.vote_cleared else ""
+        return f"{me} sees a higher term: it moves from term {self.old} to {self.new}{cleared}."
 
 
 @fast_dataclass(slots=True)
@@ -171,7 +171,7 @@ class CandidateGaveUp(TraceEvent):
     term: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} is no candidate any more; it follows in term {self.term}."
+        return f"{me} gives up its candidacy and becomes a follower in term {self.term}."
 
 
 @fast_dataclass(slots=True)
@@ -212,7 +212,7 @@ class LeaderForgot(TraceEvent):
     leader: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} forgets that {name(self.leader)} leads, and may vote for somebody else."
+        return f"{me} forgets its leader, {name(self.leader)}, and may now vote for a candidate."
 
 
 @fast_dataclass(slots=True)
@@ -226,13 +226,11 @@ class CandidateIgnored(TraceEvent):
     heard_ticks_ago: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        ticks = {0: "less than a tick", 1: "a tick"}.get(
-            self.heard_ticks_ago, f"{self.heard_ticks_ago} ticks"
-        )
-        why = f"it heard {name(self.leader)} {ticks} ago"
+        ticks = count(self.heard_ticks_ago, "tick") if self.heard_ticks_ago else "less than a tick"
+        why = f"it heard from {name(self.leader)} {ticks} ago"
         if name(self.leader) == me:
-            why = "it leads"
-        return f"{me} ignores the candidate {name(self.candidate)}: {why}."
+            why = "it is the leader itself"
+        return f"{me} ignores {name(self.candidate)}'s vote request: {why}."
 
 
 @fast_dataclass(slots=True)
@@ -248,10 +246,10 @@ class OldTermIgnored(TraceEvent):
     answered: bool
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        act = "refuses" if self.answered else "ignores"
+        verb = "rejects" if self.answered else "ignores"
         return (
-            f"{me} {act} the {self.what} of {name(self.sender)}: it is of term {self.old}, "
-            f"{me} is in term {self.term}."
+            f"{me} {verb} {name(self.sender)}'s {self.what} from term {self.old}: "
+            f"{me} is already in term {self.term}."
         )
 
 
@@ -265,8 +263,8 @@ class QuorumChecked(TraceEvent):
     needed: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        names = ", ".join(name(member) for member in self.heard)
-        return f"{me} heard {names} during the last election timeout; it needs {self.needed}."
+        active = f"{count(len(self.heard), 'active member')} ({name_list(self.heard, name)})"
+        return f"{me} checks its quorum: it has {active} and needs {self.needed}."
 
 
 @fast_dataclass(slots=True)
@@ -278,7 +276,8 @@ class TransferStarted(TraceEvent):
     target: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} hands leadership to {name(self.target)} and takes no proposals meanwhile."
+        target = name(self.target)
+        return f"{me} starts transferring leadership to {target} and stops accepting proposals."
 
 
 @fast_dataclass(slots=True)
@@ -290,7 +289,7 @@ class TransferEnded(TraceEvent):
     target: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} gives up handing leadership to {name(self.target)}."
+        return f"{me} aborts the leadership transfer to {name(self.target)}."
 
 
 @fast_dataclass(slots=True)
@@ -302,4 +301,5 @@ class TimeoutNowSent(TraceEvent):
     target: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} tells {name(self.target)}, which holds its whole log, to stand now."
+        target = name(self.target)
+        return f"{me} sends TimeoutNow to {target}: {target} has caught up and can take over."

@@ -5,7 +5,7 @@ it in one sentence. Emitting one never blocks and never changes any state:
 
     self.trace(VoteGranted(candidate=2, term=5, pre_vote=False))
     # the tracer is called with (member ID, event), and the TUI prints
-    # "S3 voted for S2 in term 5."                                   Raft §5.2, §5.4.1
+    # "S3 votes for S2 in term 5."                                   Raft §5.2, §5.4.1
 
 Each event type is an ordinary slotted dataclass (a frozen one takes 3-5 times as long to
 construct). Class attributes hold what all events of a type have in common: where our code emits
@@ -17,7 +17,7 @@ is the input being processed. The driver knows both, so events do not need to ca
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Sequence
 from typing import ClassVar
 
 from learnetcd.fast_dataclass import fast_dataclass
@@ -30,6 +30,16 @@ def member_name(member: int) -> str:
     8e9e05c52164694d becomes S8e9e.
     """
     return f"S{member}" if member < 1 << 32 else f"S{member:016x}"[:5]
+
+
+def and_list(items: Sequence[str]) -> str:
+    """Join items as in a sentence: `a`, `a and b`, `a, b and c`."""
+    return " and ".join(filter(None, [", ".join(items[:-1]), *items[-1:]]))
+
+
+def name_list(members: Iterable[int], name: Callable[[int], str] = member_name) -> str:
+    """List members as in a sentence: `S1, S2 and S3`."""
+    return and_list([name(member) for member in members])
 
 
 @fast_dataclass(slots=True)

@@ -15,12 +15,12 @@ class ChangeProposed(TraceEvent):
     """A membership change was appended to the log. It takes effect when it is applied."""
 
     source: ClassVar[str] = "learnetcd.core.raft.membership:checked_payload"
-    citation: ClassVar[str] = "etcd/raft: a change acts when applied; Thesis §4.1 when stored"
+    citation: ClassVar[str] = "etcd/raft: takes effect when applied; Thesis §4.1: when appended"
     index: int
     text: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} puts a change of members at {self.index}: {self.text}."
+        return f"{me} appends a membership change as entry {self.index}: {self.text}."
 
 
 @fast_dataclass(slots=True)
@@ -33,7 +33,7 @@ class ChangeRefused(TraceEvent):
     verdict: Verdict[Any]
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} refuses the change of members ({self.text}): {self.verdict.because()}."
+        return f"{me} rejects the membership change ({self.text}): {self.verdict.because()}."
 
 
 @fast_dataclass(slots=True)
@@ -47,7 +47,7 @@ class ConfigurationChanged(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} now goes by the members {self.new}; before: {self.old}."
+        return f"{me} switches its configuration to {self.new} (was {self.old})."
 
 
 @fast_dataclass(slots=True)
@@ -59,7 +59,7 @@ class JointLeft(TraceEvent):
     members: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} proposes to leave the joint configuration {self.members}."
+        return f"{me} proposes leaving the joint configuration ({self.members})."
 
 
 @fast_dataclass(slots=True)
@@ -71,7 +71,7 @@ class ReadForwarded(TraceEvent):
     leader: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} asks {name(self.leader)} up to where it must apply before it answers."
+        return f"{me} asks the leader, {name(self.leader)}, for a read index."
 
 
 @fast_dataclass(slots=True)
@@ -82,7 +82,7 @@ class ReadDropped(TraceEvent):
     citation: ClassVar[str] = "etcd/raft stepFollower"
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} knows no leader that could say whether a read is fresh."
+        return f"{me} cannot get a read index: it does not know of a leader."
 
 
 @fast_dataclass(slots=True)
@@ -95,7 +95,7 @@ class ReadWaits(TraceEvent):
     read_round: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} lets the read wait: {self.verdict.because()}."
+        return f"{me} delays the read: {self.verdict.because()}."
 
 
 @fast_dataclass(slots=True)
@@ -109,7 +109,5 @@ class ReadIndexGiven(TraceEvent):
     verdict: Verdict[Any]
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        whose = "its own read" if name(self.member) == me else f"the read at {name(self.member)}"
-        return (
-            f"{me} lets {whose} be answered at index {self.read_index}: {self.verdict.because()}."
-        )
+        whose = "its own read" if name(self.member) == me else f"{name(self.member)}'s read"
+        return f"{me} gives {whose} the read index {self.read_index}: {self.verdict.because()}."

@@ -5,15 +5,15 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 from learnetcd.core.tracing.elections import Name
-from learnetcd.core.tracing.event import TraceEvent, member_name
+from learnetcd.core.tracing.event import TraceEvent, member_name, name_list
 from learnetcd.core.tracing.rule import Verdict
 from learnetcd.fast_dataclass import fast_dataclass
 
 
 def span(first: int, last: int) -> str:
-    """Describe a range of entries: "entry 4", "entries 4 to 7", or "no entry"."""
+    """Describe a range of entries: "entry 4", "entries 4 to 7", or "no entries"."""
     if last < first:
-        return "no entry"
+        return "no entries"
     return f"entry {first}" if first == last else f"entries {first} to {last}"
 
 
@@ -29,11 +29,9 @@ class LeaderAppended(TraceEvent):
     empty: bool
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = (
-            "an empty entry, to begin its term with," if self.empty else span(self.first, self.last)
-        )
-        at = f" at {self.first}" if self.empty else ""
-        return f"{me} stored {what}{at} in term {self.term}; it is not durable before the sync."
+        if self.empty:
+            return f"{me} appends a no-op entry at index {self.first} to start term {self.term}."
+        return f"{me} appends {span(self.first, self.last)} to its log in term {self.term}."
 
 
 @fast_dataclass(slots=True)
@@ -46,7 +44,7 @@ class ProposalForwarded(TraceEvent):
     count: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} passes the proposal to its leader, {name(self.leader)}."
+        return f"{me} forwards the proposal to the leader, {name(self.leader)}."
 
 
 @fast_dataclass(slots=True)
@@ -58,7 +56,7 @@ class ProposalDropped(TraceEvent):
     reason: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} dropped the proposal: {self.reason}."
+        return f"{me} drops the proposal: {self.reason}."
 
 
 @fast_dataclass(slots=True)
@@ -75,13 +73,12 @@ class AppendSent(TraceEvent):
     commit_index: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        is_empty = self.last < self.first
-        what = "an append without entries" if is_empty else span(self.first, self.last)
-        after = "at the start of the log"
+        what = span(self.first, self.last)
         if self.previous_index:
-            after = f"after entry {self.previous_index} of term {self.previous_term}"
-        commit = f"; commit index {self.commit_index}" if self.commit_index else ""
-        return f"{me} sends {name(self.member)} {what}, {after}{commit}."
+            what += f", previous entry {self.previous_index}@{self.previous_term}"
+        if self.commit_index:
+            what += f", commit index {self.commit_index}"
+        return f"{me} sends AppendEntries to {name(self.member)}: {what}."
 
 
 @fast_dataclass(slots=True)
@@ -94,9 +91,10 @@ class HeartbeatsSent(TraceEvent):
     read_round: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        names = ", ".join(name(member) for member in self.members) or "nobody: it is alone"
-        asks = f", asking for round {self.read_round}" if self.read_round else ""
-        return f"{me} sends a heartbeat to {names}{asks}."
+        if not self.members:
+            return f"{me} has no followers to send heartbeats to."
+        why = f" to confirm its leadership (round {self.read_round})" if self.read_round else ""
+        return f"{me} sends a heartbeat to {name_list(self.members, name)}{why}."
 
 
 @fast_dataclass(slots=True)
@@ -109,7 +107,7 @@ class HeartbeatHeard(TraceEvent):
     commit_index: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} heard {name(self.leader)}: its election timer starts again."
+        return f"{me} receives a heartbeat from {name(self.leader)} and resets its election timer."
 
 
 @fast_dataclass(slots=True)
@@ -126,15 +124,11 @@ class EntriesAccepted(TraceEvent):
     already_there: bool
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        leader = name(self.leader)
-        act = f"{'already had' if self.already_there else 'stored'} {span(self.first, self.last)}"
-        what = f"{act} from {leader}"
+        what = f"{'already has' if self.already_there else 'appends'} {span(self.first, self.last)}"
         if self.last < self.first:
-            what = f"found no entry in {leader}'s append"
-        why = "all logs agree before entry 1"
-        if self.previous_index:
-            why = f"entry {self.previous_index} is of term {self.previous_term} in both logs"
-        return f"{me} {what}: {why}."
+            what = "accepts an empty AppendEntries"
+        why = f": their logs match up to entry {self.previous_index}" if self.previous_index else ""
+        return f"{me} {what} from {name(self.leader)}{why}."
 
 
 @fast_dataclass(slots=True)
@@ -164,8 +158,8 @@ class AppendRefused(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} refuses the append of {name(self.leader)}: {self.verdict.because()}; "
-            f"it suggests {self.hint_index}."
+            f"{me} rejects {name(self.leader)}'s AppendEntries: {self.verdict.because()} "
+            f"(hint: try index {self.hint_index})."
         )
 
 
@@ -179,9 +173,7 @@ class AppendNotNeeded(TraceEvent):
     commit_index: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return (
-            f"{me} needs nothing of this append: all up to {self.commit_index} is committed here."
-        )
+        return f"{me} skips an old AppendEntries: it has committed up to entry {self.commit_index}."
 
 
 @fast_dataclass(slots=True)
@@ -196,8 +188,8 @@ class NextIndexMovedBack(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} heard that {name(self.member)} has no match at {self.previous_index}; "
-            f"it tries from {self.next_index}."
+            f"{me} lowers {name(self.member)}'s next index to {self.next_index}: "
+            f"their logs do not match at entry {self.previous_index}."
         )
 
 
@@ -212,8 +204,9 @@ class MatchAdvanced(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         if name(self.member) == me:
-            return f"{me} counts its own copy up to {self.match_index}: it is durable."
-        return f"{me} knows that {name(self.member)} holds everything up to {self.match_index}."
+            return f"{me} counts its own copy: its log is on disk up to entry {self.match_index}."
+        what = f"the log up to entry {self.match_index}"
+        return f"{me} learns that {name(self.member)} has {what} on disk."
 
 
 @fast_dataclass(slots=True)
@@ -228,12 +221,12 @@ class ModeChanged(TraceEvent):
     reason: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        act = {
-            "probe": "sends one append at a time to",
-            "replicate": "sends without waiting to",
-            "snapshot": "sends a snapshot to",
+        mode = {
+            "probe": "now probes {} one message at a time",
+            "replicate": "now streams entries to {}",
+            "snapshot": "now sends a snapshot to {}",
         }[self.mode]
-        return f"{me} now {act} {name(self.member)}: {self.reason}."
+        return f"{me} {mode.format(name(self.member))}: {self.reason}."
 
 
 @fast_dataclass(slots=True)
@@ -248,7 +241,8 @@ class EntryCommitted(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} committed {span(self.first, self.last)}: {self.verdict.because()}."
+        what = "entry" if self.first == self.last else "up to entry"
+        return f"{me} commits {what} {self.last}: {self.verdict.because()}."
 
 
 @fast_dataclass(slots=True)
@@ -262,7 +256,7 @@ class CommitHeldBack(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         why = self.verdict.because()
-        return f"{me} does not commit entry {self.index} yet, though a quorum holds it: {why}."
+        return f"{me} cannot commit entry {self.index}, although a majority has it: {why}."
 
 
 @fast_dataclass(slots=True)
@@ -275,10 +269,8 @@ class CommitLearned(TraceEvent):
     last: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} learned that {span(self.first, self.last)} {self._is()} committed."
-
-    def _is(self) -> str:
-        return "is" if self.first == self.last else "are"
+        verb = "is" if self.first == self.last else "are"
+        return f"{me} learns that {span(self.first, self.last)} {verb} committed."
 
 
 @fast_dataclass(slots=True)
@@ -291,7 +283,7 @@ class EntriesDurable(TraceEvent):
     last: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} has {span(self.first, self.last)} on disk for sure."
+        return f"{me} now has {span(self.first, self.last)} safely on disk."
 
 
 @fast_dataclass(slots=True)
@@ -306,9 +298,10 @@ class SnapshotSent(TraceEvent):
     next_index: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
+        member = name(self.member)
         return (
-            f"{me} sends {name(self.member)} its snapshot at {self.index}: entry {self.next_index} "
-            f"is needed, the log begins at {self.first_index}."
+            f"{me} sends InstallSnapshot (index {self.index}) to {member}, "
+            f"which needs the compacted entry {self.next_index}."
         )
 
 
@@ -321,7 +314,9 @@ class SnapshotHeldBack(TraceEvent):
     member: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} sends no snapshot to {name(self.member)}, which was not heard of lately."
+        return (
+            f"{me} does not send a snapshot to {name(self.member)}: it has not responded recently."
+        )
 
 
 @fast_dataclass(slots=True)
@@ -336,9 +331,7 @@ class SnapshotAccepted(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return (
-            f"{me} takes the snapshot at {self.index} of {name(self.leader)} in place of its log."
-        )
+        return f"{me} replaces its log with {name(self.leader)}'s snapshot at index {self.index}."
 
 
 @fast_dataclass(slots=True)
@@ -352,4 +345,4 @@ class SnapshotNotNeeded(TraceEvent):
     reason: str
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} needs no snapshot at {self.index} of {name(self.leader)}: {self.reason}."
+        return f"{me} skips {name(self.leader)}'s snapshot at index {self.index}: {self.reason}."

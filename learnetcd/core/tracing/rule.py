@@ -16,6 +16,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Generic, TypeVar
 
+from learnetcd.core.tracing.old_clause_names import RENAMED
 from learnetcd.fast_dataclass import fast_dataclass
 
 Facts = TypeVar("Facts")
@@ -32,7 +33,7 @@ class Clause(Generic[Facts]):
     """The condition itself."""
 
     met: Callable[[Facts], str]
-    """The explanation if it holds, without a period: "its last entry 3@2 is not behind 2@2"."""
+    """The explanation if it holds, without a period: "both logs are empty"."""
 
     unmet: Callable[[Facts], str]
     """The explanation if it does not hold, stating what was found and what was required."""
@@ -67,7 +68,7 @@ class Verdict(Generic[Facts]):
     def because(self) -> str:
         """Explain the decision: the unmet clauses if it is a rejection, otherwise all of them."""
         sentences = "; ".join(text for held, text in self.reasons() if held == self.allowed)
-        return sentences or "no rule asks for a reason"  # all its clauses are disabled
+        return sentences or "the rule is disabled"
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -98,10 +99,11 @@ class Rule(Generic[Facts]):
 
     def clause(self, name: str) -> Clause[Facts]:
         """Find a clause by its name."""
-        return next(clause for clause in self.clauses if clause.name == name)
+        return next(clause for clause in self.clauses if clause.name == RENAMED.get(name, name))
 
     def without(self, *names: str) -> Rule[Facts]:
         """Return a deliberately broken copy of the rule that omits the named clauses."""
-        unknown = set(names) - {clause.name for clause in self.clauses}
+        omitted = {RENAMED.get(name, name) for name in names}
+        unknown = omitted - {clause.name for clause in self.clauses}
         assert not unknown, f"rule {self.name!r} has no clause {sorted(unknown)}"
-        return replace(self, clauses=tuple(c for c in self.clauses if c.name not in names))
+        return replace(self, clauses=tuple(c for c in self.clauses if c.name not in omitted))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import ClassVar
 
 from learnetcd.core.tracing.elections import Name
-from learnetcd.core.tracing.event import TraceEvent, member_name
+from learnetcd.core.tracing.event import TraceEvent, and_list, member_name
 from learnetcd.core.tracing.replication import span
 from learnetcd.fast_dataclass import fast_dataclass
 
@@ -24,10 +24,10 @@ class MemberStarted(TraceEvent):
     def sentence(self, me: str, name: Name = member_name) -> str:
         if not self.term and not self.last_index:
             return f"{me} starts with an empty disk."
-        vote = f", its vote for {name(self.vote)}" if self.vote else ""
-        snapshot = f", a snapshot at {self.snapshot_index}" if self.snapshot_index else ""
+        vote = f", a vote for {name(self.vote)}" if self.vote else ""
+        snapshot = f", a snapshot at index {self.snapshot_index}" if self.snapshot_index else ""
         log = span(self.snapshot_index + 1, self.last_index)
-        return f"{me} starts and finds on its disk term {self.term}{vote}{snapshot} and {log}."
+        return f"{me} recovers from disk: term {self.term}{vote}{snapshot} and {log}."
 
 
 @fast_dataclass(slots=True)
@@ -48,16 +48,11 @@ class LogWritten(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         what = [span(self.first, self.last)] if self.first <= self.last else []
-        if self.term:
-            vote = f", vote {name(self.vote)}" if self.vote else ""
-            commit = f", commit {self.commit_index}" if self.commit_index else ""
-            what.append(f"term {self.term}{vote}{commit}")
-        wait = (
-            "a crash before the sync may lose it"
-            if self.must_sync
-            else "no sync is needed for that"
-        )
-        return f"{me} writes {' and '.join(what)} to its log on disk: {wait}."
+        what += [f"term {self.term}"] if self.term else []
+        what += [f"its vote for {name(self.vote)}"] if self.term and self.vote else []
+        what += [f"commit index {self.commit_index}"] if self.term and self.commit_index else []
+        sync = "fsync pending" if self.must_sync else "no fsync needed"
+        return f"{me} writes {and_list(what)} to its WAL ({sync})."
 
 
 @fast_dataclass(slots=True)
@@ -70,7 +65,7 @@ class LogSynced(TraceEvent):
     batch: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me}'s disk has synced: messages that waited for that may leave."
+        return f"{me} completes an fsync and can now send any messages that waited for it."
 
 
 @fast_dataclass(slots=True)
@@ -87,11 +82,9 @@ class EntryApplied(TraceEvent):
     """The store's event, or its error."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = "an empty entry" if self.command is None else self.command
-        refused = (
-            f"; the store refuses it, {self.result}" if isinstance(self.result, Exception) else ""
-        )
-        return f"{me} applies entry {self.index}: {what}{refused}."
+        what = "a no-op" if self.command is None else self.command
+        failure = f", which fails ({self.result})" if isinstance(self.result, Exception) else ""
+        return f"{me} applies entry {self.index}: {what}{failure}."
 
 
 @fast_dataclass(slots=True)
@@ -105,8 +98,8 @@ class DeadlineSet(TraceEvent):
     """The time remaining, according to this member's clock."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        left = f"in {self.seconds} s" if self.seconds > 0 else "already"
-        return f"{me} notes that {self.key} may expire {left}, as soon as the leader says so."
+        when = f"in {self.seconds:,} s" if self.seconds > 0 else "now"
+        return f"{me} notes that {self.key} is due to expire {when}; the leader's clock decides."
 
 
 @fast_dataclass(slots=True)
@@ -124,7 +117,7 @@ class KeysExpired(TraceEvent):
     def sentence(self, me: str, name: Name = member_name) -> str:
         whose = "the leader's clock" if self.by_entry else "its own clock"
         return (
-            f"{me} removes {', '.join(self.keys)}: the time was up by {whose} "
+            f"{me} deletes {and_list(self.keys)}: the TTL expired according to {whose} "
             f"(etcd index {self.etcd_index})."
         )
 
@@ -134,15 +127,15 @@ class EntriesSkipped(TraceEvent):
     """Entries waiting to be applied were skipped, because a received snapshot covers them."""
 
     source: ClassVar[str] = "learnetcd.core.member.snapshots:receive"
-    citation: ClassVar[str] = "Raft §7: the snapshot replaces what the state machine would get"
+    citation: ClassVar[str] = "Raft §7: a snapshot replaces the entries that it covers"
     first: int
     last: int
     snapshot_index: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} will not apply {span(self.first, self.last)}: "
-            f"what came of it is in the snapshot at {self.snapshot_index}."
+            f"{me} does not need to apply {span(self.first, self.last)}: "
+            f"it has a snapshot at index {self.snapshot_index}."
         )
 
 
@@ -158,7 +151,7 @@ class StoreRestored(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} has the snapshot at {self.index} on disk for sure, and takes its store from it "
+            f"{me} has saved the snapshot at index {self.index} and restores its store from it "
             f"(etcd index {self.etcd_index})."
         )
 
@@ -175,10 +168,8 @@ class SnapshotTaken(TraceEvent):
     """The number of entries applied since the previous snapshot."""
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return (
-            f"{me} takes a snapshot at {self.index}@{self.term}: "
-            f"{self.entries} entries were applied since the last one."
-        )
+        entries = "1 entry" if self.entries == 1 else f"{self.entries:,} entries"
+        return f"{me} takes a snapshot at index {self.index}, after applying {entries}."
 
 
 @fast_dataclass(slots=True)
@@ -191,7 +182,7 @@ class SnapshotSaved(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} has its snapshot at {self.index} on disk for sure: a restart begins there."
+        return f"{me} has saved its snapshot at index {self.index}: a restart will begin there."
 
 
 @fast_dataclass(slots=True)
@@ -206,8 +197,7 @@ class LogCompacted(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} forgets the entries before {self.first_index}: "
-            f"who needs them gets the snapshot at {self.snapshot_index}."
+            f"{me} compacts its log: the snapshot replaces the entries before {self.first_index}."
         )
 
 
@@ -216,9 +206,9 @@ class MemberPanicked(TraceEvent):
     """A member detected an impossible state and stopped."""
 
     source: ClassVar[str] = "learnetcd.simulator.world:World.feed"
-    citation: ClassVar[str] = "etcd/raft panics likewise"
+    citation: ClassVar[str] = "etcd/raft panics in the same situation"
     found: str
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} stops, for this can't be: {self.found}."
+        return f"{me} stops on a failed assertion: {self.found}."

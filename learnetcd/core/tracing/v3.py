@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import ClassVar
 
 from learnetcd.core.tracing.elections import Name
-from learnetcd.core.tracing.event import TraceEvent, member_name
+from learnetcd.core.tracing.event import TraceEvent, and_list, member_name
 from learnetcd.fast_dataclass import fast_dataclass
-from learnetcd.text import id_text, printable
+from learnetcd.text import count, id_text, printable
 
 MOST_KEYS = 8
 """The maximum number of keys listed in a sentence."""
@@ -36,10 +36,8 @@ class BranchTaken(TraceEvent):
         return "then" if self.succeeded else "else"
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        if not self.comparisons:
-            return f"{me} compares nothing, so the transaction takes its {self.branch} branch."
-        found = "; ".join(words for _, words in self.comparisons)
-        return f"{me} compares: {found}. So the transaction takes its {self.branch} branch."
+        found = "; ".join(text for _, text in self.comparisons) or "there are no comparisons"
+        return f"{me} takes the transaction's {self.branch} branch: {found}."
 
 
 @fast_dataclass(slots=True)
@@ -57,10 +55,10 @@ class KeysCompacted(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        gone = f"; nothing is left of {in_words(self.keys)}" if self.keys else ""
+        gone = f", including all of {in_words(self.keys)}" if self.keys else ""
         return (
-            f"{me} forgets how its keys were before revision {self.revision} (versions: "
-            f"{self.records}{gone}); the current one is {self.current}."
+            f"{me} compacts its history before revision {self.revision}: "
+            f"it discards {count(self.records, 'old version')}{gone}."
         )
 
 
@@ -74,10 +72,8 @@ class LeaseClockStarted(TraceEvent):
     extra_ms: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return (
-            f"{me} leads now, and gives each lease its whole time again and {self.extra_ms} ms "
-            f"more: {', '.join(map(id_text, self.leases))}."
-        )
+        leases = and_list([f"lease {id_text(lease)}" for lease in self.leases])
+        return f"{me}, the new leader, resets {leases} to the full TTL plus {self.extra_ms:,} ms."
 
 
 @fast_dataclass(slots=True)
@@ -92,8 +88,8 @@ class LeaseTimeUp(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         return (
-            f"{me} finds that the time of lease {id_text(self.lease)} is up, and proposes its end "
-            f"(keys: {self.keys})."
+            f"{me} proposes revoking lease {id_text(self.lease)}, which has expired "
+            f"({count(self.keys, 'key')} attached)."
         )
 
 
@@ -109,12 +105,11 @@ class LeaseEnded(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
+        lease = id_text(self.lease)
         if not self.keys:
-            return f"{me} ends lease {id_text(self.lease)}, which has no keys."
+            return f"{me} revokes lease {lease}, which has no keys."
         keys = in_words(self.keys)
-        return (
-            f"{me} ends lease {id_text(self.lease)}, and removes {keys} (revision {self.revision})."
-        )
+        return f"{me} revokes lease {lease} and deletes {keys} at revision {self.revision}."
 
 
 @fast_dataclass(slots=True)
@@ -129,4 +124,4 @@ class V3WatcherTold(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        return f"{me} tells the watcher of request {self.request_id}: {self.told}."
+        return f"{me} notifies watcher {self.request_id}: {self.told}."

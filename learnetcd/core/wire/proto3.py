@@ -168,7 +168,7 @@ class Message:
         try:
             read: Self = CODECS[cls].read(data, 0, len(data), 0)
         except IndexError:
-            raise Malformed(cls.__name__, len(data), "the bytes end inside a field") from None
+            raise Malformed(cls.__name__, len(data), "the data ends inside a field") from None
         except Unreadable as error:
             raise Malformed(cls.__name__, error.offset, error.reason) from None
         return read
@@ -252,7 +252,7 @@ def long_varint(data: bytes, at: int) -> tuple[int, int]:
             return (number | byte << shift) & LARGEST, at + 1
         number |= (byte & 0x7F) << shift
         shift += 7
-    raise Unreadable(at, "a number has no end after ten bytes")
+    raise Unreadable(at, "a varint is longer than ten bytes")
 
 
 def skip(data: bytes, key: int, at: int) -> int:
@@ -274,7 +274,7 @@ def skip(data: bytes, key: int, at: int) -> int:
             case 5:
                 at += 4
             case other:
-                raise Unreadable(at, f"no field begins with wire type {other}")
+                raise Unreadable(at, f"invalid wire type {other}")
         if not groups:
             return at
         key, at = long_varint(data, at)
@@ -283,7 +283,7 @@ def skip(data: bytes, key: int, at: int) -> int:
 def lines_to_read(table: tuple[Row, ...]) -> Iterator[str]:
     """Generate a message's decoder, which loops over the fields that are present."""
     yield "def read(data, at, end, depth):"
-    yield f" if depth > {MOST_NESTED}: raise Unreadable(at, 'messages lie too deep in one another')"
+    yield f" if depth > {MOST_NESTED}: raise Unreadable(at, 'messages are nested too deeply')"
     for row in table:
         yield f" value{row.number} = {zero(row)}"
     yield " while at < end:"
@@ -309,7 +309,7 @@ def lines_to_read(table: tuple[Row, ...]) -> Iterator[str]:
             yield "   while start < at:"
             yield "    number, start = long(data, start)"
             yield f"    value{row.number}.append({value_read(row)})"
-    yield " if at > end: raise Unreadable(end, 'the bytes end inside a field')"
+    yield " if at > end: raise Unreadable(end, 'the data ends inside a field')"
     for row in table:
         if row.presence is Presence.REPEATED:
             yield f" value{row.number} = tuple(value{row.number})"

@@ -319,7 +319,7 @@ class _Reader:
                     raise ValueError(f"there is no field {key >> 3} of wire type {key & 7}")
                 is_list = field.is_list
                 if field.number <= number and not (is_list and field.number == number):
-                    raise ValueError(f"{field.name} comes too late, or twice")
+                    raise ValueError(f"{field.name} is out of order or repeated")
                 number, at = field.number, value_at
                 if is_list:
                     items = values.setdefault(field.name, [])

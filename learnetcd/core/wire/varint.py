@@ -25,7 +25,7 @@ class BadVarint(ValueError):
 
 def write(number: int) -> bytes:
     """Encode a number in its shortest form."""
-    assert 0 <= number < 1 << 64, f"{number} has no place in 64 bits"
+    assert 0 <= number < 1 << 64, f"{number} does not fit into 64 bits"
     if number < 0x80:
         return bytes((number,))
     out: list[int] = []
@@ -45,10 +45,10 @@ def read(data: bytes, at: int, end: int) -> tuple[int, int]:
         number |= (byte & 0x7F) << (7 * count)
         if byte < 0x80:
             if byte == 0:
-                raise BadVarint("a number is longer than it needs to be")
+                raise BadVarint("a varint is longer than it needs to be")
             if number >= 1 << 64:
-                raise BadVarint("a number does not fit into 64 bits")
+                raise BadVarint("a varint does not fit into 64 bits")
             return number, at + count + 1
     if end - at >= MAX_BYTES:
-        raise BadVarint("a number has no end after ten bytes")
-    raise BadVarint("the bytes end inside a number")
+        raise BadVarint("a varint is longer than ten bytes")
+    raise BadVarint("the data ends inside a varint")

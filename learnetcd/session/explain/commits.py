@@ -1,11 +1,11 @@
 """Explanations of why an entry is or is not committed, and what would commit it.
 
     z=4 is not committed.
-      - durable at S1: 1 of 2 needed                              Raft §5.3, §5.4.2
-      + it is of term 2, the leader's own
-        S2 or S3 must acknowledge it.
-        S2: the append with it is on its way.
-        S3: the link is cut.
+      - so far, S1 has it on disk (2 needed)                      Raft §5.3, §5.4.2
+      + it is from the current term
+        S2 or S3 must acknowledge it
+        S2: the AppendEntries that carries it is in flight
+        S3: the link is cut
 
 Only a leader commits by counting replicas, so for a leader we apply its commit rule to what it
 knows. A follower learns the commit index from the leader, so there the questions are whether the
@@ -38,19 +38,21 @@ def why_entry(world: World, member: int, index: int) -> Explanation:
     if isinstance(raft.role, Leader):
         lines += _why_leader_committed(raft, index)
     else:
-        of = f" {member_name(raft.leader)}" if raft.leader else ""
+        leader = member_name(raft.leader) if raft.leader else "a leader"
         lines.append(
-            ("+", f"{me} heard from its leader{of} that all up to {log.commit_index} is committed",
+            ("+", f"{me} learned from {leader} that the commit index is {log.commit_index}",
              "Raft §5.3; Figure 2, AppendEntries step 5")
         )  # fmt: skip
     if index <= log.applied_index:
-        lines.append(("+", f"it is applied: clients at {me} see it", "Raft Figure 2, lastApplied"))
+        lines.append(
+            ("+", f"it is applied, so {me}'s clients can see it", "Raft Figure 2, lastApplied")
+        )
     else:
-        lines.append(("-", f"it is not applied yet: clients at {me} don't see it", ""))
-    promise = "it will never be removed"
+        lines.append(("-", f"it is not applied yet, so {me}'s clients cannot see it", ""))
+    guarantee = "so it can never be lost"
     if raft.config.rules.broken:
-        promise = "but with a rule off, that promises nothing"
-    return Explanation(f"{text} is committed at {me}: {promise}.", tuple(lines))
+        guarantee = "but with a safety rule disabled, it can still be lost"
+    return Explanation(f"{text} is committed on {me}, {guarantee}.", tuple(lines))
 
 
 def _why_leader_committed(raft: Raft, index: int) -> list[Line]:
@@ -61,9 +63,9 @@ def _why_leader_committed(raft: Raft, index: int) -> list[Line]:
     log = raft.log
     own = next((i for i in range(index, log.commit_index + 1) if log.term_at(i) == raft.term), None)
     if own is not None:
-        text = f"entry {own} is of term {raft.term} and committed, and with it all before it"
+        text = f"committing entry {own}, from term {raft.term}, also committed all earlier entries"
     else:
-        text = f"it was committed before {member_name(raft.id)} led"
+        text = f"it was committed before {member_name(raft.id)} became leader"
     return [("+", text, verdict.rule.citation)]
 
 
@@ -72,10 +74,16 @@ def _on_the_disk(world: World, member: int, index: int) -> Explanation:
     stored = world_queries.on_disk(world, member)
     entry = next((entry for entry in stored.entries if entry.index == index), None)
     if entry is None:
-        return Explanation(f"{me} is down, and its disk holds no entry {index}.")
+        return Explanation(f"{me} is down, and its disk has no entry {index}.")
     return Explanation(
-        f"{me} is down; its disk holds {entry_text(entry)} at {index}.",
-        ((" ", "a leader will have to tell it whether that is committed", "Raft Figure 2"),),
+        f"{me} is down. Its disk has {entry_text(entry)} at index {index}.",
+        (
+            (
+                " ",
+                "after a restart, it learns from the leader whether that is committed",
+                "Raft Figure 2",
+            ),
+        ),
     )
 
 
@@ -86,7 +94,9 @@ def why_not_entry(world: World, member: int, index: int) -> Explanation:
     raft = world_queries.core(world, member)
     log, me = raft.log, member_name(member)
     if index < log.first_index:
-        return Explanation(f"Entry {index} is part of {me}'s snapshot at {log.snapshot_index}.")
+        return Explanation(
+            f"Entry {index} is part of {me}'s snapshot at index {log.snapshot_index}."
+        )
     if index > log.last_index:
         return _not_there(world, raft, index)
     if index > log.commit_index:
@@ -94,9 +104,9 @@ def why_not_entry(world: World, member: int, index: int) -> Explanation:
     if index > log.applied_index:
         text = payload_text(log.entry(index).payload)
         lines: tuple[Line, ...] = (
-            (" ", "its store applies it next", "Raft Figure 2, lastApplied"),
+            (" ", "it will be applied to the store next", "Raft Figure 2, lastApplied"),
         )
-        return Explanation(f"{text} is committed at {me}, and not applied yet.", lines)
+        return Explanation(f"{text} is committed on {me}, but not applied yet.", lines)
     return why_entry(world, member, index)
 
 
@@ -105,13 +115,13 @@ def _not_there(world: World, raft: Raft, index: int) -> Explanation:
     me, leader = member_name(raft.id), world_queries.leader_of_latest_term(world)
     title = f"{me} has no entry {index}: its log ends at {raft.log.last_index}."
     if not leader or leader == raft.id:
-        whose = f"{me} leads, and no client wrote more" if leader else "there is no leader now"
-        return Explanation(title, ((" ", whose, ""),))
+        why = f"{me} is the leader and has no more writes" if leader else "there is no leader"
+        return Explanation(title, ((" ", why, ""),))
     their_log = world_queries.core(world, leader).log
     if index > their_log.last_index:
-        ends = f"the log of {member_name(leader)}, the leader, ends at {their_log.last_index}, too"
+        ends = f"neither does the leader, {member_name(leader)}: it ends at {their_log.last_index}"
         return Explanation(title, ((" ", ends, ""),))
-    return Explanation(title, (_way_of_an_entry(world, leader, raft.id, index),))
+    return Explanation(title, (_replication_status(world, leader, raft.id, index),))
 
 
 def _not_committed(world: World, raft: Raft, index: int) -> Explanation:
@@ -120,45 +130,47 @@ def _not_committed(world: World, raft: Raft, index: int) -> Explanation:
         return _not_committed_by(world, raft, index)
     me, entry = member_name(raft.id), raft.log.entry(index)
     text, leader = payload_text(entry.payload), world_queries.leader_of_latest_term(world)
-    title = f"{text} is not committed at {me}."
+    title = f"{text} is not committed on {me}."
     if not leader:
         return Explanation(
-            title, (("-", "there is no leader now, and only a leader can commit", "Raft §5.3"),)
+            title, (("-", "there is no leader, and only a leader can commit", "Raft §5.3"),)
         )
-    theirs, boss = world_queries.core(world, leader), member_name(leader)
+    theirs, sender = world_queries.core(world, leader), member_name(leader)
     their_term = theirs.log.term_at(index)
     if their_term == entry.term:
         if theirs.log.commit_index >= index:
-            return Explanation(title, (*_news_of_commit(world, theirs, raft.id, index),))
+            return Explanation(title, (*_commit_not_learned(world, theirs, raft.id, index),))
         found = _not_committed_by(world, theirs, index)
         return Explanation(title, found.lines, found.verdict, found.needs)
     end = theirs.log.last_index
     if index > end and raft.log.term_at(end) != theirs.log.term_at(end):
-        before = f"entry {end} before it differs from that of the leader {boss}: both will go"
+        before = (
+            f"it follows entry {end}, which conflicts with {sender}'s log: both will be removed"
+        )
         return Explanation(title, (("-", before, "Raft Figure 2, AppendEntries step 3"),))
     if their_term is None:
-        ends = f"{boss} leads and does not have it: its log ends at {theirs.log.last_index}"
+        ends = f"the leader, {sender}, does not have it: its log ends at {theirs.log.last_index}"
         return Explanation(title, (("-", ends, "Raft §5.3"),))
     other = (
         entry_text(theirs.log.entry(index))
         if index >= theirs.log.first_index
         else "a different entry"
     )
-    conflict = f"{boss} leads and has {other} there: this one will be removed"
+    conflict = f"the leader, {sender}, has {other} at that index, so this will be removed"
     return Explanation(title, (("-", conflict, "Raft §5.3; Figure 2, AppendEntries step 3"),))
 
 
-def _news_of_commit(world: World, leader: Raft, member: int, index: int) -> list[Line]:
-    me, boss = member_name(member), member_name(leader.id)
+def _commit_not_learned(world: World, leader: Raft, member: int, index: int) -> list[Line]:
+    me, sender = member_name(member), member_name(leader.id)
     lines: list[Line] = [
-        ("+", f"{boss} leads and has committed it", "Raft §5.3"),
-        ("-", f"{me} has not heard of that yet", "Raft Figure 2, AppendEntries step 5"),
+        ("+", f"the leader, {sender}, has committed it", "Raft §5.3"),
+        ("-", f"{me} has not learned that yet", "Raft Figure 2, AppendEntries step 5"),
     ]
     if (leader.id, member) in world.cuts:
-        lines.append((" ", f"the way from {boss} to {me} is cut", ""))
+        lines.append((" ", f"the link from {sender} to {me} is cut", ""))
     else:
         commit = leader.log.commit_index
-        lines.append((" ", f"the next append or heartbeat of {boss} carries commit {commit}", ""))
+        lines.append((" ", f"{sender}'s next message will carry commit index {commit}", ""))
     return lines
 
 
@@ -171,19 +183,19 @@ def _not_committed_by(world: World, leader: Raft, index: int) -> Explanation:
     missing = tuple(voter for voter in voters if voter not in facts.copies)
     unmet = [clause.name for clause in verdict.unmet]
     needs: tuple[int, ...] = ()
-    if "a quorum holds it" in unmet:
+    if "a quorum has stored it" in unmet:
         needs = missing
         lines.append((" ", f"{_who_must(missing, facts.needed - len(facts.copies))}", ""))
-        lines += [_way_of_an_entry(world, leader.id, voter, index) for voter in missing]
+        lines += [_replication_status(world, leader.id, voter, index) for voter in missing]
     elif unmet:
         me = member_name(leader.id)
-        lines.append((" ", f"put something at {me}: once that is committed, this is too", ""))
+        lines.append((" ", f"write to {me}: committing a new entry also commits this one", ""))
     newest = world_queries.leader_of_latest_term(world)
     if newest != leader.id:
         term = world_queries.core(world, newest).term
         lines.append(
-            (" ", f"{member_name(leader.id)} can't know yet that {member_name(newest)} leads term "
-             f"{term}", "Raft §5.1")
+            (" ", f"{member_name(leader.id)} does not know yet that {member_name(newest)} leads "
+             f"term {term}", "Raft §5.1")
         )  # fmt: skip
     text = payload_text(leader.log.entry(index).payload)
     return Explanation(f"{text} is not committed.", tuple(lines), verdict, needs)
@@ -201,32 +213,32 @@ def _who_must(members: tuple[int, ...], count: int) -> str:
     return f"{who} must acknowledge it"
 
 
-def _way_of_an_entry(world: World, leader: int, member: int, index: int) -> Line:
-    """Describe how far the entry, or its acknowledgement, has traveled."""
-    me, boss = member_name(member), member_name(leader)
+def _replication_status(world: World, leader: int, member: int, index: int) -> Line:
+    """Describe how far the entry, or its acknowledgment, has traveled."""
+    me, sender = member_name(member), member_name(leader)
     if member == leader:
-        return (" ", f"{me}: its own disk has not synced it", "Thesis §10.2.1")
+        return (" ", f"{me}: its own fsync has not completed", "Thesis §10.2.1")
     if not world.alive(member):
         return (" ", f"{me}: it is down", "")
     for packet in world.packets():
         message = packet.message
         stopped = packet.held or world.network.blocked(packet)
-        how = "is held or cut off" if stopped else "is on its way"
+        how = "is held or blocked" if stopped else "is in flight"
         if packet.link == (leader, member) and _brings(message, index):
-            return (" ", f"{me}: the append with it {how}", "")
+            return (" ", f"{me}: the AppendEntries that carries it {how}", "")
         if packet.link == (member, leader) and _acknowledges(message, index):
-            return (" ", f"{me}: its acknowledgement {how}", "")
+            return (" ", f"{me}: its acknowledgment {how}", "")
     if {(leader, member), (member, leader)} & world.cuts:
         return (" ", f"{me}: the link is cut", "")
     theirs, ours = world_queries.core(world, member).log, world_queries.core(world, leader).log
     if theirs.term_at(index) == ours.term_at(index) and theirs.durable_index < index:
-        return (" ", f"{me}: its disk has not synced it", "Raft Figure 2")
+        return (" ", f"{me}: its fsync has not completed", "Raft Figure 2")
     progress = getattr(world_queries.core(world, leader).role, "progress", {}).get(member)
     if progress is None:
-        return (" ", f"{me}: {boss} does not send to it", "")
+        return (" ", f"{me}: {sender} does not replicate to it", "")
     return (
         " ",
-        f"{me}: acknowledged up to {progress.match_index}, next is {progress.next_index}",
+        f"{me}: match index {progress.match_index}, next index {progress.next_index}",
         "",
     )
 

@@ -4,7 +4,7 @@
                           -->  step 3  S1 votes  -->  step 4  its sync  -->  step 5  S2 leads
 
 Each step has one direct cause, and `causes` follows that chain. But an election winner has also
-counted votes from earlier steps, and a leader that commits has counted earlier acknowledgements.
+counted votes from earlier steps, and a leader that commits has counted earlier acknowledgments.
 This module follows both kinds of link to build a graph.
 """
 
@@ -51,27 +51,27 @@ HOW = {Deliver: "message", Sync: "disk", FireTimer: "timer", ApplyCommitted: "ap
 
 def _cause(timeline: Timeline, story: Story, step: int) -> CauseView:
     decision = timeline.decision(step)
-    told = without_housekeeping(story.narration(step, step))
+    narrated = without_housekeeping(story.narration(step, step))
     return CauseView(
         step=step,
-        at_ms=told[0].at_ms,
+        at_ms=narrated[0].at_ms,
         member=world_queries.member_of(decision),
         how=HOW.get(type(decision), "act"),
-        sentences=tuple(one.text for one in told),
+        sentences=tuple(one.text for one in narrated),
         follows=story.cause(step),
         counts=_counted(story, step),
     )
 
 
 def _counted(story: Story, step: int) -> tuple[int, ...]:
-    """The earlier steps that delivered the votes or acknowledgements counted in this one."""
+    """The earlier steps that delivered the votes or acknowledgments counted in this one."""
     for member, event in story.heard(step):
         if isinstance(event, BecameLeader | EntryCommitted):
             story.narration(step - NEAR, step)  # replay in one pass to fill the cache
         if isinstance(event, BecameLeader):
             return tuple(dict.fromkeys(_votes(story, step, member)))
         if isinstance(event, EntryCommitted):
-            return tuple(dict.fromkeys(_acknowledgements(story, step, member, event.last)))
+            return tuple(dict.fromkeys(_acknowledgments(story, step, member, event.last)))
     return ()
 
 
@@ -85,7 +85,7 @@ def _votes(story: Story, step: int, candidate: int) -> Iterator[int]:
                 return
 
 
-def _acknowledgements(story: Story, step: int, leader: int, index: int) -> Iterator[int]:
+def _acknowledgments(story: Story, step: int, leader: int, index: int) -> Iterator[int]:
     """The steps in which it learned that a member, or its own disk, holds the log up to `index`."""
     for earlier in range(step - 1, max(0, step - NEAR), -1):
         for member, event in story.heard(earlier):

@@ -3,9 +3,9 @@
     session.why_not(Subject.entry(1, 4))
 
     z=4 is not committed at S1.
-      - durable at S1: 1 of 2 needed                       Raft §5.3, §5.4.2
-      + it is of term 2, the leader's own
-        S2 or S3 must acknowledge it.
+      - so far, S1 has it on disk (2 needed)               Raft §5.3, §5.4.2
+      + it is from the current term
+        S2 or S3 must acknowledge it
 
 `-` marks an unmet condition and `+` a met one. A space marks a remark, such as what would be needed
 or what is in progress.
@@ -60,7 +60,7 @@ class Subject:
 
     @staticmethod
     def event(event_id: tuple[int, int, int]) -> Subject:
-        """A sentence of the story, by its id."""
+        """A trace sentence, by its ID."""
         return Subject("event", event_id)
 
     @staticmethod
@@ -94,7 +94,7 @@ class Explanation:
     verdict: Verdict[CommitFacts] | Verdict[VoteFacts] | None = None
     """The rule that decided, with the facts it was given."""
     needs: tuple[int, ...] = ()
-    """The members whose acknowledgement or vote could change it."""
+    """The members whose acknowledgment or vote could change it."""
 
 
 def verdict_lines(verdict: Verdict[Any]) -> tuple[Line, ...]:

@@ -1,8 +1,8 @@
 """Explanations for the v3 store: responses, revisions and leases.
 
-    c2 asked S3: if version(lock)=0 then put lock=ben else get lock.
+    Request c2 to S3 (v3 if version(lock)=0 then put lock=ben else get lock) returned: ...
       - the version of lock is 1, not equal to 0            etcd 3.4 etcdserver/apply.go
-        one comparison does not hold, so it took its else branch
+        a comparison is false, so the transaction took its else branch
 
 When a rule rejects a request, the error carries that rule's verdict. A transaction's choice of
 branch comes from the trace, because the member reports it when it applies the transaction.
@@ -45,16 +45,16 @@ LESSOR = "etcd 3.4 lease/lessor.go"
 CHECKS = "etcd 3.4 etcdserver/api/v3rpc/key.go"
 
 REFUSED_UNSEEN = {
-    errors.DUPLICATE_KEY: "all that a transaction does is one revision, so it writes a key once",
-    errors.TOO_MANY_OPERATIONS: "a transaction has at most --max-txn-ops operations in each list",
-    errors.KEY_NOT_PROVIDED: "every key has at least one byte",
-    errors.NOT_LEADER: "only the leader measures how long leases live",
-    errors.REQUEST_TOO_LARGE: "an entry of the log is larger than --max-request-bytes",
-    errors.NO_SPACE: "the database is as large as --quota-backend-bytes allows",
+    errors.DUPLICATE_KEY: "a transaction is a single revision, so it can write a key only once",
+    errors.TOO_MANY_OPERATIONS: "each branch may have at most --max-txn-ops operations",
+    errors.KEY_NOT_PROVIDED: "a key must not be empty",
+    errors.NOT_LEADER: "only the leader tracks the TTLs of leases",
+    errors.REQUEST_TOO_LARGE: "the request is larger than --max-request-bytes",
+    errors.NO_SPACE: "the database has reached --quota-backend-bytes",
 }
 """The reasons why a member rejects a request without examining its keys."""
 
-# --- answers --------------------------------------------------------------------------------------
+# --- responses ------------------------------------------------------------------------------------
 
 
 def how_it_was_answered(
@@ -72,14 +72,22 @@ def how_it_was_answered(
     elif not is_read(request):
         yield "+", f"its entry is committed, and {me} has applied it", "Raft §5.3"
     elif isinstance(message, LeaseKeepAliveRequest | LeaseTimeToLiveRequest):
-        yield "+", "the leader answers out of its memory: no entry is written", LESSOR
+        yield "+", "the leader responds from memory, without a log entry", LESSOR
         if says_no_lease(answer.response):
             lease = id_text(message.ID)
-            yield "-", f"lease {lease} has ended, or never was: to etcd that is no error", LESSOR
+            yield (
+                "-",
+                f"lease {lease} expired or never existed; etcd does not report an error",
+                LESSOR,
+            )
     elif isinstance(message, RangeRequest) and message.serializable:
-        yield "+", f"answered from {me}'s own keys, which may be old", "etcd v3: serializable"
+        yield (
+            "+",
+            f"it was served from {me}'s local store, so it may be stale",
+            "etcd v3: serializable",
+        )
     else:
-        text = "a quorum confirmed the leader, and everything up to its commit was applied"
+        text = "a quorum confirmed the leader, and the read index has been applied"
         yield "+", text, "Thesis §6.4"
 
 
@@ -104,8 +112,8 @@ def how_it_chose(story: Story, record: ClientRecord) -> Iterator[Line]:
         return  # the request was rejected before any comparison
     for held, found in sorted(branch.comparisons):
         yield "+" if held else "-", found, COMPARE.citation
-    why = "all comparisons hold" if branch.succeeded else "a comparison does not hold"
-    yield " ", f"{why}, so it took its {branch.branch} branch", ""
+    why = "all comparisons are true" if branch.succeeded else "a comparison is false"
+    yield " ", f"{why}, so the transaction took its {branch.branch} branch", ""
 
 
 def how_to_watch_on(record: ClientRecord) -> Line:
@@ -113,10 +121,10 @@ def how_to_watch_on(record: ClientRecord) -> Line:
     where = "etcd 3.4 mvcc/watchable_store.go"
     last = record.notices[-1] if record.notices else None
     if isinstance(last, WatchResponse) and last.compact_revision:
-        forgotten = f"the events before revision {last.compact_revision} are forgotten"
-        return "-", f"{forgotten}: the client must read the keys anew, and watch from there", where
+        compacted = f"the events before revision {last.compact_revision} were compacted"
+        return "-", f"{compacted}: the client must reread the keys and start a new watch", where
     me = member_name(record.member)
-    return " ", f"if {me} dies, it can watch on elsewhere: from the revision after its last", where
+    return " ", f"if {me} crashes, the client can resume elsewhere from the next revision", where
 
 
 # --- revisions and leases -------------------------------------------------------------------------
@@ -129,27 +137,27 @@ def why_revision(world: World, member: int, revision: int) -> Explanation:
     changes = list(keys.changes(revision, revision))
     if not changes:
         raise UserError(f"{me} has no revision {revision}.")
-    told = ", ".join(event_in_words(event_of(change)) for change in changes)
-    title = f"Revision {revision}: {told}."
+    events = ", ".join(event_in_words(event_of(change)) for change in changes)
+    title = f"Revision {revision}: {events}."
     lines: list[Line] = []
     for change in changes:
         key = shown(change.kv.key)
         past = [one.revision.main for one in keys.past(change.kv.key)]
         last = min((one - 1 for one in past if one > revision), default=None)
         first = max(revision, keys.compact_revision)
-        where = f"at the revisions {first} to {last}" if last else f"from revision {first} on"
+        where = f"at revisions {first} to {last}" if last else f"at revision {first} or later"
         where = f"at revision {first}" if first == last else where
         if change.is_tombstone:
             before = None if change.previous is None else keys.records.get(change.previous)
             if before is not None and before.kv.lease:
                 had = f"{key} had lease {id_text(before.kv.lease)}"
-                lines.append((" ", f"{had}: a key goes at the latest when its lease ends", LESSOR))
-            what = f"a read of {key} finds nothing"
+                lines.append((" ", f"{had}, and a lease's keys are deleted when it ends", LESSOR))
+            what = f"a read of {key} returns nothing"
         else:
             made = f"it is version {change.kv.version} of {key}"
-            since = f"which revision {change.kv.create_revision} created"
+            since = f"which was created at revision {change.kv.create_revision}"
             lines.append((" ", f"{made}, {since}", "etcd 3.4 mvcc/key_index.go"))
-            what = f"a read of {key} finds this"
+            what = f"a read of {key} returns this value"
         lines.append((" ", f"{what} {where}", ""))
     return Explanation(title, tuple(lines))
 
@@ -159,14 +167,14 @@ def why_lease(world: World, member: int, lease_id: int) -> Explanation:
     world_queries.core(world, member)  # raises if the member is down
     me, found = member_name(member), world.member(member).v3.store.leases.by_id.get(lease_id)
     if found is None:
-        return Explanation(f"{me} has no lease {id_text(lease_id)}: it has ended, or never was.")
+        return Explanation(f"{me} has no lease {id_text(lease_id)}: it ended or never existed.")
     lease = lease_view(world.member(member), found)
-    measured = f"{me} leads and measures its time: the log holds no deadline"
+    measured = f"{me} is the leader and tracks the TTL in memory; the log has no deadline"
     if lease.left is None:
-        measured = f"{me} does not lead, so it does not measure the time of leases"
-    keys = ", ".join(lease.keys) or "no key"
+        measured = f"{me} is not the leader, so it does not track the TTL"
+    keys = ", ".join(lease.keys) or "no keys"
     return Explanation(f"Lease {id_text(lease_id)}, {lease.clock}.", (
         ("+" if lease.left is not None else "-", measured, LESSOR),
-        (" ", f"a client that keeps it alive gives it {lease.ttl} s again", ""),
-        (" ", f"when its time is up, the leader proposes its end; {keys} will go with it", ""),
+        (" ", f"each keep-alive resets its TTL to {lease.ttl:,} s", ""),
+        (" ", f"when it expires, the leader revokes it, which deletes {keys}", ""),
     ))  # fmt: skip

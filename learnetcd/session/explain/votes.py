@@ -1,11 +1,11 @@
 """Explanations of roles, votes and terms.
 
-    S2 leads term 1.
-      + votes of S1, S2 in term 1; the quorum is 2                     Raft §5.2
+    S2 is the leader of term 1.
+      + S1 and S2 voted for it in term 1 (2 votes needed)              Raft §5.2
 
     S2 does not vote for S3 in term 2.
       - it already voted for S1 in term 2                              Raft §5.2, §5.4.1
-      + S3's log ends with 1@1, its own with 1@1: not behind
+      + S3's log is up to date (1@1 vs. 1@1)
 
 To explain why a member does *not* vote for a candidate, this module builds the RequestVote that the
 candidate would send now and applies the voter's own rule to it. A request with a higher term first
@@ -22,12 +22,13 @@ from learnetcd.core.raft.messages import RequestVote
 from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Candidate, Leader
 from learnetcd.core.raft.rules import VoteFacts
-from learnetcd.core.tracing import Verdict, member_name
+from learnetcd.core.tracing import Verdict, member_name, name_list
 from learnetcd.errors import UserError
 from learnetcd.session.build_views.narration import Story
 from learnetcd.session.explain.subjects import Explanation, Line, verdict_lines
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
+from learnetcd.text import count
 
 ELECTION = "Raft §5.2"
 
@@ -39,15 +40,15 @@ def why_role(world: World, member: int) -> Explanation:
     """Explain the role of a member."""
     me = member_name(member)
     if not world.alive(member):
-        return Explanation(f"{me} is down: it has its disk and no memory.")
+        return Explanation(f"{me} is down: only the state on its disk remains.")
     raft = world_queries.core(world, member)
     match raft.role:
         case Leader(elected_by=elected_by):
-            names = _names(elected_by)
-            won = f"votes of {names} in term {raft.term}; the quorum is {votes_needed(raft)}"
+            names = name_list(elected_by)
+            won = f"{names} voted for it in term {raft.term} ({votes_needed(raft)} needed)"
             lines: list[Line] = [("+", won, ELECTION)]
             lines += _newer_leader(world, raft)
-            return Explanation(f"{me} leads term {raft.term}.", tuple(lines))
+            return Explanation(f"{me} is the leader of term {raft.term}.", tuple(lines))
         case Candidate():
             return why_not_leader(world, member)
         case _:
@@ -60,14 +61,14 @@ def _newer_leader(world: World, raft: Raft) -> list[Line]:
         return []
     term = world_queries.core(world, newest).term
     me, newer = member_name(raft.id), member_name(newest)
-    text = f"{newer} leads term {term}: two leaders, but not in one term; {me} has not heard of it"
+    text = f"{me} is a stale leader: it does not know yet that {newer} leads term {term}"
     return [(" ", text, "Raft §5.1")]
 
 
 def _why_follower(raft: Raft) -> Explanation:
     me = member_name(raft.id)
     if raft.configuration.is_learner(raft.id):
-        return Explanation(f"{me} is a learner: it gets the log and does not stand for election.")
+        return Explanation(f"{me} is a learner: it receives the log, but never starts an election.")
     if raft.leader != NO_MEMBER:
         lines: tuple[Line, ...] = (
             ("+", f"it heard from {member_name(raft.leader)} {_lately(raft)}", ELECTION),
@@ -81,58 +82,63 @@ def _why_follower(raft: Raft) -> Explanation:
         else f"it has not voted in term {raft.term}"
     )
     return Explanation(
-        f"{me} follows nobody: it knows no leader of term {raft.term}.",
-        ((" ", voted, ELECTION), (" ", f"it stands for election within {left} ticks", ELECTION)),
+        f"{me} is a follower, but knows of no leader in term {raft.term}.",
+        (
+            (" ", voted, ELECTION),
+            (" ", f"its election timer expires in {count(left, 'tick')}", ELECTION),
+        ),
     )
 
 
 def _lately(raft: Raft) -> str:
     """The time since the election timer was reset."""
     ticks = raft.election_elapsed
-    if ticks < 2:
-        return "a tick ago" if ticks else "less than a tick ago"
-    return f"{ticks} ticks ago"
+    return f"{count(ticks, 'tick')} ago" if ticks else "less than a tick ago"
 
 
 def why_not_leader(world: World, member: int) -> Explanation:
     """Explain why a member is not the leader."""
     me = member_name(member)
     if not world.alive(member):
-        return Explanation(f"{me} does not lead: it is down.")
+        return Explanation(f"{me} is not the leader: it is down.")
     raft = world_queries.core(world, member)
     role = raft.role
     if isinstance(role, Leader):
         return why_role(world, member)
     if not isinstance(role, Candidate):
         found = _why_follower(raft)
-        return Explanation(f"{me} does not lead: it does not stand for election.",
+        return Explanation(f"{me} is not the leader: it has not started an election.",
                            ((" ", found.title, ""), *found.lines))  # fmt: skip
     granted = sum(role.votes.values())
     needed = votes_needed(raft)
     lines = [_tally_line(world, raft, role, voter) for voter in _voters(raft)]
     return Explanation(
-        f"{me} does not lead yet: it has {granted} of {needed} votes in term {raft.term}.",
+        f"{me} is not the leader yet: it has {granted} of {needed} votes in term {raft.term}.",
         tuple(sorted(lines, key=lambda line: "- +".index(line[0]))),
         needs=tuple(voter for voter in _voters(raft) if not role.votes.get(voter)),
     )
 
 
 def _tally_line(world: World, raft: Raft, role: Candidate, voter: int) -> Line:
-    """One voter's answer to a candidate."""
-    name = "its own" if voter == raft.id else member_name(voter)
+    """One voter's response to a candidate."""
+    name = member_name(voter)
     if role.votes.get(voter):
-        return ("+", f"{name}: yes", ELECTION)
+        return (
+            "+",
+            "it voted for itself" if voter == raft.id else f"{name} granted its vote",
+            ELECTION,
+        )
     if voter == raft.id:
         return ("-", "its own vote is not on disk yet", "Raft Figure 2")
     if voter in role.votes:
-        verdict = _ask(world, voter, raft)
-        because = verdict.because() if verdict and not verdict.allowed else "it refused"
-        return ("-", f"{name}: no; {because}", ELECTION)
+        verdict = _vote_verdict(world, voter, raft)
+        because = f": {verdict.because()}" if verdict and not verdict.allowed else ""
+        return ("-", f"{name} rejected the request{because}", ELECTION)
     if not world.alive(voter):
         return (" ", f"{name} is down", "")
     if {(raft.id, voter), (voter, raft.id)} & world.cuts:
-        return (" ", f"{name} has not answered: the link is cut", "")
-    return (" ", f"{name} has not answered yet", "")
+        return (" ", f"{name} has not responded: the link is cut", "")
+    return (" ", f"{name} has not responded yet", "")
 
 
 def _voters(raft: Raft) -> list[int]:
@@ -147,17 +153,17 @@ def why_vote(world: World, voter: int, candidate: int = NO_MEMBER) -> Explanatio
     """Explain the vote of a member."""
     if not world.alive(voter):
         state = world_queries.on_disk(world, voter).hard_state
-        whom = member_name(state.vote) if state.vote != NO_MEMBER else "nobody"
+        vote = f"a vote for {member_name(state.vote)}" if state.vote != NO_MEMBER else "no vote"
         return Explanation(
-            f"{member_name(voter)} is down; its disk says: voted for {whom} in term {state.term}."
+            f"{member_name(voter)} is down. Its disk has {vote} in term {state.term}."
         )
     raft = world_queries.core(world, voter)
     if raft.vote == NO_MEMBER or candidate not in (NO_MEMBER, raft.vote):
         return why_not_vote(world, voter, candidate)
     me, whom = member_name(voter), "itself" if raft.vote == voter else member_name(raft.vote)
-    first = "it asked itself first" if raft.vote == voter else f"{whom} was the first to ask"
-    once = f"a member votes once in a term, and {first}"
-    kept = "the vote is on disk before the answer leaves, and lasts as long as the term"
+    first = "a candidate votes for itself" if raft.vote == voter else f"{whom} asked first"
+    once = f"a member votes once per term, and {first}"
+    kept = "the vote is saved to disk before it is sent, and lasts for the whole term"
     lines: tuple[Line, ...] = (("+", once, ELECTION), (" ", kept, "Raft Figure 2"))
     return Explanation(f"{me} voted for {whom} in term {raft.term}.", lines)
 
@@ -175,12 +181,12 @@ def why_not_vote(world: World, voter: int, candidate: int = NO_MEMBER) -> Explan
     whom, asker = member_name(candidate), world_queries.core(world, candidate)
     term = _term_asked_for(asker)
     if term < raft.term:
-        late = f"{whom} asks in term {term}, {me} is in term {raft.term} already"
+        late = f"{whom} is asking for term {term}, but {me} is already in term {raft.term}"
         return Explanation(f"{me} does not vote for {whom}.", (("-", late, "Raft §5.1"),))
-    verdict = _ask(world, voter, asker)
+    verdict = _vote_verdict(world, voter, asker)
     if verdict is None:
         lately = f"{member_name(raft.leader)} {_lately(raft)}"
-        heard = ("-", f"it heard from {lately}: it ignores candidates", "Raft §6; Thesis §4.2.3")
+        heard = ("-", f"it heard from {lately}, so it ignores candidates", "Raft §6; Thesis §4.2.3")
         return Explanation(f"{me} does not vote for {whom}.", (heard,))
     if verdict.allowed:
         title = f"{me} would vote for {whom} in term {term} if it were asked now."
@@ -200,28 +206,28 @@ def _without_candidate(raft: Raft) -> Explanation:
 def _other_candidate(world: World, voter: int) -> int:
     """The candidate of the highest term that this voter has not voted for."""
     raft = world_queries.core(world, voter)
-    standing = [
+    candidates = [
         member.raft
         for member in world_queries.living(world)
         if isinstance(member.raft.role, Candidate) and member.id not in (voter, raft.vote)
     ]
-    return max(standing, key=lambda one: one.term).id if standing else NO_MEMBER
+    return max(candidates, key=lambda one: one.term).id if candidates else NO_MEMBER
 
 
 def _term_asked_for(candidate: Raft) -> int:
     """The term of the request that it would send now."""
-    stands = isinstance(candidate.role, Candidate) and not candidate.role.pre_vote
-    return candidate.term if stands else candidate.term + 1
+    has_new_term = isinstance(candidate.role, Candidate) and not candidate.role.pre_vote
+    return candidate.term if has_new_term else candidate.term + 1
 
 
-def _ask(world: World, voter: int, candidate: Raft) -> Verdict[VoteFacts] | None:
+def _vote_verdict(world: World, voter: int, candidate: Raft) -> Verdict[VoteFacts] | None:
     """Apply the voter's own rule to the request that the candidate would send now.
 
     Returns None if the voter would ignore the request because it has an active leader.
     """
     raft = world_queries.core(world, voter)
     if voter == candidate.id:
-        raise UserError(f"{member_name(voter)} always votes for itself when it stands.")
+        raise UserError(f"{member_name(voter)} always votes for itself when it is a candidate.")
     log = candidate.log
     term = _term_asked_for(candidate)
     request = RequestVote(candidate.id, voter, term, log.last_index, log.last_term)
@@ -243,24 +249,19 @@ def why_term(world: World, story: Story, term: int) -> Explanation:
         return Explanation(f"There is no term {term} yet: the highest is {highest}.")
     election = story.election(term)
     if election.leader:
-        voters = _names(tuple(sorted(election.votes[election.leader])))
+        voters = name_list(sorted(election.votes[election.leader]))
         return Explanation(
-            f"{member_name(election.leader)} led term {term}.",
-            (("+", f"{voters} voted for it; the quorum is {election.needed}", ELECTION),),
+            f"{member_name(election.leader)} was the leader of term {term}.",
+            (("+", f"{voters} voted for it ({election.needed} needed)", ELECTION),),
         )
     votes = sorted(election.votes.items())
     lines = tuple(_candidate_line(candidate, voters) for candidate, voters in votes)
     if not lines:
-        return Explanation(f"Term {term} had no leader: no member stood for election.")
-    title = f"Term {term} had no leader: no candidate had {election.needed} votes."
+        return Explanation(f"Term {term} had no leader: no member started an election.")
+    title = f"Term {term} had no leader: no candidate got {election.needed} votes."
     return Explanation(title, lines)
 
 
 def _candidate_line(candidate: int, voters: set[int]) -> Line:
-    count = len(voters)
-    of = "its own" if voters == {candidate} else f"of {_names(tuple(sorted(voters)))}"
-    return ("-", f"{member_name(candidate)} had {count} vote{'s' * (count != 1)}: {of}", ELECTION)
-
-
-def _names(members: tuple[int, ...]) -> str:
-    return ", ".join(member_name(member) for member in members)
+    whose = "its own" if voters == {candidate} else f"from {name_list(sorted(voters))}"
+    return ("-", f"{member_name(candidate)} got {count(len(voters), 'vote')} ({whose})", ELECTION)

@@ -51,7 +51,7 @@ def why(timeline: Timeline, story: Story, subject: Subject) -> Explanation:
         case "lease", (member, lease_id):
             return v3_causes.why_lease(world, member, lease_id)
         case _:
-            raise UserError(f"Nothing is known about a {subject.kind} {subject.numbers}.")
+            raise UserError(f"There is no explanation for {subject.kind} {subject.numbers}.")
 
 
 def why_not(timeline: Timeline, story: Story, subject: Subject) -> Explanation:

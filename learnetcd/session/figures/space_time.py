@@ -54,7 +54,7 @@ MS, LONGEST_SILENCE = 2, 5 * ROW
 """On the real axis, the height of one millisecond and the maximum distance between rows."""
 SMALL = 13
 
-PLAIN = frozenset({"heartbeat", "heartbeat reply"})
+PLAIN = frozenset({"heartbeat", "heartbeat response"})
 """Messages that are drawn faintly: they only show that a member is alive."""
 
 

@@ -30,10 +30,10 @@ def parse(line: str) -> Decision:
     if kind is None or kind in (Cut, Submit):
         known = sorted({*_kinds_by_verb(), *VERBS})
         hint = did_you_mean(verb, known)
-        raise UserError(f"{line!r} is no decision.{' ' + hint if hint else ''}")
+        raise UserError(f"{line!r} is not a valid decision.{' ' + hint if hint else ''}")
     found = _pattern(verb).fullmatch(line)
     if found is None:
-        raise UserError(f"{line!r} is no decision: it would be written {kind.form!r}.")
+        raise UserError(f"{line!r} is not a valid decision. Expected {kind.form!r}.")
     words = zip(_readers(verb), found.groups(), strict=True)
     return kind(*[read(word) for read, word in words if word is not None])
 
@@ -72,7 +72,7 @@ def _pattern(verb: str) -> re.Pattern[str]:
 def _parse_link(word: str) -> Link:
     found = re.fullmatch(f"S({_NUMBER})>S({_NUMBER})", word)
     if found is None:
-        raise UserError(f"{word!r} is no link: it would be written 'S1>S2'.")
+        raise UserError(f"Expected a link such as 'S1>S2', found {word!r}.")
     return int(found[1]), int(found[2])
 
 
@@ -81,10 +81,12 @@ def _parse_submit(line: str) -> Submit:
     head = re.fullmatch(f"S({_NUMBER}) c({_NUMBER})", " ".join(words[:2]))
     try:
         if head is None or len(words) < 3:
-            raise ValueError("a member, a request and a key are needed")
+            raise ValueError("expected a member, a request ID and a key")
         decision = Submit(int(head[1]), int(head[2]), request_of(verb, words[2:]))
         if decision.text() != line:
             raise ValueError(f"did you mean {decision.text()!r}?")
     except (ValueError, KeyError, AssertionError, UserError) as error:
-        raise UserError(f"{line!r} is no decision: {str(error).removesuffix('.')}.") from None
+        raise UserError(
+            f"{line!r} is not a valid decision: {str(error).removesuffix('.')}."
+        ) from None
     return decision

@@ -207,7 +207,7 @@ class Row:
     def _become_safe(self, written: int) -> list[Record]:
         """Mark the first `written` records as durable, and return the newly durable ones."""
         assert written <= self.written, (
-            f"record {written} can't be safe: {self.written} are written"
+            f"record {written} cannot be synced: only {self.written} are written"
         )
         records = self._records.slice(self.synced + 1, written + 1)
         self.synced = max(self.synced, written)

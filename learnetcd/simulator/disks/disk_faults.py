@@ -24,24 +24,24 @@ from learnetcd.fast_dataclass import fast_dataclass
 SOUND, FULL, TORN, LYING, FLIPPED = "sound", "full", "torn", "lying", "flipped"
 
 DISK_FAULTS = {
-    FULL: "{me}'s disk is full: {me} stops at its next write. It keeps all that it promised, and "
-    "starts again when there is room.",
-    TORN: "{me} will lose power in the middle of its next write. The torn record has a wrong "
-    "checksum and is cut off at the next start. No promise is lost, because {me} sends none "
-    "before the sync.",
-    LYING: "{me}'s disk reports syncs from now on and keeps nothing. A crash takes the votes and "
-    "entries that {me} promised since: then a term can get two leaders, and a committed entry can "
-    "vanish.",
-    FLIPPED: "A byte in {me}'s log has changed. The checksum shows it at the next start, and {me} "
-    "refuses to start from this disk. The others keep all that is committed.",
-    SOUND: "{me}'s disk is sound again.",
+    FULL: "{me}'s disk is full: {me} will stop at its next write. It loses nothing that it "
+    "acknowledged, and can restart once there is space.",
+    TORN: "{me} will lose power in the middle of its next write. The torn record will fail its "
+    "checksum and be truncated at restart. This is safe, because {me} acknowledges nothing "
+    "before the fsync.",
+    LYING: "{me}'s disk now reports fsyncs without saving anything. A crash will lose votes and "
+    "entries that {me} has acknowledged, so a term can get two leaders and a committed entry can "
+    "disappear.",
+    FLIPPED: "A byte in {me}'s WAL is corrupt. The checksum will reveal it at restart, and {me} "
+    "will refuse to start from this disk. The other members still have the committed entries.",
+    SOUND: "{me}'s disk works again.",
 }
 """For each fault, a description of what happens and which guarantees survive."""
 
 NO_START = {
-    FULL: "its disk is full: make room first (disk {me} sound)",
-    FLIPPED: "the checksum of a record in its log is wrong. It can only start with an empty disk "
-    "(start {me}), and must not vote before it has the log again",
+    FULL: "its disk is full. Free some space first with `disk {me} sound`",
+    FLIPPED: "a record in its WAL is corrupt. It can start only with an empty disk (`start {me}`), "
+    "and must not vote until it has caught up",
 }
 """The faults that prevent a member from starting, with the reason for each."""
 
@@ -65,7 +65,7 @@ class MemberStopped(TraceEvent):
     """A member stopped because of a machine fault rather than a bug."""
 
     source: ClassVar[str] = "learnetcd.simulator.world:World.feed"
-    citation: ClassVar[str] = "etcd stops when its log can't be written"
+    citation: ClassVar[str] = "etcd stops when it cannot write its WAL"
     landmark: ClassVar[bool] = True
     reason: str
 

@@ -59,7 +59,7 @@ class InitialDisk:
             try:
                 snapshot = mapping.from_snapshot(raftpb.Snapshot.decode(self.snapshot))
             except (ValueError, SavedStoreRefused) as error:
-                raise UserError(f"The snapshot of S{self.member} can't be read: {error}") from None
+                raise UserError(f"Cannot read S{self.member}'s snapshot: {error}") from None
         if self.database:
             snapshot = replace(snapshot, v3=backend.read(backend.Bytes(self.database)))
         return Stored(snapshot, self.hard_state, self.entries)
@@ -93,11 +93,11 @@ def parse(lines: Sequence[Sequence[str]]) -> tuple[InitialDisk, ...]:
             case ["entry", name, data]:
                 entry = mapping.from_entry(raftpb.Entry.decode(bytes.fromhex(data)))
                 if str(entry) != name:
-                    raise ValueError(f"entry {entry} is called {name}")
+                    raise ValueError(f"entry {entry} is labeled {name}")
                 entries.append(entry)
             case ["state", term, vote, commit_index]:
                 state = HardState(int(term), int(vote), int(commit_index))
                 found.append(InitialDisk(member, state, tuple(entries), snapshot, database))
             case _:
-                raise ValueError("no such line")
+                raise ValueError("unknown kind of line")
     return tuple(found)

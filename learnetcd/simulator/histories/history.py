@@ -243,7 +243,7 @@ def told_by(answer: Answer) -> Reply:
     if answer.error is not None:
         absent = answer.error.code == KEY_NOT_FOUND
         return Reply(False, None if absent else SOME_VALUE)
-    assert answer.event is not None, f"a key was asked for, and the answer shows none: {answer}"
+    assert answer.event is not None, f"the response to a key request has no event: {answer}"
     event = answer.event
     node = event.node if event.action == "get" else event.prev_node
     return Reply(True, None if node is None else node.value)

@@ -145,7 +145,7 @@ class Search(Generic[State, Operation]):
         for one in operations:
             # The negated comparison also rejects NaN.
             if not one.called <= (one.called if one.returned is None else one.returned):
-                raise UserError(f"An operation can't return before it is called: {one}.")
+                raise UserError(f"An operation cannot return before it is called: {one}.")
         self.operations = sorted(operations, key=lambda one: one.called)
         """Sorted by call time, so in a long history the completed ones mostly form a prefix."""
         self.model = model

@@ -21,7 +21,7 @@ from learnetcd.core.member.inputs import ApplyDue, MessageReceived
 from learnetcd.core.raft.messages import AppendEntries, Heartbeat, InstallSnapshot
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.raft.roles import Leader
-from learnetcd.core.tracing import member_name
+from learnetcd.core.tracing import name_list
 from learnetcd.simulator.invariants.invariant import Invariant
 from learnetcd.simulator.invariants.step import ACKNOWLEDGED, APPLIED, COMMIT, ROLE, STARTED, Step
 
@@ -32,8 +32,8 @@ class StateMachineSafety(Invariant):
     id = "G4"
     name = "state machine safety"
     sentence = (
-        "The entry that is committed first at an index is the only one that any member ever "
-        "commits or applies there, and members apply in order, without gaps."
+        "No two members commit or apply different entries at the same index, and each member "
+        "applies entries in order, without gaps."
     )
     citation = "Raft §5.4.3, Figure 3: State Machine Safety"
     wakes = COMMIT | APPLIED | STARTED
@@ -49,9 +49,9 @@ class StateMachineSafety(Invariant):
         if after.applied_index < before.applied_index:
             return f"its applied index fell from {before.applied_index} to {after.applied_index}"
         if after.applied_index > after.commit_index:
-            return f"it applied {after.applied_index}, and has committed only {after.commit_index}"
+            return f"it applied {after.applied_index} entries, but committed {after.commit_index}"
         if isinstance(step.input, ApplyDue) and after.applied_index > step.input.through:
-            return f"it applied {after.applied_index}, and was let through to {step.input.through}"
+            return f"it applied entry {after.applied_index}, past its limit of {step.input.through}"
         return ""
 
     def _committed(self, step: Step) -> str:
@@ -59,11 +59,11 @@ class StateMachineSafety(Invariant):
         is_new = step.aspects & STARTED and step.disk_before is None
         if log.snapshot_index > step.committed_before and not is_new:
             return (
-                f"its snapshot stands for entries up to {log.snapshot_index}, and only "
+                f"its snapshot covers {log.snapshot_index} entries, but only "
                 f"{step.committed_before} are committed"
             )
         if step.after.commit_index > log.last_index:
-            return f"it committed {step.after.commit_index}, and its log ends at {log.last_index}"
+            return f"it committed {step.after.commit_index} entries, but has only {log.last_index}"
         first = max(step.before.commit_index + 1, log.snapshot_index, committed.start)
         last = min(step.after.commit_index, step.committed_before)
         if step.aspects & STARTED:
@@ -76,8 +76,8 @@ class StateMachineSafety(Invariant):
             else:
                 is_same = log.snapshot_term == theirs.term
             if not is_same:
-                mine_is = f"{index}@{log.term_at(index)}"
-                return f"it committed {mine_is}, and {theirs} was committed there before"
+                own = f"{index}@{log.term_at(index)}"
+                return f"it committed entry {own}, but entry {theirs} was already committed"
         return ""
 
 
@@ -86,7 +86,7 @@ class LeaderCompleteness(Invariant):
 
     id = "G5"
     name = "leader completeness"
-    sentence = "A new leader's log has every entry that was committed in an earlier term."
+    sentence = "A new leader's log contains every entry that was committed in an earlier term."
     citation = "Raft §5.4, Figure 3: Leader Completeness"
     wakes = ROLE
 
@@ -116,8 +116,8 @@ class CommittedIsDurable(Invariant):
     id = "G6"
     name = "committed is durable"
     sentence = (
-        "When an entry is committed first, a majority of the voters, and of the outgoing ones "
-        "while the configuration is joint, has it on disk."
+        "An entry is committed only when a majority of the voters has it on disk. During joint "
+        "consensus, this holds for both configurations."
     )
     citation = "Raft §5.3, §6; Figure 2: stable storage before responding"
     wakes = COMMIT
@@ -132,10 +132,10 @@ class CommittedIsDurable(Invariant):
         for half in (configuration.voters, configuration.outgoing):
             holders = [m for m in half if m in step.disks and step.disks[m].holds(index, term)]
             if half and len(holders) < majority(len(half)):
-                names = ", ".join(map(member_name, holders)) or "nobody"
+                names = name_list(holders) or "no member"
                 return (
-                    f"it committed {index}@{term}, which is durable at {names}: {len(holders)} of "
-                    f"{majority(len(half))} needed"
+                    f"it committed entry {index}@{term}, but {names} had it on disk "
+                    f"({len(holders)} of the {majority(len(half))} needed)"
                 )
         return ""
 
@@ -145,7 +145,7 @@ class OwnTermCommit(Invariant):
 
     id = "L1"
     name = "own-term commit"
-    sentence = "A leader moves its commit index only to an entry of its own term."
+    sentence = "A leader advances its commit index only to an entry from its current term."
     citation = "Raft §5.4.2, Figure 8; Figure 2, rules for leaders"
     wakes = COMMIT
 
@@ -157,7 +157,7 @@ class OwnTermCommit(Invariant):
         index, term = step.after.commit_index, step.log.term_at(step.after.commit_index)
         if term == step.after.term:
             return ""
-        return f"it leads term {step.after.term}, and moved its commit index to {index}@{term}"
+        return f"it committed entry {index}@{term} by counting replicas in term {step.after.term}"
 
 
 class VerifiedCommit(Invariant):
@@ -166,8 +166,8 @@ class VerifiedCommit(Invariant):
     id = "L9"
     name = "verified commit"
     sentence = (
-        "A follower moves its commit index no further than it knows its log to be the leader's: by "
-        "the message that brings the news, or by what it acknowledged to this leader."
+        "A follower commits only entries that it knows to match the leader's log, from the same "
+        "AppendEntries or from one that it acknowledged earlier."
     )
     citation = "Raft Figure 2, AppendEntries step 5: index of last new entry"
     wakes = COMMIT | ACKNOWLEDGED
@@ -192,7 +192,7 @@ class VerifiedCommit(Invariant):
         limit = self._limit(step)
         if after.commit_index <= limit:
             return ""
-        return f"it committed {after.commit_index}, and its log was verified only up to {limit}"
+        return f"it committed entry {after.commit_index}, but has verified only up to {limit}"
 
     def _limit(self, step: Step) -> int:
         message = step.input.message if isinstance(step.input, MessageReceived) else None

@@ -100,14 +100,14 @@ class KnownDisk:
         terms = self.terms
         first, last, lost = entries[0].index, entries[-1], ""
         if not terms.start < first <= terms.end:
-            lost = f"entries from {first} on were written over or behind a log of {self._extent()}"
+            lost = f"entry {first} was written outside the log's range, {self._extent()}"
             self.terms = terms = Chunks(start=first)
         elif first < terms.end:
             # Raft Figure 2, AppendEntries step 3: only a conflict may remove entries. If the logs
             # agree at the last entry written, they also agree before it (Log Matching).
             if last.index < self.last_index and terms[last.index] == last.term:
                 lost = (
-                    f"writing {last}, which was there already, removed "
+                    f"rewriting the existing entry {last} removed "
                     f"{span(last.index + 1, self.last_index)} from the disk"
                 )
             terms.truncate(first)

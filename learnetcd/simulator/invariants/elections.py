@@ -33,7 +33,7 @@ class ElectionSafety(Invariant):
 
     id = "G1"
     name = "election safety"
-    sentence = "A term has at most one leader, ever."
+    sentence = "At most one leader is elected in each term."
     citation = "Raft §5.2, Figure 3: Election Safety"
     wakes = ROLE
 
@@ -80,7 +80,7 @@ class MonotonicTerms(Invariant):
             # A term that was only in memory may be lost, because nothing was promised in it.
             disk = step.disk_before
             if disk is not None and after.term < disk.term:
-                return f"it restarted in term {after.term}, and its disk held term {disk.term}"
+                return f"it restarted in term {after.term}, but its disk had term {disk.term}"
         elif after.term < before.term:
             return f"its term fell from {before.term} to {after.term}"
         elif after.commit_index < before.commit_index:
@@ -93,7 +93,7 @@ class OneVote(Invariant):
 
     id = "G7"
     name = "one vote a term"
-    sentence = "All votes that a member gives in one term name one candidate, over restarts too."
+    sentence = "A member votes for at most one candidate per term, even across restarts."
     citation = "Raft §5.2; Figure 2, votedFor"
     wakes = VOTED | ROLE
 
@@ -114,7 +114,7 @@ class OneVote(Invariant):
         self.checked += 1
         last_term, last_candidate = self.votes.get(member, (0, NO_MEMBER))
         if term == last_term and candidate != last_candidate:
-            names = f"{member_name(last_candidate)} and for {member_name(candidate)}"
+            names = f"both {member_name(last_candidate)} and {member_name(candidate)}"
             return f"it voted for {names} in term {term}"
         if term > last_term:
             self.votes[member] = (term, candidate)
@@ -135,8 +135,8 @@ class SteadyVote(Invariant):
     id = "L5"
     name = "steady vote"
     sentence = (
-        "A vote, once given, stands until the term ends; it goes to the candidate that asked for "
-        "it in that term, or to the member itself."
+        "A member's vote does not change until the term ends, and it goes to the member itself or "
+        "to a candidate that requested it in that term."
     )
     citation = "Raft §5.2; Figure 2, RequestVote step 2"
     wakes = TERM | STARTED
@@ -150,13 +150,13 @@ class SteadyVote(Invariant):
             if disk is None or disk.term != after.term or disk.vote in (NO_MEMBER, after.vote):
                 return ""
             return (
-                f"its disk held {vote_text(disk.vote)} in term {disk.term}, and it restarted with "
+                f"its disk had {vote_text(disk.vote)} in term {disk.term}, but it restarted with "
                 f"{vote_text(after.vote)}"
             )
         before = step.before
         if before.term == after.term and before.vote not in (NO_MEMBER, after.vote):
             return (
-                f"its vote in term {after.term} went from {member_name(before.vote)} to "
+                f"its vote in term {after.term} changed from {member_name(before.vote)} to "
                 f"{vote_text(after.vote)}"
             )
         is_as_before = before.term == after.term and before.vote == after.vote
@@ -164,7 +164,7 @@ class SteadyVote(Invariant):
             return ""
         if was_asked_for_vote(step):
             return ""
-        return f"it has {vote_text(after.vote)} in term {after.term}, who did not ask for one"
+        return f"it cast {vote_text(after.vote)} in term {after.term} without a request for it"
 
 
 def was_asked_for_vote(step: Step) -> bool:

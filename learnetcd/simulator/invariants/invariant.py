@@ -2,7 +2,7 @@
 
     class ElectionSafety(Invariant):
         id, name = "G1", "election safety"
-        sentence = "A term has at most one leader, ever."
+        sentence = "At most one leader is elected in each term."
         citation = "Raft §5.2, Figure 3"
         wakes = ROLE                      # check only when a member's role changes
 

@@ -26,7 +26,7 @@ class LogMatching(Invariant):
 
     id = "G3"
     name = "log matching"
-    sentence = "Index and term together name one entry and one entry before it, in all logs."
+    sentence = "If two logs have an entry with the same index and term, they match up to it."
     citation = "Raft §5.3, Figure 3: Log Matching"
     wakes = WRITTEN | STARTED
 
@@ -54,10 +54,10 @@ class LogMatching(Invariant):
             other = step.history.see(entry, previous_term)
             if other is not None:
                 if other[0] != entry:
-                    return f"its log holds {entry} with a content that differs from another log's"
+                    return f"its entry {entry} has different contents in another log"
                 return (
-                    f"its log holds {entry} after an entry of term {previous_term}, another log "
-                    f"after one of term {other[1]}"
+                    f"its entry {entry} follows an entry from term {previous_term}, but in "
+                    f"another log it follows one from term {other[1]}"
                 )
             previous_term = entry.term
         return ""
@@ -69,8 +69,8 @@ class DurableLog(Invariant):
     id = "L4"
     name = "durable log"
     sentence = (
-        "What is durable is removed only where the leader's log has another term; a snapshot "
-        "leaves what follows it in the same log, and never goes back behind what is applied."
+        "A durable entry is removed only if it conflicts with the leader's log. A snapshot keeps "
+        "the matching entries after it, and is never older than the applied index."
     )
     citation = "Raft §5.3, Figure 2, AppendEntries step 3; §7, Figure 13 step 6"
     wakes = DURABLE | WRITTEN | STARTED
@@ -83,8 +83,8 @@ class DurableLog(Invariant):
         snapshot = step.snapshot
         if snapshot is not None and snapshot.index < step.before.applied_index:
             return (
-                f"it took a snapshot at {snapshot.index}, and has applied "
-                f"{step.before.applied_index} already"
+                f"it installed a snapshot at index {snapshot.index}, but had already applied "
+                f"entry {step.before.applied_index}"
             )
         return came_back_short(step) if step.aspects & STARTED else ""
 
@@ -99,7 +99,7 @@ def came_back_short(step: Step) -> str:
         return ""
     if disk.may_have_lost(last):
         return ""  # an unconfirmed record survived the crash and truncated it
-    return f"entry {disk.entry_text(last)} was durable, and is gone after the restart"
+    return f"entry {disk.entry_text(last)} was durable, but is missing after the restart"
 
 
 class LeaderAppendOnly(Invariant):
@@ -108,8 +108,8 @@ class LeaderAppendOnly(Invariant):
     id = "L6"
     name = "leader append-only"
     sentence = (
-        "A leader only appends to its log; what it believes that a member holds never shrinks, and "
-        "the member does hold it, durably and of the same term."
+        "A leader never overwrites or deletes its own entries. A follower's match index never "
+        "decreases, and the follower really has those entries on disk."
     )
     citation = "Raft §5.3, Figure 3: Leader Append-Only; Figure 2, matchIndex"
     wakes = LEADS
@@ -130,9 +130,9 @@ class LeaderAppendOnly(Invariant):
         if known is not None and after.last_index != before.last_index:
             self.checked += 1
             if after.last_index < before.last_index:
-                return f"it leads, and its log shrank: {before.last_index} to {after.last_index}"
+                return f"its log shrank from {before.last_index} to {after.last_index} as leader"
         if known is not None and step.entries and step.entries[0].index <= before.last_index:
-            return f"it leads, and wrote over its entry {step.entries[0].index}"
+            return f"it overwrote its own entry {step.entries[0].index} while it was leader"
         matches = {member: progress.match_index for member, progress in role.progress.items()}
         if matches == known:
             return ""
@@ -166,6 +166,6 @@ class LeaderAppendOnly(Invariant):
         if disk.holds(match, term):
             return ""
         return (
-            f"it counts {member_name(member)} as holding {match}@{term}, whose disk holds "
+            f"it believes that {member_name(member)} has entry {match}@{term}, but that disk has "
             f"{disk.entry_text(match)} there"
         )

@@ -28,8 +28,8 @@ class OneChangeAtATime(Invariant):
     id = "L7"
     name = "one change at a time"
     sentence = (
-        "A leader puts a change of members into its log only when its log holds no other change "
-        "that it has not applied."
+        "A leader appends a membership change only after it has applied all earlier membership "
+        "changes in its log."
     )
     citation = "Thesis §4.1; etcd/raft pendingConfIndex"
     wakes = WRITTEN | APPLIED | STARTED
@@ -57,8 +57,8 @@ class OneChangeAtATime(Invariant):
                     self.checked += 1
                     if unapplied:
                         return (
-                            f"it put a change of members at {entry.index}, and has not applied the "
-                            f"one at {unapplied[-1]}"
+                            f"it appended a membership change at index {entry.index} before "
+                            f"applying the one at index {unapplied[-1]}"
                         )
                 if entry.index > applied_index:
                     unapplied += (entry.index,)
@@ -72,9 +72,7 @@ class ConfigurationFollowsLog(Invariant):
 
     id = "L10"
     name = "configuration follows the log"
-    sentence = (
-        "A member's configuration is what the changes that it has applied make of the first one."
-    )
+    sentence = "A member's configuration is the initial one plus the changes that it has applied."
     citation = "Raft §6; etcd applyConfChange"
     wakes = APPLIED | STARTED
 
@@ -90,4 +88,4 @@ class ConfigurationFollowsLog(Invariant):
         self.checked += 1
         if step.raft.configuration == expected:
             return ""
-        return f"at {index} it has {step.raft.configuration}, and the log makes it {expected}"
+        return f"its configuration at index {index} is {step.raft.configuration}, not {expected}"

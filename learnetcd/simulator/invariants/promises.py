@@ -24,7 +24,7 @@ class VotesAreDurable(Invariant):
 
     id = "L2"
     name = "votes are durable"
-    sentence = "When a granted vote leaves, term and vote are on disk."
+    sentence = "A member saves its term and vote to disk before it sends the vote."
     citation = "Raft §5.2; Figure 2, persistent state"
     wakes = VOTED
 
@@ -35,8 +35,8 @@ class VotesAreDurable(Invariant):
             self.checked += 1
             if disk.term < vote.term or (disk.term == vote.term and disk.vote != vote.receiver):
                 return (
-                    f"its vote for {member_name(vote.receiver)} in term {vote.term} left, and its "
-                    f"disk holds {disk.vote_text()}"
+                    f"it sent its vote for {member_name(vote.receiver)} in term {vote.term}, "
+                    f"but its disk has {disk.vote_text()}"
                 )
         return ""
 
@@ -47,7 +47,7 @@ class AcknowledgementsAreDurable(Invariant):
     id = "L3"
     name = "acknowledgements are durable"
     sentence = (
-        "When an acknowledgement leaves, the log is on disk up to there, as the leader has it."
+        "A follower acknowledges entries only when they are on its disk and match the leader's."
     )
     citation = "Raft §5.3; Figure 2: stable storage before responding"
     wakes = ACKNOWLEDGED
@@ -62,16 +62,14 @@ class AcknowledgementsAreDurable(Invariant):
                 continue
             self.checked += 1
             if disk.term < reply.term:
-                return (
-                    f"it acknowledged {index} in term {reply.term}; its disk holds term {disk.term}"
-                )
+                return f"it acknowledged in term {reply.term}, but its disk has term {disk.term}"
             if index > disk.last_index:
-                return f"it acknowledged {index}; its disk ends at {disk.last_index}"
+                return f"it acknowledged entry {index}, but its disk ends at {disk.last_index}"
             # Within the same term, the member's log matches the leader's up to this index.
             term = log.term_at(index)
             is_same_term = step.after.term == reply.term and term is not None
             if is_same_term and not disk.holds(index, term):
-                return f"it acknowledged {index}@{term}; its disk holds {disk.entry_text(index)}"
+                return f"it acknowledged {index}@{term}, but its disk has {disk.entry_text(index)}"
         return ""
 
 
@@ -80,7 +78,7 @@ class MemoryMatchesDisk(Invariant):
 
     id = "L8"
     name = "memory matches disk"
-    sentence = "Up to where a member takes its log for durable, its disk holds the same entries."
+    sentence = "The entries that a member considers durable are really on its disk."
     citation = "etcd/raft log_unstable.go: stableTo checks the term"
     wakes = DURABLE
 
@@ -94,4 +92,4 @@ class MemoryMatchesDisk(Invariant):
         self.checked += 1
         if disk.holds(index, term):
             return ""
-        return f"it takes {index}@{term} for durable; its disk holds {disk.entry_text(index)} there"
+        return f"it considers {index}@{term} durable, but its disk has {disk.entry_text(index)}"

@@ -31,7 +31,7 @@ class FreshReads(Invariant):
 
     id = "G8"
     name = "fresh reads"
-    sentence = "A read is answered at no lower index than any answer given before it was asked."
+    sentence = "A linearizable read reflects every request that completed before it began."
     citation = "Raft §8; Thesis §6.4"
     wakes = ASKED
 
@@ -58,8 +58,8 @@ class FreshReads(Invariant):
             self.checked += floor != NO_READ
             if answer.raft_index < floor:
                 return (
-                    f"request {reply.request_id} read at index {answer.raft_index}; before it was "
-                    f"asked, a client was answered at {floor}"
+                    f"it served request {reply.request_id} at index {answer.raft_index}, but an "
+                    f"earlier request had completed at index {floor}"
                 )
             self.answered = max(self.answered, answer.raft_index)
         return ""

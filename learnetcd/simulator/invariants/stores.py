@@ -48,7 +48,7 @@ class SameContent(Invariant):
     id = "G9"
     name = "same content"
     sentence = (
-        "Two stores that have applied the same entries have the same content. "
+        "Two stores that have applied the same entries have the same contents. "
         "A revision never changes, and no key outlives its lease."
     )
     citation = "Raft Figure 3, State Machine Safety; §2: deterministic state machines"
@@ -67,7 +67,7 @@ class SameContent(Invariant):
         self.checked += 1
         index, content = step.member.applied_index, step.member.store.digest()
         if whose := first_with_another(self.contents, index, content, step.id):
-            return f"its store at entry {index} is not the one that {whose} then"
+            return f"its store at entry {index} differs from {whose}"
         return self._check_v3(step)
 
     def _check_v3(self, step: Step) -> str:
@@ -78,7 +78,7 @@ class SameContent(Invariant):
         self.seen[step.id] = store.consistent_index, store.revision
         for number, content in revisions_since(store, revision):
             if whose := first_with_another(self.revisions, number, content, step.id):
-                return f"its v3 store has another revision {number} than {whose}"
+                return f"its v3 store at revision {number} differs from {whose}"
         return key_without_its_lease(store)
 
     def crashed(self, member: int) -> None:
@@ -95,7 +95,7 @@ def first_with_another(
         del contents[next(iter(contents))]
     if content == expected:
         return ""
-    return "it had itself" if other == member else f"{member_name(other)} had"
+    return "its own earlier store" if other == member else f"{member_name(other)}'s"
 
 
 class CompleteWatches(Invariant):
@@ -106,8 +106,8 @@ class CompleteWatches(Invariant):
     id = "L11"
     name = "complete watches"
     sentence = (
-        "A client that watches a key is told of the next event there, in the step that applies it; "
-        "in the v3 store of all events, once and in order."
+        "A watcher is notified of an event in the step that applies it. A v3 watcher receives "
+        "every event exactly once and in order."
     )
     citation = "etcd v2: wait=true; etcd v3: Watch"
     wakes = APPLIED | STARTED | DURABLE | WATCHED
@@ -136,7 +136,7 @@ class CompleteWatches(Invariant):
             for watcher in watchers:
                 if concerns(watcher, event) and not was_told(step.notices, watcher, index):
                     key = outside(watcher.key)
-                    return f"request {watcher.id} watches {key}, and was not told of event {index}"
+                    return f"it did not notify watcher {watcher.id} of event {index} on {key}"
         return ""
 
     def _check_v3(self, step: Step) -> str:

@@ -44,7 +44,7 @@ def key_without_its_lease(store: Mvcc) -> str:
     for key, record in store.keys.newest:
         lease = record.kv.lease
         if lease and (lease not in store.leases or not store.leases.attached.get((lease, key))):
-            return f"its key {shown(key)} is there, and the lease {lease} of that key is not"
+            return f"its key {shown(key)} still exists, but the key's lease {lease} does not"
     return ""
 
 
@@ -74,7 +74,7 @@ def wrongly_told(step: Step, watcher: Watcher, first: int, keys: KeySpace, last:
     if told == wanted:
         return ""
     return (
-        f"request {watcher.id} watches, and was told of {revisions_in(told)} in place of "
+        f"it notified watcher {watcher.id} of {revisions_in(told)} instead of "
         f"{revisions_in(wanted)}"
     )
 

@@ -3,5 +3,5 @@
 Modules, in reading order: `conditions`, `form`; the commands in `client_acts`, `v3_acts`,
 `account_acts`, `network_acts`, `member_acts`, `time_acts`, `maintenance_acts` and
 `kubernetes_acts`; `acts`, `scene_file`, `scene_runner`, `quotes`, `library`, `scene_index`. Input
-validation: `limits`, `free_text`, `corrections`, `setup_lines`.
+validation: `limits`, `free_text`, `corrections`, `setup_lines`. For stored files: `old_wording`.
 """

@@ -57,11 +57,11 @@ def switch(found: Found) -> AboutAccounts:
 
 
 FORMS: tuple[tuple[str, str, str, str, Read], ...] = (
-    ("v3 user S1 add alice", "a client asks for a user (also: delete alice, grant-role alice "
-     "clerk, revoke-role alice clerk)", "user", USER, user),
-    ("v3 role S1 add clerk", "a client asks for a role (also: delete clerk, grant-permission "
-     "clerk write a to c, revoke-permission clerk a to c)", "role", ROLE, role),
-    ("v3 auth S1 enable", "clients must say who they are from now on: `as:alice` behind each v3 "
-     "request (also: disable)", "auth", "(?P<verb>enable|disable)", switch),
+    ("v3 user S1 add alice", "add a user (also: delete alice, grant-role alice clerk, "
+     "revoke-role alice clerk)", "user", USER, user),
+    ("v3 role S1 add clerk", "add a role (also: delete clerk, grant-permission clerk write a to c, "
+     "revoke-permission clerk a to c)", "role", ROLE, role),
+    ("v3 auth S1 enable", "enable or disable authentication; v3 requests then end in `as:alice`",
+     "auth", "(?P<verb>enable|disable)", switch),
 )  # fmt: skip
 """As in `v3_acts`."""

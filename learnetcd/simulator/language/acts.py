@@ -1,8 +1,8 @@
 """Commands (`Act`): what a user types, and how it translates into decisions.
 
     put S1 x=1             a client asks S1 to set x
-    deliver S1>S2 append   the oldest AppendEntries on that link arrives
-    cut 1|23               partition S1 from the others
+    deliver S1>S2          the oldest message on that link arrives
+    partition 1|23         separate S1 from the others
     next                   advance to the next significant change
     run until S2 leads     advance until the condition holds
 
@@ -41,14 +41,19 @@ from learnetcd.simulator.language.form import Form, Plan
 from learnetcd.simulator.language.free_text import without_comment
 from learnetcd.simulator.world import World
 
-FORMS = (
-    *client_acts.FORMS,
-    *network_acts.FORMS,
-    *member_acts.FORMS,
-    *time_acts.FORMS,
-    *maintenance_acts.FORMS,
-    *kubernetes_acts.FORMS,
-)
+GROUPS = {
+    "Time": time_acts.FORMS,
+    "Clients": client_acts.V2_FORMS,
+    "v3 clients": client_acts.V3_FORMS,
+    "Members": member_acts.FORMS,
+    "Network": network_acts.FORMS,
+    "Disks": member_acts.DISK_FORMS,
+    "Maintenance": maintenance_acts.FORMS,
+    "Kubernetes": kubernetes_acts.FORMS,
+}
+"""The commands by heading, for listings."""
+
+FORMS = tuple(form for group in GROUPS.values() for form in group)
 """Every kind of command, with its help text."""
 
 

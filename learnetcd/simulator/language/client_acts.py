@@ -53,7 +53,7 @@ def _checked(options: str) -> list[str]:
     for word in options.split():
         name, _, value = word.partition(":")
         if name in seen:
-            raise UserError(f"The option {name} is given twice. Keep one.")
+            raise UserError(f"The option {name} is given twice. Remove one of them.")
         seen.add(name)
         if name in ("ttl", "prev_index", "since"):
             (limits.TTL if name == "ttl" else limits.NUMBER).read(value)
@@ -61,7 +61,7 @@ def _checked(options: str) -> list[str]:
 
 
 def _watch(found: re.Match[str]) -> Plan:
-    return _submit(found, parse_watch([_path(found), *_checked(found["wishes"])]))
+    return _submit(found, parse_watch([_path(found), *_checked(found["options"])]))
 
 
 def _v3(read: v3_acts.Read) -> Reader:
@@ -115,21 +115,18 @@ V3_FORMS = tuple(
     for example, meaning, verb, words, read in (*v3_acts.FORMS, *account_acts.FORMS)
 )
 
-FORMS: tuple[Form, ...] = (
-    Form("put S1 x=1", "a client asks S1 to set a key (put S1 x=1 ttl:5 prev_value:0)",
+V2_FORMS: tuple[Form, ...] = (
+    Form("put S1 x=1", "send S1 a write (with options: put S1 x=1 ttl:5 prev_value:0)",
          rf"put {MEMBER} {KEY}{VALUE}{OPTIONS}", _write(Method.PUT)),
-    Form("post S1 jobs=mow", "a client asks S1 to make a key in a directory, named by its index",
+    Form("post S1 jobs=mow", "create a key in a directory, named after its etcd index",
          rf"post {MEMBER} {KEY}{VALUE}{OPTIONS}", _write(Method.POST)),
-    Form("get S1 x quorum", "a client reads at S1: local, quorum or index",
+    Form("get S1 x quorum", "read from S1: local (the default), quorum or index (ReadIndex)",
          rf"get {MEMBER} {KEY}(?: (?P<read>local|quorum|index))?{OPTIONS}", _get),
-    Form("delete S1 x", "a client asks S1 to remove a key", rf"delete {MEMBER} {KEY}{OPTIONS}",
-         _delete),
-    Form("watch S1 x", "a client watches a key (watch S1 x recursive stream since:7)",
-         rf"watch {MEMBER} {KEY}(?P<wishes>(?: recursive| stream| since:\d+)*)", _watch),
-    Form("cancel c3", "a client stops waiting or watching", rf"cancel c{NUMBER}",
-         _cancel),
-    Form("change S1 +S4 learner -S2", "a client asks S1 for a change of members",
+    Form("delete S1 x", "delete a key", rf"delete {MEMBER} {KEY}{OPTIONS}", _delete),
+    Form("watch S1 x", "watch a key (with options: watch S1 x recursive stream since:7)",
+         rf"watch {MEMBER} {KEY}(?P<options>(?: recursive| stream| since:\d+)*)", _watch),
+    Form("cancel c3", "disconnect the client of a request or watch", rf"cancel c{NUMBER}", _cancel),
+    Form("change S1 +S4 learner -S2", "request a membership change: add (+) or remove (-) members",
          rf"change {MEMBER} (?P<changes>leave|[+-]S[1-7]( learner)?( [+-]S[1-7]( learner)?)*"
          r"( joint)?)", _change),
-    *V3_FORMS,
 )  # fmt: skip

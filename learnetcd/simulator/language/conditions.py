@@ -25,6 +25,7 @@ from learnetcd.simulator.invariants import name_of
 from learnetcd.simulator.language import kubernetes_acts, limits
 from learnetcd.simulator.language.corrections import Grammar, correction, keywords_in, wrong_word
 from learnetcd.simulator.language.free_text import without_comment
+from learnetcd.simulator.language.old_wording import old_wording
 from learnetcd.simulator.world import World
 
 Test = Callable[[World], bool]
@@ -90,12 +91,17 @@ def _answered(found: re.Match[str]) -> Test:
 
 def _became(found: re.Match[str]) -> Test:
     client, line = limits.NUMBER.read(found["number"]), f"c{found['number']} {found['state']}"
-    return lambda world: f"{queries.state_of_request(world, client)} ".startswith(f"{line} ")
+
+    def holds(world: World) -> bool:
+        state = queries.state_of_request(world, client)
+        return any(f"{text} ".startswith(f"{line} ") for text in (state, old_wording(state)))
+
+    return holds
 
 
 def _notified(found: re.Match[str]) -> Test:
     client, times = limits.NUMBER.read(found["number"]), limits.NUMBER.read(found["times"] or 1)
-    return lambda world: queries.times_told(world, client) >= times
+    return lambda world: queries.notification_count(world, client) >= times
 
 
 def _always(test: Test) -> Callable[[re.Match[str]], Test]:
@@ -106,52 +112,66 @@ MEMBER = r"(?P<member>S\d{1,20})"
 SOMEBODY = r"(?:(?:(?P<member>S\d{1,20})|(?P<all>all)) )?"
 NUMBER = r"(?P<number>\d+)"
 ROLES = "leader|candidate|pre-candidate|follower|down"
+OUTCOMES = "done|rejected|refused|unknown|pending|watching|notified|told|ended"
 
-FORMS = (
-    Form("leader", "some member leads", "leader|leads", _always(queries.has_leader)),
-    Form("election", "some member is a candidate", "election", _always(queries.has_candidate)),
-    Form("can commit", "a leader reaches a majority", "can commit", _always(queries.can_commit)),
+OF_THE_CLUSTER = (
+    Form("leader", "there is a leader", "leader|leads", _always(queries.has_leader)),
+    Form("election", "there is a candidate", "election", _always(queries.has_candidate)),
+    Form("can commit", "a leader can reach a majority", "can commit", _always(queries.can_commit)),
     Form("can elect", "a member can win an election", "can elect", _always(queries.can_elect)),
-    Form("quiet", "nothing is on its way or to be done, heartbeats apart", "quiet",
+    Form("quiet", "no work is pending, and only heartbeats are in flight", "quiet",
          _always(queries.is_quiet)),
-    Form("conflict", "two logs differ at one index", "conflict", _always(queries.has_conflict)),
-    Form("violation", "an invariant was broken", "violation",
+    Form("conflict", "two logs have different entries at the same index", "conflict",
+         _always(queries.has_conflict)),
+    Form("violation", "an invariant has been violated", "violation",
          _always(queries.has_violation)),
-    Form("violated log matching", "the invariant of this name was broken",
+    Form("violated log matching", "the named invariant has been violated",
          r"violated (?P<name>[a-z -]+)",
          lambda found: lambda world: name_of(found["name"]) in queries.violated(world)),
-    Form("S2 leads", "S2 is the leader of its term", f"{MEMBER} leads",
-         lambda found: lambda world: queries.role_name(world, _member(found)) == "leader"),
-    Form("S2 is candidate", f"the role of S2: {ROLES.replace('|', ', ')}",
-         f"{MEMBER} (?:is )?(?:an? |the )?(?P<role>{ROLES})", _role),
-    Form("term 4", "some member has reached term 4 (S2 term 4, all term 4)",
-         f"{SOMEBODY}term {NUMBER}", lambda found: _of_member(found, queries.term)),
-    Form("committed 5", "some member knows that entry 5 is committed (S3 committed 5, all ...)",
-         f"{SOMEBODY}committed {NUMBER}", lambda found: _of_member(found, queries.commit_index)),
-    Form("stored 5", "some member's log has reached entry 5 (S3 stored 5, all stored 5)",
-         f"{SOMEBODY}stored {NUMBER}", lambda found: _of_member(found, queries.last_index)),
-    Form("forgot 5", "some member's log begins after entry 5 (S3 forgot 5, all forgot 5)",
-         f"{SOMEBODY}forgot {NUMBER}", lambda found: _of_member(found, queries.last_forgotten)),
-    Form("applied 5", "some member's store has applied entry 5 (S3 applied 5, all applied 5)",
-         f"{SOMEBODY}applied {NUMBER}", lambda found: _of_member(found, queries.applied_index)),
-    Form("etcd index 5", "some member's v2 store has seen 5 changes (S3 etcd index 5, all ...)",
-         f"{SOMEBODY}etcd index {NUMBER}", lambda found: _of_member(found, queries.etcd_index)),
-    Form("S3 applied x=1", "in the store of S3, the key x has the value 1",
-         f"{MEMBER} applied /?(?P<key>[^= ]+)=(?P<value>.*)", _applied_value),
-    Form("S3 applied v3 x=1", "in the v3 store of S3, the key x has the value 1",
-         f"{MEMBER} applied v3 (?P<key>[^= ]+)=(?P<value>.*)", _applied_v3_value),
-    Form("answered c1", "client request 1 got its answer", f"answered c?{NUMBER}", _answered),
-    Form("c1 done x=1", "a read was answered so (also: done, refused 100, unknown, pending; "
-         "of a watch: watching, told set x=1, ended)",
-         rf"c{NUMBER} (?P<state>(?:done|refused|unknown|pending|watching|told|ended)(?: .+)?)",
-         _became),
-    Form("told c1", "the watch of request 1 got an event (told c1 3: three events)",
-         rf"told c?{NUMBER}(?: (?P<times>\d+))?", _notified),
-    Form("time 3 s", "the cluster's clock has reached 3 seconds (or: time 300 ms)",
+    Form("time 3 s", "the simulated clock has reached 3 s (or: time 300 ms)",
          r"time (?P<amount>\d+(?:\.\d+)?) ?(?P<unit>s|ms)", _time),
     Form("S1 has pod web-1", "its store has this Kubernetes object (also: S1 has 2 pods, S1 has "
          "deployment web replicas=3; cache has ...)", kubernetes_acts.HAS, kubernetes_acts.has),
 )  # fmt: skip
+
+OF_MEMBERS = (
+    Form("S2 leads", "S2 is the leader of its term", f"{MEMBER} leads",
+         lambda found: lambda world: queries.role_name(world, _member(found)) == "leader"),
+    Form("S2 is candidate", f"S2 has this role: {ROLES.replace('|', ', ')}",
+         f"{MEMBER} (?:is )?(?:an? |the )?(?P<role>{ROLES})", _role),
+    Form("term 4", "any member has reached term 4 (S2 term 4: only S2; all term 4: all)",
+         f"{SOMEBODY}term {NUMBER}", lambda found: _of_member(found, queries.term)),
+    Form("stored 5", "any member's log has reached entry 5 (also with S2 or all)",
+         f"{SOMEBODY}stored {NUMBER}", lambda found: _of_member(found, queries.last_index)),
+    Form("committed 5", "any member knows that entry 5 is committed (also with S2 or all)",
+         f"{SOMEBODY}committed {NUMBER}", lambda found: _of_member(found, queries.commit_index)),
+    Form("applied 5", "any member has applied entry 5 (also with S2 or all)",
+         f"{SOMEBODY}applied {NUMBER}", lambda found: _of_member(found, queries.applied_index)),
+    Form("compacted 5", "any member has compacted its log up to entry 5 (also with S2 or all)",
+         f"{SOMEBODY}(?:compacted|forgot) {NUMBER}",
+         lambda found: _of_member(found, queries.last_compacted)),
+    Form("etcd index 5", "any member's v2 store has had 5 changes (also with S2 or all)",
+         f"{SOMEBODY}etcd index {NUMBER}", lambda found: _of_member(found, queries.etcd_index)),
+    Form("S3 applied x=1", "x has the value 1 in S3's v2 store",
+         f"{MEMBER} applied /?(?P<key>[^= ]+)=(?P<value>.*)", _applied_value),
+    Form("S3 applied v3 x=1", "x has the value 1 in S3's v3 store",
+         f"{MEMBER} applied v3 (?P<key>[^= ]+)=(?P<value>.*)", _applied_v3_value),
+)  # fmt: skip
+
+OF_REQUESTS = (
+    Form("answered c1", "request c1 has received its response",
+         f"(?:answered|responded) c?{NUMBER}", _answered),
+    Form("c1 done x=1", "request c1 has this result (also: done, rejected 100, unknown, pending; "
+         "for a watch: watching, notified set x=1, ended)",
+         rf"c{NUMBER} (?P<state>(?:{OUTCOMES})(?: .+)?)", _became),
+    Form("notified c1", "watcher c1 has received an event (notified c1 3: three events)",
+         rf"(?:notified|told) c?{NUMBER}(?: (?P<times>\d+))?", _notified),
+)  # fmt: skip
+
+GROUPS = {"The cluster": OF_THE_CLUSTER, "Members": OF_MEMBERS, "Requests": OF_REQUESTS}
+"""The conditions by heading, for listings."""
+
+FORMS = (*OF_THE_CLUSTER, *OF_MEMBERS, *OF_REQUESTS)
 """All conditions."""
 
 GRAMMAR = Grammar(
@@ -175,9 +195,7 @@ def parse(text: str, members: tuple[int, ...] = ()) -> Condition:
     reader = _Reader(text, words, members)
     test = reader.either()
     if reader.next_word is not None:
-        raise UserError(
-            f"In {text!r}, {reader.next_word!r} comes too late: no bracket was opened before it."
-        )
+        raise UserError(f"Unexpected {reader.next_word!r} in {text!r}. Check the parentheses.")
     return Condition(text.strip(), test)
 
 
@@ -209,7 +227,7 @@ class _Reader:
         if self.takes("("):
             test = self.either()
             if not self.takes(")"):
-                raise UserError(f"In {self.text!r}, a bracket is not closed.")
+                raise UserError(f"Missing ')' in {self.text!r}.")
             return test
         return self.form()
 
@@ -221,22 +239,24 @@ class _Reader:
             self.next_word = next(self.words, None)
         phrase = " ".join(words)
         if not phrase:
-            raise UserError(f"In {self.text!r}, a condition is missing. {examples()}")
+            raise UserError(f"Expected a condition in {self.text!r}. {examples()}")
         for form in FORMS:
             if found := re.fullmatch(form.pattern, phrase, re.IGNORECASE):
                 self.check_member(found)
                 return form.test(found)
         if corrected := correction(phrase, GRAMMAR):
-            raise UserError(f"{phrase!r} is no condition. Did you mean {corrected!r}?")
+            raise UserError(f"{phrase!r} is not a valid condition. Did you mean {corrected!r}?")
         fault = wrong_word(phrase, GRAMMAR)
-        raise UserError(f"{phrase!r} is no condition{': ' if fault else ''}{fault}. {examples()}")
+        raise UserError(
+            f"{phrase!r} is not a valid condition{': ' if fault else ''}{fault}. {examples()}"
+        )
 
     def check_member(self, found: re.Match[str]) -> None:
         """Reject a condition on a nonexistent member, which could never become true."""
         name = found.groupdict().get("member")
         if name and self.members and int(name[1:]) not in self.members:
             known = ", ".join(member_name(member) for member in self.members)
-            raise UserError(f"There is no member {name}. There are: {known}.")
+            raise UserError(f"There is no member {name}. The members are {known}.")
 
     def takes(self, word: str) -> bool:
         if self.next_word is None or self.next_word.lower() != word:
@@ -246,6 +266,6 @@ class _Reader:
 
 
 def examples() -> str:
-    """All forms in one sentence, for the error message."""
-    known = ", ".join(form.example for form in FORMS)
-    return f"You may ask for: {known}; joined by and, or, not."
+    """A few typical conditions, for an error message."""
+    known = "leader, S2 leads, committed 5, S3 applied x=1, answered c1, quiet, time 3 s"
+    return f"For example: {known}. Combine conditions with and, or, not."

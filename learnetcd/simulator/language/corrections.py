@@ -1,7 +1,7 @@
 """Corrections: which word of a typed line is wrong, and what the user probably meant.
 
     time out s1     found 's1', expected 'S1'. Did you mean 'time out S1'?
-    crash S9        found 'S9', expected a member (S1 to S7). For example: crash S2 keep 1.
+    crash S9        found 'S9', expected a member (S1 to S7). For example: crash S2.
 
 Both come from experiments on the user's own line: change a little, and test whether the grammar
 accepts the result. A correction only respells, so it keeps the member, the key and the numbers.
@@ -42,14 +42,17 @@ EDITS: tuple[tuple[str, str | Callable[[re.Match[str]], str]], ...] = (
     (r"(?<=S\d) (?=S\d)", ">"),  # drop S1 S2
     (r"(?<=S\d)(?:>| to )(?=S\d)", " "),  # transfer S1 to S2
     (r"(?<![^ >+-])(?=[1-7](?:[ >]|$))", "S"),  # crash 2
-    (r"(?<=^cut ).*", lambda found: re.sub(r"[Ss,]| (?=[Ss]\d(?!>))", "", found[0])),  # cut S1|S2
+    (
+        r"(?:(?<=^cut )|(?<=^partition )).*",  # partition S1|S2
+        lambda found: re.sub(r"[Ss,]| (?=[Ss]\d(?!>))", "", found[0]),
+    ),
     (r"^(?:put|get|delete|watch)(?= .* (?:lease:|revision:|as:|prefix))", r"v3 \g<0>"),
 )
 """Common slips, each as a pattern and its replacement."""
 
 SYNONYMS = {
     "timeout": "time out", "time-out": "time out", "set": "put", "write": "put", "read": "get",
-    "del": "delete", "rm": "delete", "kill": "crash", "partition": "cut", "wait": "run",
+    "del": "delete", "rm": "delete", "kill": "crash", "split": "partition", "wait": "run",
     "sleep": "run", "sec": "s", "second": "s", "seconds": "s", "true": "on", "false": "off",
     "yes": "on", "no": "off",
 }  # fmt: skip
@@ -57,7 +60,7 @@ SYNONYMS = {
 PLACEHOLDERS = {
     "S1": "a member (S1 to S7)",
     "S1>S2": "a link such as S1>S2",
-    "1": "a whole number that is not negative",
+    "1": "a non-negative integer",
     "x=1": "KEY=VALUE",
     "c1": "a request such as c1",
     "+S4": "a change such as +S4 or -S2",
@@ -76,7 +79,7 @@ class Grammar(NamedTuple):
 def keywords_in(patterns: Iterable[str]) -> list[str]:
     """The literal words of these regular expressions."""
     literal = re.sub(r"\(\?P<\w+>|\\.|\[.*?\]", " ", " ".join(patterns))
-    return sorted(set(re.findall(r"[a-z][a-z\d_-]*", literal)))
+    return sorted(set(re.findall(r"[A-Za-z][A-Za-z\d_-]+|[a-z]", literal)))
 
 
 def explain(line: str, grammar: Grammar) -> str:

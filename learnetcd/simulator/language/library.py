@@ -56,7 +56,7 @@ def load_scene(name: str) -> Scene:
     if path.suffix or "/" in name or path.is_file():
         return parse(path.stem, read_text(path, "scene"))
     found = [scene.name for scene in search(name, scenes(), lambda scene: scene.claim)]
-    hint = f"Scenes about it: {', '.join(found[:8])}." if len(found) > 1 else ""
+    hint = f"Related scenes: {', '.join(found[:8])}." if len(found) > 1 else ""
     hint = hint or (f"Did you mean {found[0]!r}?" if found else did_you_mean(name, scene_names()))
     words = [f"There is no scene {name!r}.", hint]
     words.append(f"`learnetcd check scenes` lists all {len(scene_names())} of them.")

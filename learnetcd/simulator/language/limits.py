@@ -37,7 +37,7 @@ class Range(NamedTuple):
 
 MILLION = 1_000_000
 
-NUMBER = Range("An index, revision or id", 0, 2**63 - 1)
+NUMBER = Range("An index, revision or ID", 0, 2**63 - 1)
 RUN = Range("The duration of one run", 0, 3600, " s")
 CLOCK = Range("A time", 0, 1000 * MILLION, " s")
 STEPS = Range("The number of steps", 0, 10_000)
@@ -45,12 +45,12 @@ CHANGES = Range("The number of changes", 0, 300)
 TTL = Range("A TTL", 0, 1000 * MILLION, " s")
 LEASE_TTL = Range("The TTL of a lease", 0, 9000 * MILLION, " s")
 DELAY = Range("A delay", 0, 3_600_000, " ms")
-SHARE = Range("A share of 1,000 messages", 0, 1000)
+SHARE = Range("A rate per 1,000 messages", 0, 1000)
 MESSAGES = Range("The number of messages", 0, MILLION)
 RECORDS = Range("The number of records", 0, MILLION)
 TEAR = Range("The number that selects a torn write", 0, 2**32)
 TICKS = Range("A timer", 0, MILLION, " ticks")
-CLOCK_RATE = Range("The rate of a clock", 1, 100_000, " (1,000 is exact)")
+CLOCK_RATE = Range("The rate of a clock", 1, 100_000, " (1,000 is normal speed)")
 
 
 def milliseconds(amount: str, unit: str, limit: Range) -> int:

@@ -10,7 +10,7 @@
     step
     > S2 C t1 v2 c0 []
     step 3
-    | S2 leads term 1: it has the votes of S1, S2.
+    | S2 becomes the leader of term 1 with votes from S1 and S2.
     ! safe
 
 A file starts with a header of `key: value` lines, which ends at a blank line or the first command.
@@ -38,7 +38,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from operator import itemgetter
 
-from learnetcd.errors import UserError, did_you_mean
+from learnetcd.errors import UserError, did_you_mean, unknown_name
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.language import acts, conditions, setup_lines
@@ -70,7 +70,7 @@ SIGNS = {
     "|": "a sentence",
     "?": "a condition",
     "=": "the state of a request",
-    "!": "the verdict of the judge",
+    "!": "the result of the invariant checks",
 }
 
 
@@ -131,7 +131,7 @@ class BadScene(UserError):
     def __init__(self, name: str, number: int, what: str, *others: tuple[int, str]) -> None:
         """Name the first wrong line, and the others."""
         wrong = [(number, what), *others]
-        super().__init__("\n".join(f"Scene {name}, line {at}: {said}" for at, said in wrong))
+        super().__init__("\n".join(f"Scene {name}, line {at}: {text}" for at, text in wrong))
 
 
 class _Mistakes:
@@ -148,7 +148,7 @@ class _Mistakes:
         except UserError as error:
             self.found.append((number, str(error)))
 
-    def tell(self, name: str) -> None:
+    def raise_if_any(self, name: str) -> None:
         """Raise `BadScene` if any errors were collected."""
         if self.found:
             first, *others = _each_list_once(sorted(self.found, key=itemgetter(0)))
@@ -159,7 +159,7 @@ def _each_list_once(mistakes: Iterable[tuple[int, str]]) -> Iterator[tuple[int, 
     """Omit a list of valid commands, topics or rules if an earlier error already showed it."""
     shown = set[str]()
     for number, what in mistakes:
-        mistake, _, known = what.partition(" There are: ")
+        mistake, _, known = what.partition(" Choose from: ")
         yield number, mistake if known in shown else what
         shown.add(known)
 
@@ -167,8 +167,8 @@ def _each_list_once(mistakes: Iterable[tuple[int, str]]) -> Iterator[tuple[int, 
 def parse(name: str, text: str) -> Scene:
     """Parse a scene, raising a `BadScene` that lists every invalid line."""
     lines = _lines(text)
-    begin, end = _place_of_head(lines)
-    mistakes, head, body = _Mistakes(), _Head(), list[Line]()
+    begin, end = _header_range(lines)
+    mistakes, head, body = _Mistakes(), _Header(), list[Line]()
     for number, line in enumerate(lines[begin:end], begin + 1):
         with mistakes.at(number):
             head.read(number, line)
@@ -178,13 +178,13 @@ def parse(name: str, text: str) -> Scene:
     for number, line in enumerate(lines[end:], end + 1):
         with mistakes.at(number):
             body += body_line(number, line.strip())
-    mistakes.tell(name)
+    mistakes.raise_if_any(name)
     return Scene(
         name=name,
         claim=head.values["claim"],
         citation=head.values.get("cites", ""),
         topic=head.values.get("topic", ""),
-        fails_under=_words(head.values.get("fails-under", "")),
+        fails_under=_split(head.values.get("fails-under", "")),
         setup=setup,
         grain=head.grain,
         start=start,
@@ -197,8 +197,8 @@ def parse(name: str, text: str) -> Scene:
 def head_of(text: str) -> Mapping[str, str]:
     """The claim, the topic and the like, without `setup`, `start` and the body."""
     lines = _lines(text)
-    begin, end = _place_of_head(lines)
-    head = _Head()
+    begin, end = _header_range(lines)
+    head = _Header()
     for number, line in enumerate(lines[begin:end], begin + 1):
         head.read(number, line)
     return head.values
@@ -209,29 +209,29 @@ def _lines(text: str) -> list[str]:
     return [printable(re.sub(r"\s", " ", line)) for line in plain(text).rstrip().split("\n")]
 
 
-def _words(text: str, separator: str = ",") -> tuple[str, ...]:
+def _split(text: str, separator: str = ",") -> tuple[str, ...]:
     return tuple(word.strip() for word in text.split(separator) if word.strip())
 
 
-# --- the head -------------------------------------------------------------------------------------
+# --- the header -----------------------------------------------------------------------------------
 
 
-def _place_of_head(lines: Sequence[str]) -> tuple[int, int]:
+def _header_range(lines: Sequence[str]) -> tuple[int, int]:
     """The header's line range, which follows any leading blank lines and notes."""
     begin = next((at for at, line in enumerate(lines) if line.strip() and line[0] != "#"), 0)
     end = begin
-    while end < len(lines) and not _is_of_the_body(lines[end]):
+    while end < len(lines) and not _ends_header(lines[end]):
         end += 1
     return begin, end
 
 
-def _is_of_the_body(line: str) -> bool:
+def _ends_header(line: str) -> bool:
     """Whether a line ends the header: a blank line, a symbol or a command, but not a note."""
     if line.startswith("#"):
         return False
     if not line.strip() or line[0] in SIGNS:
         return True
-    if line.partition(":")[0] in (*_Head.ONCE, *_Head.OFTEN):
+    if line.partition(":")[0] in (*_Header.ONCE, *_Header.OFTEN):
         return False
     try:
         acts.parse(line)
@@ -240,8 +240,8 @@ def _is_of_the_body(line: str) -> bool:
     return True
 
 
-class _Head:
-    """Collects the head's lines."""
+class _Header:
+    """Collects the header's lines."""
 
     ONCE = ("claim", "cites", "topic", "fails-under", "grain", "watch")
     OFTEN = ("setup", "start")
@@ -262,37 +262,35 @@ class _Head:
             hint = hint and f"{hint} "
             known = ", ".join((*self.ONCE, *self.OFTEN))
             raise UserError(
-                f"{line!r} is no line of the head. {hint}A line there is written "
-                f"'key: value' with one of these keys: {known}; an empty line ends the head."
+                f"{line!r} is not a valid header line. {hint}Expected 'key: value' with one of "
+                f"these keys: {known}. A blank line ends the header."
             )
         if key in ("topic", "grain", "fails-under"):
             value = without_comment(value)
         if not value:
             raise UserError(f"{key!r} has no value.")
         if key == "setup":
-            self.setup += [(number, words) for words in _words(without_comment(value), ";")]
+            self.setup += [(number, item) for item in _split(without_comment(value), ";")]
         elif key == "start":
-            self.start += [(number, words) for words in _words(without_comment(value), ";")]
+            self.start += [(number, item) for item in _split(without_comment(value), ";")]
         elif key in self.values:
-            raise UserError(f"{key!r} is there twice; the first one is {self.values[key]!r}.")
+            raise UserError(f"{key!r} appears twice. Its first value is {self.values[key]!r}.")
         else:
             self.values[key] = value
             self.check_value(key, value)
 
     def check_value(self, key: str, value: str) -> None:
         if key == "topic" and value not in TOPICS:
-            hint = did_you_mean(value, TOPICS)
-            hint = hint and f"{hint} "
-            raise UserError(f"There is no topic {value!r}. {hint}There are: {', '.join(TOPICS)}.")
+            raise unknown_name("topic", value, TOPICS)
         if key == "grain":
             grains = {grain.name.lower(): grain for grain in (Grain.EFFECT, Grain.MESSAGE)}
             if value not in grains:
-                raise UserError(f"A grain is one of {', '.join(grains)}; found {value!r}.")
+                raise UserError(f"Expected 'effect' or 'message' after 'grain:', found {value!r}.")
             self.grain = grains[value]
 
     def check(self) -> None:
         if "claim" not in self.values:
-            raise UserError("the head ends without 'claim: ...'.")
+            raise UserError("The header needs a line 'claim: ...' that says what the scene shows.")
 
     def setup_in(self, mistakes: _Mistakes) -> Setup:
         """Read the `setup` lines together; if that fails, one by one, to find the wrong one."""
@@ -338,18 +336,18 @@ def body_line(number: int, line: str) -> Iterator[Line]:
 def _check_state(text: str) -> None:
     words = text.split()
     if words and not (words[0][0] == "S" and words[0][1:].isdigit() and len(words) > 1):
-        raise UserError(f"a state line looks like '> S2 L t1 v2 c0 [x=1@1]', not {text!r}.")
+        raise UserError(f"Expected a state line such as '> S2 L t1 v2 c0 [x=1@1]', found {text!r}.")
 
 
 def _check_verdict(text: str) -> None:
     if text != "safe" and not text.startswith("violated: "):
-        raise UserError(f"expected '! safe' or '! violated: NAME', not '! {text}'.")
+        raise UserError(f"Expected '! safe' or '! violated: NAME', found '! {text}'.")
 
 
 def _check_client(text: str) -> None:
     words = text.split()
     if not (len(words) > 1 and re.fullmatch(r"c\d{1,20}", words[0])):
-        raise UserError(f"the state of a request looks like '= c1 done', not '= {text}'.")
+        raise UserError(f"Expected a request's result such as '= c1 done', found '= {text}'.")
 
 
 def _check_condition(text: str) -> None:

@@ -20,6 +20,7 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import field, replace
 from difflib import get_close_matches
+from itertools import chain
 
 from learnetcd.core.tracing import TraceEvent
 from learnetcd.errors import UserError
@@ -29,6 +30,7 @@ from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.invariants import Judge, title_of
 from learnetcd.simulator.language import conditions, quotes
 from learnetcd.simulator.language.acts import Act
+from learnetcd.simulator.language.old_wording import old_wording
 from learnetcd.simulator.language.scene_file import Line, Scene, render
 from learnetcd.simulator.sentences import act_sentence, arrival_sentence, event_sentence
 from learnetcd.simulator.setup import Setup
@@ -101,17 +103,17 @@ class SceneRunner:
 
     def __init__(self, setup: Setup) -> None:
         """Build the world; nothing has happened yet."""
-        self._heard: list[str] = []
+        self._traced: list[str] = []
         self.judge = Judge()
-        self.world = World(setup, tracer=self._hear, judge=self.judge)
+        self.world = World(setup, tracer=self._trace, judge=self.judge)
         self.decisions: list[Decision] = []
         self.moments: list[Moment] = []
         """The decisions since the last command."""
         self.began = 0
         """The time at which the last command began."""
 
-    def _hear(self, member: int, event: TraceEvent) -> None:
-        self._heard.append(event_sentence(event, member))
+    def _trace(self, member: int, event: TraceEvent) -> None:
+        self._traced.append(event_sentence(event, member))
 
     @property
     def sentences_told(self) -> list[str]:
@@ -128,11 +130,11 @@ class SceneRunner:
 
     def decide(self, decision: Decision) -> None:
         """Execute one decision and record its sentences."""
-        act, self._heard = act_sentence(self.world, decision), []
+        act, self._traced = act_sentence(self.world, decision), []
         silence = arrival_sentence(self.world, decision)
         self.world.decide(decision)
         self.decisions.append(decision)
-        sentences = [act, *self._heard] if act else self._heard or [silence]
+        sentences = [act, *self._traced] if act else self._traced or [silence]
         self.moments.append(Moment(self.world.step, self.world.now, tuple(sentences)))
 
 
@@ -150,7 +152,7 @@ def play(scene: Scene, watch: Watch = nobody) -> Result:
     """Play a scene from its start to its last line, and compare."""
     (runner, trouble), result = begin(scene, watch), Result(scene)
     if trouble:
-        result.mismatches.append(Mismatch(Line(0, "", "its start"), (trouble,)))
+        result.mismatches.append(Mismatch(Line(0, "", "start:"), (trouble,)))
         result.updated = list(scene.source)
         return result
     lines = {line.number: line for line in scene.body}
@@ -241,7 +243,7 @@ def compare(runner: SceneRunner, line: Line) -> Sequence[str] | None:
             return absent(line.text, _client_of(runner.world, line.text))
         case "?":
             holds = conditions.parse(line.text, runner.world.member_ids).holds(runner.world)
-            return None if holds else ["it does not hold", *state_lines(runner.world)]
+            return None if holds else ["the condition is false", *state_lines(runner.world)]
         case _:
             return wrong_verdict(line.text, verdicts(runner.judge))
 
@@ -250,7 +252,8 @@ def absent(expected: str, found: Sequence[str]) -> Sequence[str] | None:
     """Return None if any text in `found` matches `expected`, otherwise `found`."""
     parts = re.split(r"…|\.\.\.", expected)
     pattern = ".*".join(re.escape(part) for part in parts)
-    return None if expected and any(re.fullmatch(pattern, text) for text in found) else found
+    texts = chain(found, map(old_wording, found))
+    return None if expected and any(re.fullmatch(pattern, text) for text in texts) else found
 
 
 def _states_of(world: World, expected: str) -> Sequence[str]:

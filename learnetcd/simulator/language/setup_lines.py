@@ -45,7 +45,7 @@ def checked(line: str) -> str:
     words = line.split()
     line = " ".join(words)
     if words[0] == "knob" and len(words) > 1:
-        limit = Range(f"The knob {words[1]}", *KNOBS.get(words[1], (0, limits.NUMBER.high)))
+        limit = Range(f"The setting {words[1]}", *KNOBS.get(words[1], (0, limits.NUMBER.high)))
     else:
         limit = RANGES.get(words[0], limits.NUMBER)
     if not is_setup_line(line):
@@ -54,5 +54,5 @@ def checked(line: str) -> str:
         if re.fullmatch(r"[-+]?\d[\d_]*", word):
             limit.read(word)
         elif words[0] in ("timer", "link", "knob") and re.fullmatch(r"S(?![1-7]$)\d+", word):
-            raise UserError(f"There is no member {word}: a cluster has S1 to S7 at most.")
+            raise UserError(f"There is no member {word}. Members are named S1 to S7.")
     return line

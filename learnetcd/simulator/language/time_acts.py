@@ -63,8 +63,8 @@ def _run(found: re.Match[str]) -> Plan:
 def _decide_within_limit(scout: Scout, decision: Decision) -> None:
     if len(scout.decisions) >= MOST_DECISIONS:
         raise UserError(
-            f"One command may take {MOST_DECISIONS:,} decisions; this one reached that limit at "
-            f"{scout.world.now} ms. Run for a shorter time."
+            f"A command may take {MOST_DECISIONS:,} steps, and this one reached that limit at "
+            f"{scout.world.now:,} ms. Run for a shorter time."
         )
     scout.decide(decision)
 
@@ -83,11 +83,11 @@ def run_until(
         decision = scout.world.next_decision()
         too_long = scout.world.now > end or len(scout.decisions) > longest
         if decision is None or too_long:
-            never = f"{condition.text!r} never came true"
+            never = f"{condition.text!r} never became true"
             if condition.text == "quiet":
-                never = f"the cluster never came to rest ({unrest(scout.world)})"
+                never = f"The cluster never settled ({unrest(scout.world)})"
             raise UserError(
-                f"{never}: stopped at {scout.world.now} ms after {len(scout.decisions)} decisions."
+                f"{never}: gave up at {scout.world.now:,} ms, after {len(scout.decisions):,} steps."
             )
         scout.decide(decision)
     return scout.decisions
@@ -98,7 +98,7 @@ def unrest(world: World) -> str:
     for packet in world.packets():
         if world_queries.will_arrive(world, packet) and not world_queries.is_heartbeat(packet):
             sender, receiver = map(member_name, packet.link)
-            return f"{sender} still sends {receiver}: {message_text(packet.message)}"
+            return f"{sender} is still sending to {receiver}: {message_text(packet.message)}"
     return "a member still has work to do"
 
 
@@ -120,20 +120,19 @@ def _elect(found: re.Match[str]) -> Plan:
 
 
 FORMS: tuple[Form, ...] = (
-    Form("effect", "the next single decision (effect 3: three of them)", f"effect{TIMES}",
-         _grain(Grain.EFFECT), goes_on=True),
-    Form("step", "go on until a message has arrived or an election timer has fired", f"step{TIMES}",
-         _grain(Grain.MESSAGE), goes_on=True),
-    Form("turn", "go on with all that is due now at one member", f"turn{TIMES}", _grain(Grain.TURN),
-         goes_on=True),
-    Form("next", "go on to the next change: an election, a commit, a new leader ...",
-         f"next{TIMES}", _grain(Grain.CHANGE), goes_on=True),
-    Form("run 500 ms", "go on for 500 ms (or: 5 s) of the cluster's clock",
+    Form("settle", "run until only heartbeats are left", "settle", _settle, goes_on=True),
+    Form("run 500 ms", "run for 500 ms of simulated time (or: run 5 s)",
          r"run (?P<amount>\d+(\.\d+)?) ?(?P<unit>ms|s)", _run, goes_on=True),
-    Form("run until S2 leads", "go on until a condition holds", "run until (?P<condition>.+)",
+    Form("run until S2 leads", "run until a condition holds", "run until (?P<condition>.+)",
          _run_until, goes_on=True),
-    Form("settle", "go on until nothing is on its way or to be done", "settle", _settle,
-         goes_on=True),
-    Form("elect S2", "S2 stands for election, wins, and all members know it",
+    Form("elect S2", "make S2 start an election, and run until it has won",
          f"elect {MEMBER}", _elect, goes_on=True),
+    Form("next", "run to the next change, such as an election or a commit",
+         f"next{TIMES}", _grain(Grain.CHANGE), goes_on=True),
+    Form("step", "run until a message arrives or an election timer expires", f"step{TIMES}",
+         _grain(Grain.MESSAGE), goes_on=True),
+    Form("turn", "run everything that is due now on one member", f"turn{TIMES}", _grain(Grain.TURN),
+         goes_on=True),
+    Form("effect", "run the smallest step: one delivery, timer, fsync or apply", f"effect{TIMES}",
+         _grain(Grain.EFFECT), goes_on=True),
 )  # fmt: skip

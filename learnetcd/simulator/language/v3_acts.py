@@ -96,7 +96,7 @@ def compact(found: Found) -> CompactionRequest:
 def lease(found: Found) -> Logged | Unlogged:
     """`grant 30 id:7`, `keep-alive 7`, `timetolive 7`, `revoke 7`, `list`."""
     if found["id"] and found["verb"] != "grant":
-        raise UserError(f"Only `grant` takes 'id:{found['id']}'; the id follows {found['verb']!r}.")
+        raise UserError(f"Only `grant` takes 'id:'. Put the ID directly after {found['verb']!r}.")
     match found["verb"]:
         case "grant":
             return LeaseGrantRequest(LEASE_TTL.read(found["number"]), NUMBER.read(found["id"] or 0))
@@ -121,7 +121,7 @@ def txn(found: Found) -> TxnRequest:
 
 
 def comparison(text: str) -> Compare:
-    """`version(a)=0`; the words before the bracket are those of `etcdctl txn`."""
+    """`version(a)=0`; the words before the parenthesis are those of `etcdctl txn`."""
     found = re.fullmatch(COMPARE, text)
     if found is None:
         raise UserError(f"{text!r} is not a valid comparison{explain(text, COMPARISONS)}")
@@ -129,7 +129,7 @@ def comparison(text: str) -> Compare:
     if wanted.startswith("="):
         raise UserError(f"Found '{found['result']}=' in {text!r}, expected one of =, !=, <, >.")
     if target != "value" and not wanted.isdecimal():
-        raise UserError(f"The {target} of a key is a number, and {wanted!r} is none.")
+        raise UserError(f"Expected a number to compare {target}() with, found {wanted!r}.")
     given = wanted.encode() if target == "value" else NUMBER.read(wanted)
     return Compare(
         RESULTS[found["result"]],
@@ -174,18 +174,15 @@ OPERATIONS = _grammar(
 Read = Callable[[Found], Logged | Unlogged]
 
 FORMS: tuple[tuple[str, str, str, str, Read], ...] = (
-    ("v3 put S1 x=1", "a client asks S1 to set a key (v3 put S1 x=1 lease:7)", "put", PUT, put),
-    ("v3 get S1 x", "a client reads keys (v3 get S1 a prefix revision:3, v3 get S1 a to c "
-     "serializable)", "get", GET, get),
-    ("v3 delete S1 x", "a client asks S1 to remove keys (v3 delete S1 a prefix)", "delete", KEYS,
-     delete),
-    ("v3 txn S1 if version(x)=0 then put x=1 else get x", "a client asks S1 for a transaction; "
-     "several comparisons are joined by `and`, several operations by a comma", "txn", TXN, txn),
-    ("v3 lease S1 grant 30", "a client wants a lease for 30 s (grant 30 id:7; also: keep-alive 7, "
+    ("v3 put S1 x=1", "write a key (with a lease: v3 put S1 x=1 lease:7)", "put", PUT, put),
+    ("v3 get S1 x", "read keys (also: a prefix revision:3, a to c serializable)", "get", GET, get),
+    ("v3 delete S1 x", "delete keys (also: a prefix, a to c)", "delete", KEYS, delete),
+    ("v3 txn S1 if version(x)=0 then put x=1 else get x", "run a transaction; join comparisons "
+     "with `and`, and operations with commas", "txn", TXN, txn),
+    ("v3 lease S1 grant 30", "grant a lease with a 30 s TTL (also: grant 30 id:7, keep-alive 7, "
      "timetolive 7, revoke 7, list)", "lease", LEASE, lease),
-    ("v3 watch S1 x", "a client watches keys (v3 watch S1 a prefix revision:3)", "watch", WATCH,
-     watch),
-    ("v3 compact S1 5", "a client asks to forget what was before revision 5", "compact",
+    ("v3 watch S1 x", "watch keys (also: a prefix revision:3)", "watch", WATCH, watch),
+    ("v3 compact S1 5", "discard the history before revision 5", "compact",
      r"(?P<revision>\d+)", compact),
 )  # fmt: skip
 """(example, description, verb, pattern for the arguments after the member, parser)."""

@@ -121,9 +121,9 @@ def test_an_entry_that_is_not_there(led: Session):
 # --- the clauses are the decision ------------------------------------------------------------
 
 MAKE_TRUE = {
-    "a quorum holds it": lambda facts: replace(facts, quorum_index=facts.index),
-    "entry is of the leader's own term": lambda f: replace(f, entry_term=f.current_term),
-    "one vote a term": lambda facts: replace(facts, vote=0, leader=0),
+    "a quorum has stored it": lambda facts: replace(facts, quorum_index=facts.index),
+    "entry is from the current term": lambda f: replace(f, entry_term=f.current_term),
+    "one vote per term": lambda facts: replace(facts, vote=0, leader=0),
     "candidate's log is up to date": lambda facts: replace(
         facts, candidate_last_index=facts.last_index, candidate_last_term=facts.last_term
     ),

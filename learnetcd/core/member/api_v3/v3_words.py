@@ -86,13 +86,13 @@ def in_words(message: Message) -> str:
             since = f" from revision {message.start_revision}" if message.start_revision else ""
             return f"watch {keys_in_words(message.key, message.range_end)}{since}"
         case WatchProgressRequest():
-            return "say how far the store is"
+            return "request watch progress"
         case AlarmRequest():
             return alarm_in_words(message)
         case auth.AuthRoleGrantPermissionRequest(name, perm):
             return f"let the role {printable(name)} {permission_in_words(perm or Permission())}"
         case auth.AuthRoleRevokePermissionRequest(role, key, end):
-            return f"revoke from the role {printable(role)} {keys_in_words(key, end)}"
+            return f"revoke {keys_in_words(key, end)} from the role {printable(role)}"
         case _ if type(message) in ABOUT_ACCOUNTS:
             return printable(ABOUT_ACCOUNTS[type(message)].format(message))
         case _:
@@ -111,14 +111,14 @@ def keys_in_words(key: bytes, end: bytes) -> str:
         return shown(key)
     if end == end_of_prefix(key):
         return f"{shown(key)}*"
-    return f"all from {shown(key)} on" if end == b"\0" else f"{shown(key)} to {shown(end)}"
+    return f"all keys from {shown(key)}" if end == b"\0" else f"{shown(key)} to {shown(end)}"
 
 
 def txn_in_words(request: TxnRequest) -> Iterator[str]:
-    """A transaction: `if value(a)=1 then put a=2 else get a`, `at once put a=1`."""
+    """A transaction: `if value(a)=1 then put a=2 else get a`, `atomically put a=1`."""
     if request.compare:
         yield f"if {' and '.join(map(compare_in_words, request.compare))}"
-    first = "then" if request.compare else "at once"
+    first = "then" if request.compare else "atomically"
     for word, operations in ((first, request.success), ("else", request.failure)):
         if operations or word == first:
             yield f"{word} {', '.join(map(operation_in_words, operations)) or 'nothing'}"
@@ -152,33 +152,33 @@ def lease_in_words(message: Message) -> str:
     """Describe a lease request from a client or the leader."""
     match message:
         case LeaseGrantRequest():
-            which = id_text(message.ID) if message.ID else "with a free id"
-            return f"grant lease {which} for {message.TTL} s"
+            lease = f"lease {id_text(message.ID)}" if message.ID else "a lease"
+            return f"grant {lease} for {message.TTL} s"
         case LeaseRevokeRequest():
-            return f"end lease {id_text(message.ID)}"
+            return f"revoke lease {id_text(message.ID)}"
         case LeaseKeepAliveRequest():
             return f"keep lease {id_text(message.ID)} alive"
         case LeaseTimeToLiveRequest():
-            return f"ask how long lease {id_text(message.ID)} lives"
+            return f"get the TTL of lease {id_text(message.ID)}"
         case LeaseCheckpointRequest():
             named = (
                 f"lease {id_text(one.ID)} for {one.remaining_TTL} s" for one in message.checkpoints
             )
-            return f"note the time that is left: {', '.join(named)}"
+            return f"checkpoint {', '.join(named)}"
         case _:
             return "list leases"
 
 
 ABOUT_ACCOUNTS = {
-    auth.AuthEnableRequest: "switch authentication on",
-    auth.AuthDisableRequest: "switch authentication off",
-    InternalAuthenticateRequest: "give the user {0.name} a token",
+    auth.AuthEnableRequest: "enable authentication",
+    auth.AuthDisableRequest: "disable authentication",
+    InternalAuthenticateRequest: "authenticate the user {0.name}",
     auth.AuthUserAddRequest: "add the user {0.name}",
     auth.AuthUserDeleteRequest: "delete the user {0.name}",
     auth.AuthUserGetRequest: "show the user {0.name}",
     auth.AuthUserChangePasswordRequest: "change the password of the user {0.name}",
     auth.AuthUserGrantRoleRequest: "grant the user {0.user} the role {0.role}",
-    auth.AuthUserRevokeRoleRequest: "revoke from the user {0.name} the role {0.role}",
+    auth.AuthUserRevokeRoleRequest: "revoke the role {0.role} from the user {0.name}",
     auth.AuthUserListRequest: "list users",
     auth.AuthRoleAddRequest: "add the role {0.name}",
     auth.AuthRoleDeleteRequest: "delete the role {0.role}",
@@ -188,7 +188,7 @@ ABOUT_ACCOUNTS = {
 """Templates for user and role requests. They never show passwords or tokens."""
 
 
-# --- answers ------------------------------------------------------------------------------------
+# --- responses ----------------------------------------------------------------------------------
 
 
 def response_in_words(message: Message | None) -> str:
@@ -207,8 +207,8 @@ def content_in_words(message: Message | None) -> str:
             return f"{message.deleted} deleted"
         case TxnResponse():
             branch = "then" if message.succeeded else "else"
-            told = "; ".join(map(part_in_words, message.responses)) or "nothing"
-            return f"{branch}: {told}"
+            results = "; ".join(map(part_in_words, message.responses)) or "nothing"
+            return f"{branch}: {results}"
         case LeaseGrantResponse() | LeaseKeepAliveResponse() | LeaseTimeToLiveResponse():
             return f"lease {id_text(message.ID)} has {message.TTL} s"
         case LeaseLeasesResponse():
@@ -216,7 +216,7 @@ def content_in_words(message: Message | None) -> str:
         case auth.AuthUserGetResponse():
             return f"roles: {printable(', '.join(message.roles)) or 'none'}"
         case WatchResponse(canceled=True):
-            return f"what was before revision {message.compact_revision} is forgotten"
+            return f"compacted at revision {message.compact_revision}"
         case WatchResponse():
             return listed(message.events, event_in_words) or "ok"
         case _:
