@@ -26,6 +26,23 @@ PHRASES = (
 )
 """(a pattern for the current wording, the old wording)."""
 
+TRACE_WORDS = {
+    "answers": "responds",
+    "compares": "transaction branch",
+    "ends": "revokes cancels",
+    "forgets": "compacts",
+    "leads": "leader",
+    "refused": "rejects",
+    "refuses": "rejects",
+    "stand": "election TimeoutNow",
+    "stands": "starts election",
+    "stored": "appends",
+    "tells": "notifies",
+    "tries": "lowers next index",
+    "snapshot": "InstallSnapshot snapshot",
+}
+"""Words of old trace sentences and their successors, which help to refresh an old quote."""
+
 
 def old_wording(line: str) -> str:
     """A state line or a result, as earlier releases printed it."""

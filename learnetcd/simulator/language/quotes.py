@@ -17,6 +17,7 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.simulator.language.old_wording import TRACE_WORDS
 from learnetcd.text import count, printable
 
 SHOWN = 3
@@ -48,10 +49,12 @@ def closest(quoted: str, sentences: Sequence[str]) -> str:
 
 def _similarity(quoted: str, sentence: str) -> float:
     """Score a sentence. Rewording keeps the subject, and the members and numbers mentioned."""
-    old, new = _stems(quoted), _stems(sentence)
+    old = _stems(re.sub(r"\w+", lambda word: TRACE_WORDS.get(word[0], word[0]), quoted))
+    new = _stems(sentence)
     facts = ([word for word in words if re.search(r"\d", word)] for words in (old, new))
-    shared = len({*old} & {*new}) / len({*old, *new, ""})
-    return (old[:1] == new[:1]) + SequenceMatcher(None, *facts).ratio() + 2 * shared
+    shared = {*old} & {*new}
+    overlap = len(shared) / len({*old, ""}) + len(shared) / len({*new, ""})
+    return (old[:1] == new[:1]) + SequenceMatcher(None, *facts).ratio() / 2 + overlap
 
 
 def _stems(sentence: str) -> list[str]:
