@@ -2,130 +2,119 @@
 
     thumbnail(Stage.open("split"))      the most telling frame, for a list of scenes
     strip(stage)                        up to three frames with their captions, for a saved notebook
-
-They use the colors and signs of `stage/stage.css`, and leave out messages and meters.
 """
 
 from __future__ import annotations
 
-import math
-from collections.abc import Iterator
+from collections.abc import Sequence
 from textwrap import wrap
 
 from learnetcd.session.figures.svg import Markup, element
-from learnetcd.session.stage import Beat, Frame, Member, Stage
+from learnetcd.session.stage import Beat, Frame, Stage
+from learnetcd.widgets.stage_layout import Box, Layout, lay_out
+from learnetcd.widgets.stage_sprites import (
+    GROUND,
+    RULE,
+    Depth,
+    Sprite,
+    arc,
+    sprites,
+    text,
+    token,
+)
 
-WIDTH, HEIGHT = 320, 200
-LINE = 18
+WIDE, NARROW = 720, 320
 MAX_BEATS = 60
-COLUMNS = 3
 
-GROUND, INK, WIRE, WHITE = "#fbfaf6", "#1f2733", "#7a8494", "#fff"
-FOLLOWER, CANDIDATE, LEADER = "#dde3ea", "#6b3fd4", "#f2b134"
-ENTRY, COMMITTED, FAULT = "#1d5fbf", "#1a7f37", "#b3261e"
-CROWN = "M-11,0L-14,-13L-6,-7L0,-16L6,-7L14,-13L11,0Z"
-
-KINDS = ("violation", "vote-denied", "commit", "elected", "partition", "crash", "timeout")
+KINDS = (
+    *("violation", "overwrite", "snapshot", "vote-denied", "step-down", "commit", "elected"),
+    *("response", "partition", "crash", "timeout"),
+)
 """The kinds of beats, from the most telling to the least."""
 
 
 def thumbnail(stage: Stage) -> Markup:
     """One frame that is typical of the run."""
-    beat = ranked(stage)[0]
-    return image(WIDTH, HEIGHT, beat.caption, *cluster(beat.after))
+    (beat,) = most_telling(stage, 1)
+    layout = lay_out([beat.after], 620)
+    return image(layout.width, layout.height, beat.caption, picture(beat.after, layout))
+
+
+def still(frame: Frame, words: str) -> Markup:
+    """One frame above a caption."""
+    layout = lay_out([frame], WIDE)
+    below = caption(words, layout, 16)
+    height = layout.height + 22 * below.count("<text") + 18
+    return image(WIDE, height, words, picture(frame, layout), below)
 
 
 def strip(stage: Stage) -> Markup:
-    """The current frame, and the two most telling ones ahead."""
-    now = stage.view().beat
-    ahead = [beat for beat in ranked(stage) if beat.last > now.last][:2]
-    beats = [now, *sorted(ahead, key=lambda beat: beat.last)]
-    panels = []
+    """The three most telling frames from the current one on, in order."""
+    beats = sorted(most_telling(stage, 3), key=lambda beat: beat.last)
+    layout = lay_out([beat.after for beat in beats], NARROW)
+    height, panels = layout.height + 76, []
     for place, beat in enumerate(beats):
-        rows = enumerate(wrap(beat.caption, 40), 1)
-        caption = [label(WIDTH / 2, HEIGHT + LINE * row - 8, words) for row, words in rows]
-        shift = f"translate({place * WIDTH})"
-        panels.append(element("g", *cluster(beat.after), *caption, transform=shift))
-    said = " ".join(beat.caption for beat in beats)
-    return image(WIDTH * len(beats), HEIGHT + 3 * LINE + 4, said, *panels)
+        divider = element("path", d=f"M0,0V{height}", stroke=RULE) if place else Markup()
+        parts = divider, picture(beat.after, layout), caption(beat.caption, layout, 14)
+        panels.append(element("g", *parts, transform=f"translate({place * NARROW})"))
+    return image(NARROW * len(beats), height, " ".join(beat.caption for beat in beats), *panels)
 
 
-def still(frame: Frame, caption: str) -> Markup:
-    """One frame."""
-    return image(WIDTH, HEIGHT, caption, *cluster(frame))
+def most_telling(stage: Stage, count: int) -> list[Beat]:
+    """Some of the beats from the current one on. A second one of a kind ranks after all others."""
+    view = stage.view()
+    kinds = [stop.kind for stop in view.stops[view.number : view.number + MAX_BEATS]]
+
+    def rank(place: int) -> tuple[bool, int]:
+        kind = kinds[place]
+        return kind not in KINDS or kind in kinds[:place], (*KINDS, kind).index(kind)
+
+    numbers = [view.number + place for place in sorted(range(len(kinds)), key=rank)[:count]]
+    return [stage.beats(number, number)[0] for number in numbers]
 
 
-def ranked(stage: Stage) -> list[Beat]:
-    """The beats from the current one on, the most telling first."""
-    number = stage.view().number
-    beats = stage.beats(number, number + MAX_BEATS)
-    return sorted(beats, key=lambda one: KINDS.index(one.kind) if one.kind in KINDS else len(KINDS))
+def picture(frame: Frame, layout: Layout) -> Markup:
+    """A frame at rest."""
+    shapes, resting = list(sprites(frame, layout)), layout.resting(frame)
+    for message in frame.messages:
+        if message.id in resting:
+            shapes.append(Sprite(Depth.MESSAGE, token(message, layout), resting[message.id]))
+    for member, left in timers(frame, longest_timeout([frame])).items():
+        if left:
+            shapes.append(Sprite(Depth.TIMER, arc(layout, left), layout.places[member]))
+    shapes.sort(key=lambda one: one.depth)
+    return Markup("".join(element("g", one.markup, transform=moved(one.at)) for one in shapes))
 
 
-def image(width: int, height: int, title: str, *parts: Markup) -> Markup:
+def timers(frame: Frame, longest_ms: int) -> dict[int, float]:
+    """Each member's arc. All share one scale, so the shortest arc runs out first."""
+    return {member.id: min(1, (member.timer_ms or 0) / longest_ms) for member in frame.members}
+
+
+def longest_timeout(frames: Sequence[Frame]) -> int:
+    """The time that a full ring stands for."""
+    return max(1, *(member.timeout_ms for frame in frames for member in frame.members))
+
+
+def caption(words: str, layout: Layout, size: int) -> Markup:
+    """A sentence below the picture."""
+    lines = wrap(words, int((layout.width - 24) / (0.54 * size)))
+    top, middle = layout.height + 1.2 * size, layout.width / 2
+    rows = (text(middle, top + 1.3 * size * n, line, font_size=size) for n, line in enumerate(lines))
+    return Markup("".join(rows))
+
+
+def moved(at: Box) -> str | None:
+    """The transform that puts a sprite in its place."""
+    return f"translate({at.x:.1f} {at.y:.1f})" if at.x or at.y else None
+
+
+def image(width: float, height: float, title: str, *parts: Markup) -> Markup:
     """An SVG document with its own background, so that it is also readable on a dark page."""
     ground = element("rect", width=width, height=height, rx=10, fill=GROUND)
     return element(
         "svg", element("title", title), ground, *parts, xmlns="http://www.w3.org/2000/svg",
-        viewBox=f"0 0 {width} {height}", width=width, height=height, role="img",
-        font_family="system-ui, sans-serif", font_size=13, text_anchor="middle",
+        viewBox=f"0 0 {width:.0f} {height:.0f}", width=width, height=height, role="img",
+        font_family="system-ui, Arial, sans-serif", font_size=13, text_anchor="middle",
+        stroke_width=1.5,
     )  # fmt: skip
-
-
-def cluster(frame: Frame) -> Iterator[Markup]:
-    """The links, the members and, if there are entries, the ends of the logs."""
-    count = len(frame.members)
-    middle = 98 if frame.last_index else WIDTH / 2
-    centers = {}
-    for place, member in enumerate(frame.members):
-        angle = 2 * math.pi * place / count
-        top = 126 if count == 3 else 108
-        reach = 0 if count == 1 else 78 if count == 3 else 68
-        centers[member.id] = (middle + reach * math.sin(angle), top - reach * math.cos(angle))
-    for link in frame.links:
-        (x1, y1), (x2, y2) = centers[link.a], centers[link.b]
-        is_cut = not (link.a_to_b and link.b_to_a)
-        dashes = "5 5" if is_cut else None
-        yield element(
-            "line", x1=x1, y1=y1, x2=x2, y2=y2, stroke=WIRE, stroke_width=2, stroke_dasharray=dashes
-        )
-        if is_cut:
-            yield label((x1 + x2) / 2, (y1 + y2) / 2, "✕", FAULT, font_size=20)
-    for row, member in enumerate(frame.members):
-        yield from disc(member, *centers[member.id], 26 if count <= 4 else 20)
-        if frame.last_index:
-            yield from log(member, frame.last_index, HEIGHT / 2 + 27 * (row - (count - 1) / 2))
-
-
-def disc(member: Member, x: float, y: float, radius: int) -> Iterator[Markup]:
-    """A member in the color of its role."""
-    fill, ink = {"leader": (LEADER, INK), "candidate": (CANDIDATE, WHITE)}.get(
-        member.role, (FOLLOWER, INK) if member.up else (GROUND, FAULT)
-    )
-    outline, dashes = (INK, None) if member.up else (FAULT, "5 4")
-    yield element(
-        "circle", cx=x, cy=y, r=radius, fill=fill, stroke=outline, stroke_dasharray=dashes
-    )
-    yield label(x, y, member.name, ink, font_size=17, font_weight="bold")
-    if member.role == "leader":
-        above = f"translate({x:.1f} {y - radius + 2:.1f})"
-        yield element("path", d=CROWN, transform=above, fill=LEADER, stroke=INK)
-
-
-def log(member: Member, last_index: int, y: float) -> Iterator[Markup]:
-    """The last entries of a log, each with its term, or with a check mark if it is committed."""
-    first = max(1, last_index - COLUMNS + 1)
-    tiles = {tile.index: tile for tile in member.log}
-    yield label(214, y, member.name, font_weight="bold")
-    for column in range(COLUMNS):
-        x, tile = 230 + 28 * column, tiles.get(first + column)
-        is_committed = tile is not None and tile.state == "committed"
-        fill = "none" if tile is None else COMMITTED if is_committed else ENTRY
-        yield element("rect", x=x, y=y - 11, width=25, height=22, rx=4, fill=fill, stroke=FOLLOWER)
-        if tile is not None:
-            yield label(x + 12.5, y, "✓" if is_committed else f"t{tile.term}", WHITE)
-
-
-def label(x: float, y: float, words: str, fill: str = INK, **font: str | float) -> Markup:
-    """Text, centered on a point."""
-    return element("text", words, x=x, y=y, fill=fill, dominant_baseline="central", **font)

@@ -12,7 +12,7 @@ import pytest
 from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.share import code_of
-from learnetcd.widgets.stage_still import CANDIDATE
+from learnetcd.widgets.stage_sprites import CANDIDATE
 from learnetcd_book import in_page, python_runtime, scene_pages, work_in_page
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import exercise_by_id
@@ -80,7 +80,7 @@ def test_each_scene_says_what_to_watch_for_and_what_one_knows_then():
         assert f'data-run="{name}"' in stage
     path, picture = scene_pages.thumbnail_file("split")
     assert f'src="../{path}"' in pages["scenes/index.md"]
-    assert picture.count(f'fill="{CANDIDATE}"') == 3
+    assert len(re.findall(f'<circle [^>]*fill="{CANDIDATE}"', picture)) == 3
 
 
 def test_wrong_code_comes_with_its_run_at_the_step_before_the_mistake(here: Path):

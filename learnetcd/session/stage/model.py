@@ -220,6 +220,7 @@ class Stop:
     step: int
     """The last step of the beat."""
     label: str
+    kind: str = "start"
 
 
 @dataclass(frozen=True, slots=True)

@@ -131,7 +131,7 @@ class Stage:
             waiting = session.view().clients if session.is_live else ()  # this also catches up
             outline, origin = self._update(session)
             step = session.history.timeline.step
-            later = (Stop(part.last, part.words.label) for part in outline.parts)
+            later = (Stop(part.last, part.words.label, part.words.kind) for part in outline.parts)
             stops = (Stop(origin.step, "start"), *later)
             number = bisect_left([stop.step for stop in stops], step)
             if stops[number].step == step:

@@ -1,0 +1,146 @@
+"""The layout of the stage in an image: where the members, messages, logs and meters are.
+
+    wide:  | cluster | logs   |        narrow:  | cluster |
+           |         | meters |                 | logs    |
+                                                | meters  |
+
+An image has a fixed size and runs no script, so this is a simpler form of `stage/layout.js`.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from learnetcd.session.stage import CLIENT, Frame, Message
+
+CHARACTER = 7.9
+"""The width of one character at 13 px."""
+METER = 62
+DOT = 10
+
+
+class Box(NamedTuple):
+    """A rectangle, by its center."""
+
+    x: float
+    y: float
+    width: float = 0
+    height: float = 0
+
+    def toward(self, other: Box, part: float) -> Box:
+        """This box, moved a part of the way to another."""
+        x, y = self.x + (other.x - self.x) * part, self.y + (other.y - self.y) * part
+        return self._replace(x=x, y=y)
+
+    def overlaps(self, other: Box) -> bool:
+        """Whether two boxes share any area."""
+        is_beside = abs(self.x - other.x) >= (self.width + other.width) / 2
+        return not is_beside and abs(self.y - other.y) < (self.height + other.height) / 2
+
+
+@dataclass(frozen=True, slots=True)
+class Layout:
+    """The places of everything in a series of frames."""
+
+    width: float
+    height: float
+    radius: float
+    places: dict[int, Box]
+    """The members in the order of their rows, then the client if there is one."""
+    first_tile: Box
+    columns: int
+    """0 if there are no logs."""
+    meters: Box
+
+    def tile(self, member: int, column: int) -> Box:
+        """The place of an entry; column -1 is for the member's name."""
+        x, y, width, height = self.first_tile
+        row = list(self.places).index(member)
+        return Box(x + column * (width + 6), y + row * (height + 5), width, height)
+
+    def resting(self, frame: Frame) -> dict[str, Box]:
+        """Where each message rests on its link. One for which there is no room is left out."""
+        taken = list(self.places.values())
+        found: dict[str, Box] = {}
+        for message in sorted(frame.messages, key=lambda one: not one.label):
+            if not {message.sender, message.receiver} <= self.places.keys():
+                continue
+            start, goal = self.on_link(message, 0), self.places[message.receiver]
+            parts = sorted(range(25, 76, 3), key=lambda part: abs(part - 100 * message.position))
+            for box in (start.toward(goal, part / 100) for part in parts):
+                if not any(box.overlaps(other) for other in taken):
+                    found[message.id] = box
+                    taken.append(box._replace(width=box.width + 20, height=box.height + 20))
+                    break
+        return found
+
+    def on_link(self, message: Message, part: float) -> Box:
+        """A message that has traveled a part of its link."""
+        label = label_of(message)
+        size = (len(label) * CHARACTER + 14, 26) if label else (DOT, DOT)
+        start = Box(*self.places[message.sender][:2], *size)
+        return start.toward(self.places[message.receiver], part)
+
+
+def lay_out(frames: Sequence[Frame], width: float) -> Layout:
+    """A layout that suits all the frames. Below a width of 600 it is narrow."""
+    ids = sorted({member.id for frame in frames for member in frame.members})
+    texts = [tile.text for frame in frames for member in frame.members for tile in member.log]
+    has_client = any(frame.clients for frame in frames)
+    if width < 600:
+        radius, row, side = 36 if len(ids) <= 3 else 25, 28.0, width - 12
+        cluster = Box(width / 2, 135, width, 270)
+        left, top = 6.0, cluster.height + 4
+        height = top + (row * len(ids) + 20 if texts else 0) + METER
+    else:
+        height = 350 if len(ids) <= 3 else 400
+        radius, side = 44 if len(ids) <= 5 else 36, width * 0.4
+        row = min(52, (height - 2 * METER - 36) / len(ids))
+        cluster = Box((width - side) / 2, height / 2, width - side - 16, height)
+        left, top = width - side - 12, 14
+    places = dict(zip(ids, ring(len(ids), cluster, radius), strict=True))
+    if has_client:
+        corner = Box(cluster.x - cluster.width / 2 + 58, 36, 104, 56)
+        is_taken = any(corner.overlaps(place) for place in places.values())
+        places[CLIENT] = corner.toward(cluster, 1 if is_taken and len(ids) > 3 else 0)
+    wanted = max(72, max(map(len, texts), default=0) * CHARACTER + 28)
+    columns = max(2, min(4, int((side - 34) // wanted))) if texts else 0
+    column = (side - 34) / max(1, columns)
+    below = top + 20 + row * len(ids) if texts else top if width < 600 else 0
+    first_tile = Box(left + 34 + column / 2, top + 20 + row / 2, column - 6, row - 5)
+    meters = Box(left + side / 2, (below + height) / 2, side, height - below)
+    return Layout(width, height, radius, places, first_tile, columns, meters)
+
+
+def ring(count: int, area: Box, radius: float) -> list[Box]:
+    """The corners of a polygon that fills an area, clockwise from the top."""
+    size, margin = 2 * radius + 14, radius + 22
+    across, down = area.width - size - 12, area.height - 2 * margin
+    if count <= 2:
+        offsets = [0.0] if count == 1 else [-0.5, 0.5]
+        return [Box(area.x + offset * across, area.y + 24, size, size) for offset in offsets]
+    angles = [2 * math.pi * place / count for place in range(count)]
+    right = max(map(math.sin, angles))
+    bottom = max(1 - math.cos(angle) for angle in angles)
+    x, y = min(across, down * 1.5) / 2 / right, down / bottom
+    return [
+        Box(area.x + x * math.sin(angle), margin + y * (1 - math.cos(angle)), size, size)
+        for angle in angles
+    ]
+
+
+def label_of(message: Message) -> str:
+    """The text on a message; empty for a dot."""
+    suffix = {"ballot": ": yes", "crossed-ballot": ": no"}.get(message.kind, "")
+    return fitted(message.label + suffix, 112)
+
+
+def fitted(text: str, width: float) -> str:
+    """Shorten text to a width, first by leaving out its middle words: `create web-x7`."""
+    most, words = max(2, int(width / CHARACTER)), text.split()
+    if len(text) > most and len(words) == 3:
+        text = f"{words[0]} {words[2]}"
+    return text if len(text) <= most else text[: most - 1] + "…"
