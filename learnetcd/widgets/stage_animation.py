@@ -194,7 +194,8 @@ class Film:
                 self._fade(sprite, ms, sprite.at, 1)
             latest = max(latest, ms)
         for member, left in timers(beat.after, self.longest_ms).items():
-            ms, lengths = arrivals.get(member, begins), self.arcs[member]
+            ms = arrivals.get(member, begins) + self._pause(beat, member)
+            lengths = self.arcs[member]
             lengths += [(ms, lengths[-1][1] if lengths else left), (ms + LAND_MS, left)]
         self.shown = set(after)
         return latest

@@ -69,11 +69,11 @@ class Layout:
             if not {message.sender, message.receiver} <= self.places.keys():
                 continue
             start, goal = self.on_link(message, 0), self.places[message.receiver]
-            parts = sorted(range(25, 76, 3), key=lambda part: abs(part - 100 * message.position))
+            parts = sorted(range(22, 79, 2), key=lambda part: abs(part - 100 * message.position))
             for box in (start.toward(goal, part / 100) for part in parts):
                 if not any(box.overlaps(other) for other in taken):
                     found[message.id] = box
-                    taken.append(box._replace(width=box.width + 20, height=box.height + 20))
+                    taken.append(box._replace(width=box.width + 50, height=box.height + 50))
                     break
         return found
 
@@ -117,7 +117,7 @@ def lay_out(frames: Sequence[Frame], width: float) -> Layout:
 
 def ring(count: int, area: Box, radius: float) -> list[Box]:
     """The corners of a polygon that fills an area, clockwise from the top."""
-    size, margin = 2 * radius + 14, radius + 22
+    size, margin = 2 * radius + 14, radius + 26
     across, down = area.width - size - 12, area.height - 2 * margin
     if count <= 2:
         offsets = [0.0] if count == 1 else [-0.5, 0.5]

@@ -60,7 +60,9 @@ def sprites(frame: Frame, layout: Layout) -> Iterator[Sprite]:
         yield Sprite(Depth.CLIENT, client(latest, layout), layout.places[CLIENT])
     if layout.columns:
         yield from logs(frame, layout)
-    meters = frame.meters[: max(1, int(layout.meters.height // (METER - 8)))]
+    terms = {member.id: member.term for member in frame.members}
+    newest_first = sorted(frame.meters, key=lambda one: -terms[one.owner])
+    meters = newest_first[: max(1, int(layout.meters.height // (METER - 8)))]
     for row, one in enumerate(meters):
         y = layout.meters.y + (METER - 8) * (row - (len(meters) - 1) / 2) + 6
         yield Sprite(Depth.METER, meter(one, frame, layout), Box(layout.meters.x, y), one.owner)

@@ -1,7 +1,7 @@
 """Still pictures of the stage, for places where no script runs.
 
-    thumbnail(Stage.open("split"))      the most telling frame, for a list of scenes
-    strip(stage)                        up to three frames with their captions, for a saved notebook
+thumbnail(Stage.open("split"))      the most telling frame, for a list of scenes
+strip(stage)                        up to three frames with their captions, for a saved notebook
 """
 
 from __future__ import annotations
@@ -41,8 +41,11 @@ def thumbnail(stage: Stage) -> Markup:
 
 
 def still(frame: Frame, words: str) -> Markup:
-    """One frame above a caption."""
+    """One frame above a caption, which starts with the timers if an election is due."""
     layout = lay_out([frame], WIDE)
+    if not any(member.role == "leader" for member in frame.members):
+        left = [f"{one.name} {one.timer_ms:,} ms" for one in frame.members if one.timer_ms]
+        words = f"Election timers: {', '.join(left)}. {words}" if left else words
     below = caption(words, layout, 16)
     height = layout.height + 22 * below.count("<text") + 18
     return image(WIDE, height, words, picture(frame, layout), below)
@@ -50,7 +53,7 @@ def still(frame: Frame, words: str) -> Markup:
 
 def strip(stage: Stage) -> Markup:
     """The three most telling frames from the current one on, in order."""
-    beats = sorted(most_telling(stage, 3), key=lambda beat: beat.last)
+    beats = most_telling(stage, 3)
     layout = lay_out([beat.after for beat in beats], NARROW)
     height, panels = layout.height + 76, []
     for place, beat in enumerate(beats):
@@ -61,7 +64,7 @@ def strip(stage: Stage) -> Markup:
 
 
 def most_telling(stage: Stage, count: int) -> list[Beat]:
-    """Some of the beats from the current one on. A second one of a kind ranks after all others."""
+    """Some of the beats from the current one on, in order, and of different kinds if possible."""
     view = stage.view()
     kinds = [stop.kind for stop in view.stops[view.number : view.number + MAX_BEATS]]
 
@@ -70,7 +73,7 @@ def most_telling(stage: Stage, count: int) -> list[Beat]:
         return kind not in KINDS or kind in kinds[:place], (*KINDS, kind).index(kind)
 
     numbers = [view.number + place for place in sorted(range(len(kinds)), key=rank)[:count]]
-    return [stage.beats(number, number)[0] for number in numbers]
+    return [stage.beats(number, number)[0] for number in sorted(numbers)]
 
 
 def picture(frame: Frame, layout: Layout) -> Markup:
@@ -100,7 +103,9 @@ def caption(words: str, layout: Layout, size: int) -> Markup:
     """A sentence below the picture."""
     lines = wrap(words, int((layout.width - 24) / (0.54 * size)))
     top, middle = layout.height + 1.2 * size, layout.width / 2
-    rows = (text(middle, top + 1.3 * size * n, line, font_size=size) for n, line in enumerate(lines))
+    rows = (
+        text(middle, top + 1.3 * size * n, line, font_size=size) for n, line in enumerate(lines)
+    )
     return Markup("".join(rows))
 
 

@@ -18,6 +18,7 @@ from tests.lab.conftest import ASKED, WRONG
 from tests.lab.pages import write_pages
 from tests.lab.stage_page import StagePage
 from tests.lab.test_lab import photograph
+from tests.widgets.readme_picture import PICTURE
 
 SMALLEST_TEXT = """root => {
   const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT), sizes = [];
@@ -310,6 +311,22 @@ def test_an_exported_run_plays_by_itself_from_one_file(page: Page, tmp_path: Pat
     expect(page.get_by_role("button", name="Again")).to_be_visible()
     assert WRONG == []
     assert ASKED == [file.as_uri()]  # noqa: SIM300  # it is no constant
+
+
+def test_an_animated_image_plays_the_election_and_stands_still_for_reduced_motion(page: Page):
+    page.goto(PICTURE.as_uri())
+    roles = """ms => {
+      for (const one of document.getAnimations()) { one.pause(); one.currentTime = ms; }
+      return [...document.querySelectorAll(".film text")]
+        .filter((one) => getComputedStyle(one.closest(".film > g")).opacity > 0.5)
+        .map((one) => one.textContent).filter((one) => /^(candidate|leader|crashed)$/.test(one));
+    }"""
+    seen = [tuple(sorted(page.evaluate(roles, ms))) for ms in range(0, 40_000, 1000)]
+    changes = list(dict.fromkeys(one for one in seen if len(one) < 2))
+    assert changes[:3] == [(), ("candidate",), ("leader",)]
+    page.emulate_media(reduced_motion="reduce")
+    expect(page.locator(".film")).to_be_hidden()
+    expect(page.locator(".still").get_by_text("leader", exact=True)).to_be_visible()
 
 
 def runs() -> list[Session]:

@@ -2,17 +2,21 @@
 
 import json
 import re
+from pathlib import Path
 from typing import Any
+from xml.etree import ElementTree
 
 import pytest
 
 from learnetcd.cli import main
+from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd.session.stage import Stage
-from learnetcd.widgets import Cluster, scripts
+from learnetcd.widgets import Cluster, scripts, stage_animation, stage_still
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.stage_bridge import REACH
 from learnetcd.widgets.stage_script import recorded_script, script_since
+from tests.widgets import readme_picture
 
 
 def command(bridge: BrowserBridge, **fields: object) -> dict[str, Any]:
@@ -98,7 +102,48 @@ def test_the_joined_script_has_no_module_syntax_left():
     assert re.findall(r"^(?:import|export)\b.*", scripts.script("stage/widget.js"), re.M) == []
 
 
+def texts_of(svg: str) -> list[str]:
+    return [node.text or "" for node in ElementTree.fromstring(svg).iterfind(".//{*}text")]
+
+
+@pytest.mark.parametrize("members", [1, 2, 4, 7])
+def test_an_animation_is_one_image_with_every_caption_and_no_markup_of_the_user(
+    members: int, tmp_path: Path
+):
+    session, file = Session.open(members=members), tmp_path / "run.svg"
+    for line in ("elect S1", "put S1 <a>=&", "settle", "crash S1"):
+        session.act(line)
+    assert main(["export", session.share_code(), "--as", "animation", "-o", str(file)]) == 0
+    svg = file.read_text(encoding="utf-8")
+    assert "<a>=&" in texts_of(svg)
+    assert all(beat.caption in " ".join(texts_of(svg)) for beat in Stage(session).beats())
+    assert not re.search("<script|href=|url\\(", svg)
+
+
+def test_a_run_that_is_too_long_for_an_animation_is_not_cut_short_silently():
+    session = Session.open(members=1)
+    for _ in range(stage_animation.MAX_BEATS):
+        session.crash(1)
+        session.restart(1)
+    with pytest.raises(UserError, match="--from"):
+        stage_animation.animation(session)
+    assert "crashed" in texts_of(stage_animation.animation(session, 5, 9))
+
+
+def test_a_strip_shows_three_different_moments_in_order():
+    stage = Stage.open("cut-leader")
+    beats = stage_still.most_telling(stage, 3)
+    assert [beat.kind for beat in beats] == ["commit", "step-down", "overwrite"]
+    assert texts_of(stage_still.strip(stage)).count("leader") == 2 + 1 + 1
+
+
+def test_the_animation_in_the_readme_is_current():
+    stored = readme_picture.PICTURE.read_text(encoding="utf-8")
+    assert stored == readme_picture.election_write_and_crash(), "run `make picture`"
+
+
+@pytest.mark.parametrize("form", ["html", "animation"])
 @pytest.mark.parametrize("options", [["--picture", "now"], ["--to", "999"]])
-def test_an_html_export_rejects_impossible_options(options: list[str]):
+def test_an_export_of_the_stage_rejects_impossible_options(form: str, options: list[str]):
     code = Stage.open("split").session.full().share_code()
-    assert main(["export", code, "--as", "html", *options]) == 2
+    assert main(["export", code, "--as", form, *options]) == 2

@@ -3,7 +3,7 @@
     learnetcd export run.recording --as svg --from 1 --to 40 -o election.svg
 
 `learnetcd/session/figures/exports.py` produces the static figures and the logs. The screencast
-(`cast`) requires the TUI, and the animated page (`html`) requires the browser's stage.
+(`cast`) requires the TUI, and `html` and `animation` show the stage.
 """
 
 from __future__ import annotations
@@ -15,16 +15,18 @@ from pathlib import Path
 from learnetcd.errors import UserError, unknown_name
 from learnetcd.session.figures.exports import FORMS, Wish, export, span_of
 from learnetcd.session.session import Session
+from learnetcd.widgets.stage_animation import animation
 from learnetcd.widgets.stage_page import stage_page
 
-CAST, HTML = "cast", "html"
+CAST, HTML, ANIMATION = "cast", "html", "animation"
+STAGES = {HTML: stage_page, ANIMATION: animation}
 
 
 def run(args: argparse.Namespace) -> int:
     """Export the run, and print the result or write it to a file."""
     wish = Wish(args.form, args.picture, args.first, args.last, args.of, args.axis)
-    if wish.form not in (*FORMS, CAST, HTML):
-        raise unknown_name("format", wish.form, (*FORMS, CAST, HTML))
+    if wish.form not in (*FORMS, CAST, *STAGES):
+        raise unknown_name("format", wish.form, (*FORMS, CAST, *STAGES))
     if args.output is not None and Path(args.output).exists():
         raise UserError(f"{args.output} is there already. Give another name, or remove it first.")
     session = Session.load(args.recording)
@@ -50,11 +52,11 @@ def show(made: str, form: str) -> None:
 
 def made_of(session: Session, wish: Wish, *, light: bool = False) -> str:
     """The content of the export."""
-    if wish.form == HTML:
+    if wish.form in STAGES:
         if wish.picture:
-            raise UserError("An html export is the animated stage: it takes no --picture.")
+            raise UserError(f"The format {wish.form} always shows the stage: leave out --picture.")
         span_of(session, wish)  # rejects steps that the run does not have
-        return stage_page(session, wish.first, wish.last, light=light)
+        return STAGES[wish.form](session, wish.first, wish.last, light=light)
     if wish.form != CAST:
         return export(session, wish)
     from learnetcd_tui.film import film  # importing the TUI takes 0.2 seconds

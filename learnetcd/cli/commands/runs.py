@@ -43,7 +43,8 @@ def add_export_options(parser: ArgumentParser) -> None:
         dest="form",
         default="svg",
         metavar="FORM",
-        help="svg, html (animated), text, dot, cast (asciinema) or shiviz (default: svg)",
+        help="svg, animation (an animated SVG), html (the stage with its controls), text, dot, "
+        "cast (asciinema) or shiviz (default: svg)",
     )
     parser.add_argument(
         "--picture",

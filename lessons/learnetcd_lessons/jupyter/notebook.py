@@ -17,8 +17,10 @@ from pathlib import Path
 from typing import Any
 
 from learnetcd.session.figures.figure import Figure
+from learnetcd.session.stage import Stage
 from learnetcd.session.stage.frames import frame_of
 from learnetcd.session.student_code import PARTS
+from learnetcd.simulator.language.scene_file import Scene
 from learnetcd.widgets import stage_still
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
@@ -104,7 +106,7 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield code(f'lesson.source("{symbol}")', output)
         case lesson.Played(name):
             scene = chapter.scene(name)
-            figure = cells.picture_of_scene(chapter, part)
+            figure = cells.picture_of_scene(chapter, part) if part.in_strip else strip_of(scene)
             output = {"image/svg+xml": lines_of(figure.svg), "text/plain": lines_of(figure.text)}
             yield markdown(f"*{scene.claim}*")
             yield code(f'lesson.scene("{name}")', output)
@@ -145,12 +147,19 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
             yield code(f'lesson.check("{name}", {function})')
 
 
+def strip_of(scene: Scene) -> Figure:
+    """For a notebook that is only viewed: three frames of the stage, and their captions."""
+    stage = Stage(pages.played(scene))
+    captions = [beat.caption for beat in stage_still.most_telling(stage, 3)]
+    return Figure(svg=stage_still.strip(stage), text="\n".join(captions))
+
+
 def static_questions(exercise: Predict) -> Iterator[dict[str, list[str]]]:
     """For a notebook that is only viewed: each question below its picture."""
     for number, one in enumerate(exercise.rounds, 1):
-        frame = frame_of(answer_sheet.begun(one).world)
-        state = "\n".join(answer_sheet.picture(answer_sheet.begun(one).world))
-        svg = stage_still.still(frame, prediction.outlook(one))
+        world = answer_sheet.begun(one).world
+        state = "\n".join(answer_sheet.picture(world))
+        svg = stage_still.still(frame_of(world), prediction.outlook(one))
         yield {"image/svg+xml": lines_of(svg), "text/plain": lines_of(state)}
         options = pages.options_text(tuple(option.text for option in one.options))
         yield question(f"{number}. {one.question}\n\n{options}")
