@@ -13,13 +13,13 @@ from __future__ import annotations
 import html
 import re
 from dataclasses import replace
+from string import ascii_uppercase
 from typing import Any
 
 from learnetcd.session.figures.figure import Figure
 from learnetcd.session.sources import source_of
 from learnetcd_book import frames
 from learnetcd_lessons.checks import configurations
-from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -29,20 +29,23 @@ from learnetcd_lessons.checks.exercise import (
     OwnMember,
     Predict,
     Quiz,
-    Right,
     Wrong,
 )
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import QUIZ, Chapter
-from learnetcd_lessons.grading import answer_sheet
+from learnetcd_lessons.grading import answer_sheet, explanations
 from learnetcd_lessons.grading.judging import to_open
 from learnetcd_lessons.jupyter import cells, notebook, prediction
+from learnetcd_lessons.terminal.messages import title_with_note
 from learnetcd_lessons.terminal.output import Output, outputs
 
 
 def chapter_page(chapter: Chapter) -> str:
     """The whole page."""
-    return notebook.file_of(part_cell(chapter, part) for part in chapter.parts())
+    cells_ = [part_cell(chapter, part) for part in chapter.body()]
+    if after := chapter.next_chapter:
+        cells_.append(notebook.next_link(after, f"{after.slug}.ipynb"))
+    return notebook.file_of(cells_)
 
 
 def part_cell(chapter: Chapter, part: lesson.Part) -> dict[str, Any]:
@@ -76,7 +79,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             exercise = chapter.answered_by(symbol)
             if exercise is None:
                 return source_block(symbol)
-            after = f"Our own code. Open it after exercise {chapter.id_of(exercise)}."
+            after = f"The reference implementation. Solve exercise {chapter.id_of(exercise)} first."
             opening = raw(f'<details class="later"><summary>{after}</summary>')
             return f"{opening}\n\n{source_block(symbol)}\n\n{raw('</details>')}"
         case lesson.Played(name):
@@ -105,7 +108,7 @@ def source_block(symbol: str) -> str:
 
 def figure_block(figure: Figure, claim: str, command: str) -> str:
     """Return a figure with a collapsible text description."""
-    words = f"<details><summary>The same in words</summary><pre>{html.escape(figure.text)}</pre>"
+    words = f"<details><summary>Text description</summary><pre>{html.escape(figure.text)}</pre>"
     drawn = f'<div class="run">{figure.svg}</div>' if figure.svg else ""
     head = f"<figcaption>{html.escape(claim)} <code>{html.escape(command)}</code></figcaption>"
     return raw(f'<figure class="run">{drawn}{head}{words}</details></figure>')
@@ -118,18 +121,12 @@ def raw(markup: str) -> str:
 
 def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
     """Return a question whose answers each expand to an explanation."""
-    rows = [f"<p><strong>A question.</strong> {markup(quiz.question)}</p>"]
-    for option in answer_sheet.shuffled(quiz):
-        if isinstance(option, Right):
-            said = f"Right. {markup(option.because)}"
-        else:
-            belief = markup(BELIEFS[option.belief])
-            link = f'<a href="claims.html#belief-{option.belief.lower()}">Many believe this</a>'
-            said = f"{link}: {belief} {markup(option.because)}"
+    rows = [f"<p><strong>Quiz.</strong> {markup(quiz.question)}</p>"]
+    for letter, option in zip(ascii_uppercase, answer_sheet.shuffled(quiz), strict=False):
+        said = markup(explanations.quiz_reply(quiz, option)).replace("\n", "<br>")
         run = frames.fold(option.refuted_by) if isinstance(option, Wrong) else ""
-        rows.append(
-            f"<details><summary>{markup(option.text)}</summary><p>{said}</p>{run}</details>"
-        )
+        summary = f"<summary>{letter}. {markup(option.text)}</summary>"
+        rows.append(f"<details>{summary}<p>{said}</p>{run}</details>")
     name = f"{chapter.number}.{QUIZ} {chapter.quizzes.index(quiz) + 1}"
     return raw(f'<div class="quiz" data-answers="{name}">{"".join(rows)}</div>')
 
@@ -142,12 +139,27 @@ def markup(text: str) -> str:
 def exercise_block(chapter: Chapter, exercise: Exercise) -> str:
     """What to do, and how it is checked."""
     id_ = chapter.id_of(exercise)
-    lines = [f"````{{admonition}} Exercise {id_}: {exercise.title}", ":class: exercise", ""]
+    lines = [
+        f"````{{admonition}} Exercise {id_}: {title_with_note(exercise)}",
+        ":class: exercise",
+        "",
+    ]
     lines += [exercise.task.strip(), ""]
-    lines += [f"`learnetcd lesson check {id_}`", "````"]
-    if work := work_here(id_, exercise):
-        lines += ["", raw(work)]
+    work = work_here(id_, exercise)
+    look = "in-terminal" if work else ""
+    how = f"To check your answer, run <code>learnetcd lesson check {id_}</code>."
+    lines += [raw(f'<p class="{look}">{how}</p>'), "````", ""]
+    lines.append(raw(work + hints_block(chapter, exercise)))
     return "\n".join(lines)
+
+
+def hints_block(chapter: Chapter, exercise: Exercise) -> str:
+    """Return the three hints, each of which unfolds inside the previous one."""
+    hints = [
+        f'<details class="hint"><summary>Hint {number}</summary><p>{markup(hint)}</p>'
+        for number, hint in enumerate(chapter.hints(exercise), 1)
+    ]
+    return "".join(hints) + "</details>" * len(hints)
 
 
 def work_here(id_: str, exercise: Exercise) -> str:
@@ -156,14 +168,14 @@ def work_here(id_: str, exercise: Exercise) -> str:
         case Predict():
             return predictions(id_, exercise)
         case MakeIt() | BreakIt():
-            summary = f"<summary>Do exercise {id_} here</summary>"
+            summary = f"<summary>Solve exercise {id_} here</summary>"
             return f'<details class="frames work" data-tries="{id_}">{summary}</details>'
-        case OwnMember():
-            return ""  # it needs the files of all chapters, and real processes
+        case OwnMember(faces=None):
+            return ""  # it needs real processes
         case Extension():
             return ""  # trio doesn't run in a browser
         case Code():
-            summary = f"<summary>Write exercise {id_} here</summary>"
+            summary = f"<summary>Solve exercise {id_} here</summary>"
             return f'<details class="work" data-writes="{id_}">{summary}</details>'
         case _:
             return ""

@@ -27,7 +27,9 @@ from learnetcd.errors import UserError
 from learnetcd.simulator.language.library import scene_names
 from learnetcd.widgets import scripts
 from learnetcd_book import registers, scene_pages
+from learnetcd_lessons.content import claims
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.content.lesson import Played
 from learnetcd_lessons.grading.judging import to_open
 from learnetcd_lessons.jupyter.lab import needs
 from learnetcd_lessons.terminal import pages
@@ -42,7 +44,7 @@ def run(args: Namespace) -> int:
     refuse_unless_ours(out)
     make(out)
     index = (out / "index.html").resolve()
-    print(f"The book is there: {index}")
+    print(f"Built the book: {index}")
     if args.open:
         webbrowser.open(index.as_uri())
     return 0
@@ -52,7 +54,7 @@ def refuse_unless_ours(out: Path) -> None:
     """Check that the extra is installed and that the folder holds no unrelated files."""
     needs("book", "sphinx", "myst_nb", "furo", "anywidget", "griffe")
     if out.is_dir() and any(out.iterdir()) and not (out / ".buildinfo").is_file():
-        raise UserError(f"{out} is a folder with other things in it; name another one.")
+        raise UserError(f"{out} is not empty and is not a book. Choose another folder.")
 
 
 def make(out: Path, *, has_python: bool = False) -> None:
@@ -69,7 +71,7 @@ def make(out: Path, *, has_python: bool = False) -> None:
             parallel=os.cpu_count() or 1,
         ).build()  # fmt: skip
         if found := warnings.getvalue().strip():
-            raise UserError(f"The book has mistakes:\n{found}")
+            raise UserError(f"Sphinx reported problems:\n{found}")
         # Not built in place, because MyST-NB leaves a folder of its own next to the output.
         shutil.copytree(html, out, dirs_exist_ok=True)
 
@@ -117,6 +119,8 @@ def page(number: int) -> tuple[str, str]:
 def recorded_runs() -> dict[str, str]:
     """The runs that a reader can step through, each as a script of its own."""
     named = {name: chapter.number for chapter in chapters() for name in chapter.scenes_played()}
+    in_appendix = (part.scene for part in claims.parts() if isinstance(part, Played))
+    named = dict.fromkeys(in_appendix, chapters()[0].number) | named  # all are library scenes
     return dict(zip(named, on_all_cores(recorded_run, named, named.values()), strict=True))
 
 

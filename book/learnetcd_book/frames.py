@@ -158,8 +158,5 @@ def stage(name: str, invitation: str = "", following: str = "") -> str:
 
 def file_of(name: str, session: Session, command: str) -> str:
     """Return the contents of `runs/NAME.js`. `command` opens the same run elsewhere."""
-    needs = (
-        "This is a recording, from its first step to its last. "
-        f"To do something else, or to go on: {command}, or learnetcd lab."
-    )
+    needs = f"This is a recorded run. To change or continue it, run {command} or learnetcd lab."
     return f'learnetcdRun("{name}", "{packed(recorded(session, needs))}");\n'

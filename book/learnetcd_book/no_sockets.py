@@ -19,7 +19,7 @@ class NotHere(Exception):
 
     def __init__(self, *_: object, **__: object) -> None:
         """Raise an error that explains what to do instead."""
-        raise UserError("This needs real servers, which no web page can start: use a terminal.")
+        raise UserError("This needs real servers, which cannot run in a browser. Use a terminal.")
 
     def __class_getitem__(cls, _: object) -> type:
         """Allow subscripting in type annotations, as in `SSLStream[SocketStream]`."""

@@ -109,7 +109,7 @@ def downloaded(folder: Path, python: str, wanted: list[str]) -> dict[str, Path]:
         capture_output=True, text=True, check=False,
     )  # fmt: skip
     if done.returncode:
-        raise UserError(f"pip could not fetch the packages of a notebook: {done.stderr.strip()}")
+        raise UserError(f"pip could not fetch the notebooks' packages: {done.stderr.strip()}")
     return {
         path.name.split("-")[0].lower().replace("_", "-"): path for path in folder.glob("*.whl")
     }

@@ -49,8 +49,8 @@ def fetched(folder: Path) -> Path:
     """Download and unpack Pyodide with npm."""
     if shutil.which("npm") is None:
         raise UserError(
-            "This needs npm, which fetches Python for web pages: install it, or name a folder with "
-            f"the files of Pyodide {PYODIDE}: --pyodide FOLDER"
+            "npm is required to download Pyodide. Install it, or pass a folder that contains "
+            f"Pyodide {PYODIDE} with --pyodide FOLDER."
         )
     with tarfile.open(npm_pack(f"pyodide@{PYODIDE}", folder)) as packed:
         packed.extractall(folder, filter="data")
@@ -72,7 +72,7 @@ def copy_runtime(pyodide: Path, folder: Path) -> None:
     """Copy the files that a browser needs, and no others."""
     for name in RUNTIME:
         if not (pyodide / name).is_file():
-            raise UserError(f"{pyodide} has no {name}: it is no folder with Pyodide {PYODIDE}.")
+            raise UserError(f"{pyodide} does not contain Pyodide {PYODIDE}: {name} is missing.")
         shutil.copyfile(pyodide / name, folder / name)
 
 

@@ -5,8 +5,8 @@
     lists/glossary.md     the terms and their meanings                  pages/glossary.md
     lists/rules.md        each rule, clause by clause                   pages/rules.md
     lists/events.md       each trace event, with its place in the code  pages/events.md
-    lists/claims.md       the article's claims, and                     pages/claims.md
-    lists/beliefs.md      common beliefs, with the chapters that discuss them
+    lists/claims.md       the appendix of common claims                 pages/claims.md
+    lists/beliefs.md      misconceptions, with their chapters           pages/claims.md
 
 Rules and events are extracted from the code, and references from the chapters, so the indexes stay
 complete without manual upkeep.
@@ -21,8 +21,9 @@ from importlib import import_module
 from learnetcd.core.raft.broken_rules import BROKEN_RULES
 from learnetcd.core.raft.rules import Rules
 from learnetcd.core.tracing import Rule, TraceEvent
-from learnetcd_lessons.checks.beliefs import BELIEFS, CLAIMS
-from learnetcd_lessons.content import lesson
+from learnetcd.session.controller.glossary import ALIASES
+from learnetcd_lessons.checks.beliefs import BELIEFS
+from learnetcd_lessons.content import claims, lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.content.glossary import GLOSSARY
@@ -62,7 +63,8 @@ def glossary_list() -> str:
     """Return the terms as a Sphinx glossary, so that other pages can link to them."""
     lines = ["```{glossary}"]
     for word, meaning in GLOSSARY.items():
-        lines += [word, f"  {meaning}", ""]
+        aliases = [one for one, name in ALIASES.items() if name == word and one != word.lower()]
+        lines += [word, *aliases, f"  {meaning}", ""]
     return "\n".join([*lines, "```", ""])
 
 
@@ -110,26 +112,31 @@ def first_line(thing: object) -> str:
 
 
 def claim_list() -> str:
-    """The article's claims, each with the chapters that mark it in their text."""
-    marked = {chapter: lesson.roles(chapter.text("lesson.md"), "claim") for chapter in chapters()}
-    return "".join(
-        entry("claim", id_, claim, [one for one, ids in marked.items() if id_ in ids])
-        for id_, claim in CLAIMS.items()
-    )
+    """Return the appendix without its title, with a stepper for each scene."""
+    from learnetcd_book import frames  # these imports need the `book` extra
+    from learnetcd_book.chapter_page import part_text, raw
+
+    texts = [
+        raw(frames.fold(part.scene))
+        if isinstance(part, lesson.Played)
+        else part_text(chapters()[0], part)
+        for part in claims.parts("[chapter {0.number}]({0.slug}.ipynb)")
+    ]
+    return "\n\n".join(texts).partition("\n\n")[2] + "\n"
 
 
 def belief_list() -> str:
-    """Common beliefs, each with the chapters whose quizzes refute it."""
+    """Common misconceptions, each with the chapters whose quizzes refute it."""
     return "".join(
-        entry("belief", id_, belief, [one for one in chapters() if id_ in one.targets])
+        entry(id_, belief, [one for one in chapters() if id_ in one.targets])
         for id_, belief in BELIEFS.items()
     )
 
 
-def entry(kind: str, id_: str, text: str, discussed_in: list[Chapter]) -> str:
-    """Format one claim or belief, with a link target."""
+def entry(id_: str, text: str, discussed_in: list[Chapter]) -> str:
+    """Format one misconception, with a link target."""
     where = f" See {', '.join(map(link, discussed_in))}." if discussed_in else ""
-    return f"({kind}-{id_.lower()})=\n**{id_}** {text.rstrip('.')}.{where}\n\n"
+    return f"(belief-{id_.lower()})=\n**{id_}** {text.rstrip('.')}.{where}\n\n"
 
 
 def link(chapter: Chapter) -> str:

@@ -26,7 +26,7 @@ from learnetcd_book import frames, registers
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal import pages as guiding
 
-LINKED = '<details class="frames" open><summary>The run of this link</summary></details>'
+LINKED = '<details class="frames" open><summary>The shared run</summary></details>'
 """The stepper for the run in the page's own address."""
 RUN = f"""\
 # A shared run
@@ -35,8 +35,8 @@ RUN = f"""\
 {LINKED}
 ```
 
-A link to a run is the address of this page, the sign `#`, and a share code. A step may follow:
-`run.html#LE1-...@12`. In the terminal the key `x` writes the share code of a run to a file.
+A link to a run consists of this page's address, `#`, a share code and optionally a step, as in
+`run.html#LE1-...@12`. In the TUI, press `x` to export a run's share code.
 """
 
 OPENING = f"```{{raw}} html\n{frames.stage('first-leader', 'Crash the leader')}\n```\n"
@@ -45,17 +45,17 @@ OPENING = f"```{{raw}} html\n{frames.stage('first-leader', 'Crash the leader')}\
 ORPHAN = "---\norphan: true\n---\n"
 """The front matter for a page that does not appear in the menu."""
 FILES = """\
-You can do the exercises in these pages. Your answers stay in this browser.
+You can do the exercises right on these pages. Your answers are stored in this browser.
 
 ```{raw} html
 <div class="own-files"></div>
-<p>The chapters are also <a href="lab/lab/index.html">notebooks</a>, which run in your browser.</p>
+<p>Each chapter is also a <a href="lab/lab/index.html">notebook</a> that runs in your browser.</p>
 ```
 """
 MENU = """
 ```{toctree}
 :hidden:
-:caption: To try out
+:caption: Explore
 
 scenes/index
 ```
@@ -94,9 +94,9 @@ def scene_page(scene: Scene) -> str:
     return "\n\n".join(
         [
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
-            f"**Watch for this:** {watch_for}",
+            f"**What to watch for:** {watch_for}",
             f"```{{raw}} html\n{frames.stage(scene.name, following=next_page)}\n```",
-            *([f"**Then you know:** {scene.claim}"] if scene.name in START_HERE else []),
+            *([f"**What it shows:** {scene.claim}"] if scene.name in START_HERE else []),
             next_link(scene.name),
             "",
         ]
@@ -110,7 +110,7 @@ def next_link(name: str) -> str:
         return "[All scenes](index.md)"
     if name == first[-1]:
         there = registers.link(chapters()[0]).replace("](", "](../")
-        return f"These were the five. Go on with chapter {there}."
+        return f"That was the last of the five. Continue with chapter {there}."
     following = first[first.index(name) + 1]
     return f"Next: [{title(following)}]({following}.md) {START_HERE[following]}"
 
@@ -125,8 +125,8 @@ def scene_list() -> Iterator[str]:
 
 def start_list() -> Iterator[str]:
     """Yield the list of the five introductory scenes."""
-    yield "## Begin here\n"
-    yield "Step through these five runs, in this order. You need to know nothing:\n"
+    yield "## Start here\n"
+    yield "Step through these five runs, in order. They assume no prior knowledge.\n"
     yield cards(START_HERE, "")
     yield MENU
 

@@ -16,7 +16,7 @@ from pathlib import Path
 from learnetcd_book import code_editor, command, notebook_lab, python_runtime
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.jupyter.lab import needs
-from learnetcd_lessons.jupyter.notebook import text_of
+from learnetcd_lessons.jupyter.notebook import file_name, text_of
 
 
 def run(args: Namespace) -> int:
@@ -28,7 +28,7 @@ def run(args: Namespace) -> int:
     python_runtime.add_to(out / "_static" / "python", args.pyodide)
     if args.pyodide is None:  # with a folder, the build needs no npm
         code_editor.add_to(out / "_static" / "editor")
-    notebooks = {f"{chapter.slug}.ipynb": text_of(chapter) for chapter in chapters()}
+    notebooks = {file_name(chapter): text_of(chapter) for chapter in chapters()}
     notebook_lab.add_to(out / "lab", "../_static/python", notebooks)
-    print(f"The site is in {out}. To look at it: python3 -m http.server -d {out}")
+    print(f"Built the site in {out}. To view it: python3 -m http.server -d {out}")
     return 0

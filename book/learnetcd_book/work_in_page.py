@@ -24,8 +24,8 @@ from learnetcd.errors import UserError
 from learnetcd.session.session import Session
 from learnetcd.simulator.share import read_code
 from learnetcd_lessons.checks.exercise import Code
-from learnetcd_lessons.content.chapter import chapter_by_id, exercise_by_id
-from learnetcd_lessons.grading import folder
+from learnetcd_lessons.content.chapter import MEMBER, QUIZ, chapter_by_id, exercise_by_id
+from learnetcd_lessons.grading import folder, member_file
 from learnetcd_lessons.grading.judge_process import failing_run
 from learnetcd_lessons.grading.judging import judge
 from learnetcd_lessons.grading.progress import Progress
@@ -48,14 +48,14 @@ def answer_to(request: dict[str, object]) -> dict[str, object]:
             chapter, exercise = exercise_by_id(id_)
             return {"said": progress().hint(id_, chapter.hints(exercise))}
         case {"exercise": str(id_), "wants": "reset"}:
-            folder.reset(HERE, id_)
+            reset(id_)
             return {"text": text_of(id_)}
         case {"exercise": str(id_)}:
             return {"text": text_of(id_), "done": progress().of(id_).done}
         case {"folder": ""}:
             return {"folder": packed()}
         case {"folder": str(letters)}:
-            return {"said": f"{unpack(letters)} files are here now."}
+            return {"said": f"Imported {unpack(letters)} files."}
         case _:
             raise AssertionError(f"no request: {request}")
 
@@ -63,7 +63,7 @@ def answer_to(request: dict[str, object]) -> dict[str, object]:
 def progress() -> Progress:
     """The learner's progress; an empty one at the first visit."""
     if not (HERE / folder.MEMORY).exists():
-        folder.write(HERE / folder.MEMORY, "{}\n")
+        folder.write(HERE / folder.MEMORY, folder.NO_PROGRESS)
     return Progress.read(HERE)
 
 
@@ -71,7 +71,17 @@ def file_of(id_: str) -> Path:
     """The learner's file, which is written when it is first needed."""
     progress()
     path = folder.path_of(HERE, id_)
-    return path if path.exists() else folder.reset(HERE, id_)
+    return path if path.exists() else reset(id_)
+
+
+def reset(id_: str) -> Path:
+    """Restore an exercise's file. The whole member is assembled from the parts solved so far."""
+    path = folder.path_of(HERE, id_)
+    if path.name != MEMBER:
+        return folder.reset(HERE, id_)
+    path.unlink(missing_ok=True)
+    list(member_file.gather(HERE, progress()))
+    return path
 
 
 def text_of(id_: str) -> str:
@@ -84,7 +94,7 @@ def judged(id_: str, text: str) -> dict[str, object]:
     path = file_of(id_)
     whole = path.read_text(encoding="utf-8")
     heading = whole.removesuffix(folder.without_heading(whole))
-    folder.write(path, f"{heading}\n{text}")
+    folder.write(path, f"{heading}\n{text}" if heading else text)
     return noted(id_)
 
 
@@ -94,7 +104,7 @@ def noted(id_: str) -> dict[str, object]:
     known.note(id_, verdict)
     known.save()
     reply = {"done": verdict.passed, "said": verdict.sentence, "printed": verdict.printed}
-    _, exercise = exercise_by_id(id_)
+    exercise = None if id_.endswith(QUIZ) else exercise_by_id(id_)[1]
     if isinstance(exercise, Code) and (run := failing_run(exercise, file_of(id_), verdict)):
         said = verdict.sentence.partition("\nWatch it:")[0]
         link = f"{run.share_code()}@{run.view().step}"
@@ -140,7 +150,7 @@ def unpack(letters: str) -> int:
         with zipfile.ZipFile(io.BytesIO(base64.b64decode(letters))) as files:
             memory = [name for name in files.namelist() if Path(name).name == folder.MEMORY]
             if len(memory) != 1:
-                raise UserError(f"This is no folder of lessons: it has no {folder.MEMORY}.")
+                raise UserError(f"This is not a lessons folder: it has no {folder.MEMORY}.")
             top, count = Path(memory[0]).parent, 0
             for entry in files.infolist():
                 path = Path(entry.filename)
@@ -150,4 +160,4 @@ def unpack(letters: str) -> int:
                     count += 1
             return count
     except (zipfile.BadZipFile, binascii.Error) as error:
-        raise UserError(f"This file is no zip file: {error}.") from None
+        raise UserError(f"This is not a zip file: {error}.") from None

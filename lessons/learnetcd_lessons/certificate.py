@@ -94,7 +94,7 @@ class Work:
 
     solutions: dict[str, dict[str, str]]
     """The contents of each solution's files, by exercise ID and file extension."""
-    answers: dict[str, dict[str, str]]
+    answers: dict[str, dict[str, int | str]]
     """The answers to the belief test."""
     name: str
     date: str

@@ -39,29 +39,20 @@ from learnetcd_lessons.terminal.pages import guide, played
 from learnetcd_lessons.terminal.wrap import fitted
 
 STORY = """\
-Chapters about how etcd works, each with exercises: predict what a cluster will do, make
-something happen, write a part of a member, or switch a rule off and break an invariant.
-You work in a folder of your own, with your own editor.
+A course on how etcd works. In its exercises, you predict what a cluster will do, make something
+happen, implement part of a member, or disable a rule and violate an invariant. You work in your
+own folder, with your own editor.
 """
 
 EXAMPLES = """\
-  learnetcd lesson                        all chapters and exercises, and your progress
-  learnetcd lesson place                  a few questions: with which chapter should you begin?
-  learnetcd lesson path operator          the chapters for operators, and what comes next
-  learnetcd lesson test                   which beliefs about etcd do you hold?
-  learnetcd lesson start raft             make the folder `raft` with a file for each exercise
-  learnetcd lesson 3                      read chapter 3, beside a cluster to step through
+  learnetcd lesson                        list the chapters and your progress
+  learnetcd lesson start raft             create the folder `raft`, with a file per exercise
+  learnetcd lesson 3                      read chapter 3 next to a cluster in the TUI
   learnetcd lesson check                  check the next exercise
-  learnetcd lesson check 3.2 --watch      check it whenever you save its file
-  learnetcd lesson acts                   all acts that a file of acts may contain
-  learnetcd lesson hint 3.2               the next of three hints
-  learnetcd lesson solution 3.2           our solution beside yours, when yours passes
-  learnetcd lesson gather                 the parts that you have written, as one member: raft.py
-  learnetcd lesson certificate            a page about all that you have solved
-  learnetcd lesson results raft-*         for a teacher: the results of all folders, as CSV
-  learnetcd lesson beliefs raft-*         for a teacher: what the test has shown of a class
-  learnetcd lesson new 4 quorums          for an author: a chapter to fill in
-  learnetcd lesson lint 4                 for an author: all faults of chapter 4
+  learnetcd lesson check 3.2 --watch      check exercise 3.2 whenever you save its file
+  learnetcd lesson hint 3.2               show the next of three hints
+  learnetcd lesson path operator          follow the learning path for operators
+  learnetcd lesson results raft-*         for teachers: grade several folders, as CSV
 """
 
 
@@ -90,52 +81,53 @@ def build_parser() -> argparse.ArgumentParser:
         one.set_defaults(work=work)
         return one
 
-    start = command("start", "make a folder with a file for each exercise", run_start)
+    start = command("start", "create a folder with a file for each exercise", run_start)
     start.add_argument("folder", metavar="DIR", type=Path)
-    path = command("path", "show the four paths through the chapters, or take one", run_path)
-    path.add_argument("path", nargs="?", choices=PATHS, help="what comes next follows it")
-    place = command("place", "find the chapter with which to begin", run_place)
-    place.add_argument("answers", nargs="?", metavar="ABC", help="your letters (default: ask)")
-    test = command("test", "which beliefs about etcd do you hold? before and after", run_test)
-    test.add_argument("form", nargs="?", choices=FORMS, help="(default: the one that is next)")
+    path = command("path", "list the four learning paths, or select one", run_path)
+    path.add_argument("path", nargs="?", choices=PATHS, help="the path to follow")
+    place = command("place", "take a placement quiz to find your first chapter", run_place)
+    place.add_argument("answers", nargs="?", metavar="ABC", help="your answers (default: ask)")
+    test = command("test", "take the pre- or post-test", run_test)
+    test.add_argument("form", nargs="?", choices=FORMS, help="(default: the next one)")
     test.add_argument("number", nargs="?", type=int, metavar="N", help="show the run of question N")
-    beliefs = command(
-        "beliefs", "what the test has shown, of one person or of a class", run_beliefs
-    )
+    beliefs = command("beliefs", "show the test report for a learner or a class", run_beliefs)
     beliefs.add_argument("folders", nargs="*", metavar="DIR", type=Path, help="(default: this one)")
-    beliefs.add_argument("--csv", action="store_true", help="a line for each answer, as CSV")
+    beliefs.add_argument("--csv", action="store_true", help="print every answer as CSV")
     check = command("check", "check an exercise, a chapter, or the next exercise", run_check)
     check.add_argument("id", nargs="?", metavar="N", help="3 or 3.2 (default: the next exercise)")
     check.add_argument("--all", action="store_true", help="check everything")
     check.add_argument("--watch", action="store_true", help="check again whenever a file is saved")
     for name, summary, work in (
         ("hint", "show the next of three hints", run_hint),
-        ("skip", "leave an exercise for later", run_skip),
-        ("solution", "show our solution of an exercise that is done", run_solution),
+        ("skip", "postpone an exercise", run_skip),
+        ("solution", "show the reference solution of a completed exercise", run_solution),
     ):
         one = command(name, summary, work)
         one.add_argument("id", nargs="?", metavar="N", help="such as 3.2 (default: the next one)")
-    command("gather", "make one member of the parts that you have written", run_gather)
-    reset = command("reset", "write a file as it was at the start", run_reset)
+    command("gather", "combine your solutions into one member, raft.py", run_gather)
+    reset = command("reset", "restore an exercise's original file", run_reset)
     reset.add_argument("id", nargs="?", metavar="N", help="such as 3.2")
-    reset.add_argument("--all", action="store_true", help="all files, and forget all progress")
-    table = command("results", "for a teacher: check folders again, print CSV", run_results)
+    reset.add_argument("--all", action="store_true", help="reset all files and all progress")
+    table = command("results", "for teachers: regrade folders and print CSV", run_results)
     table.add_argument("folders", nargs="+", metavar="DIR", type=Path)
-    page = command("certificate", "write a page about all that you have solved", run_certificate)
+    page = command(
+        "certificate", "write a certificate of your completed exercises", run_certificate
+    )
     page.add_argument(
         "file", nargs="?", metavar="FILE", type=Path, help="(default: certificate.html)"
     )
-    page.add_argument("--name", default="", help="the name to stand on it")
-    verify = command("verify", "check a certificate: are its solutions right?", run_verify)
+    page.add_argument("--name", default="", help="the name to print on it")
+    verify = command("verify", "verify a certificate by regrading its solutions", run_verify)
     verify.add_argument("file", metavar="FILE", type=Path)
     verify.add_argument(
         "--run-programs", action="store_true", help="also check solutions that are programs"
     )
-    command("acts", "list all acts for exercises with acts", run_acts)
-    new = command("new", "for authors: begin a chapter", run_new)
+    command("acts", "list the commands and conditions for scripted exercises", run_acts)
+    command("claims", "read the appendix of common claims about etcd", run_claims)
+    new = command("new", "for authors: create a chapter from a template", run_new)
     new.add_argument("number", metavar="N", type=int)
     new.add_argument("name", metavar="NAME", help="such as quorum_arithmetic")
-    lint = command("lint", "for authors: find the faults of chapters", run_lint)
+    lint = command("lint", "for authors: check chapters for problems", run_lint)
     lint.add_argument("number", nargs="?", metavar="N", type=int, help="(default: all chapters)")
     return parser
 
@@ -155,8 +147,10 @@ def show_overview() -> int:
 def read(number: int, words: Sequence[str]) -> int:
     """Show a chapter in the TUI next to a cluster, or as text if there is no terminal."""
     parser = HintingParser(prog=f"learnetcd lesson {number}")
-    parser.add_argument("--text", action="store_true", help="as text, not beside the stepper")
-    parser.add_argument("--light", action="store_true", help="dark letters on a light ground")
+    parser.add_argument(
+        "--text", action="store_true", help="print the chapter instead of opening the TUI"
+    )
+    parser.add_argument("--light", action="store_true", help="use a light color scheme")
     args, chapter = parser.parse_args(words), chapter_by_number(number)
     here = folder.around()
     if args.text or not all(s.isatty() for s in (sys.stdin, sys.stdout, sys.stderr)):
@@ -171,14 +165,11 @@ def read(number: int, words: Sequence[str]) -> int:
 def run_start(args: argparse.Namespace) -> int:
     """Make a folder, and say where to begin."""
     written = folder.start(args.folder)
-    for path in written:
-        print(f"  {path}")
-    print(f"{len(written)} files in {args.folder}." if written else "Everything is there already.")
+    files = messages.count(len(written), "file")
+    print(f"Created {files} in {args.folder}." if written else f"{args.folder} is up to date.")
     number = int((Progress.read(args.folder).next_id() or "1").partition(".")[0])
     print(f"\n  cd {args.folder}")
-    print(
-        f"  learnetcd lesson {number:<15} read chapter {number}, beside a cluster to step through"
-    )
+    print(f"  learnetcd lesson {number:<15} read chapter {number} next to a cluster")
     print("  learnetcd lesson check --watch   check its exercises whenever you save a file")
     return 0
 
@@ -246,7 +237,7 @@ def watch(here: Path, progress: Progress, wanted: str | None) -> int:
         done = check(here, progress, id_)
         path = folder.path_of(here, id_)
         keys = "[Enter] next" if done else "[Enter] check again   [h] hint   [n] next"
-        print(f"\n{path.relative_to(here)} is watched.   {keys}   [q] quit", flush=True)
+        print(f"\nWatching {path.relative_to(here)}.   {keys}   [q] quit", flush=True)
         match file_watch.wait(path):
             case "q":
                 return 0
@@ -256,7 +247,7 @@ def watch(here: Path, progress: Progress, wanted: str | None) -> int:
                 id_ = following(progress, id_)
             case "" if done:  # a success remains visible until a key is pressed
                 id_ = progress.next_id(after=id_)
-    print("\nAll is done.")
+    print("\nThere are no more exercises.")
     return 0
 
 
@@ -276,7 +267,7 @@ def run_hint(args: argparse.Namespace) -> int:
 def tell_hint(progress: Progress, id_: str) -> None:
     """Print one more hint, or the last one again."""
     if id_.endswith(QUIZ):
-        raise UserError("A quiz has no hints: the check explains each wrong answer.")
+        raise UserError("Quizzes have no hints, but the check explains each wrong answer.")
     chapter, exercise = exercise_by_id(id_)
     progress.refresh()
     print(fitted(progress.hint(id_, chapter.hints(exercise))))
@@ -289,7 +280,7 @@ def run_skip(args: argparse.Namespace) -> int:
     progress.of(id_).skipped = True
     progress.save()
     then = progress.next_id(after=id_)
-    print(f"Skipped: {id_}. " + (f"Next: {then}." if then else "There is nothing after it."))
+    print(f"Skipped: {id_}. " + (f"Next: {then}." if then else "There are no more exercises."))
     return 0
 
 
@@ -300,11 +291,11 @@ def run_solution(args: argparse.Namespace) -> int:
     id_ = known_id(args.id, progress)
     if not progress.of(id_).done:
         raise UserError(
-            f"Our solution of {id_} is shown when you have one that passes `learnetcd lesson check "
-            f"{id_}`. `learnetcd lesson hint {id_}` helps you to get there."
+            f"The reference solution is shown once yours passes `learnetcd lesson check {id_}`. "
+            f"For help, run `learnetcd lesson hint {id_}`."
         )
     if id_.endswith(QUIZ):
-        raise UserError("You have the solution: all your answers are right.")
+        raise UserError("Quizzes have no reference solution, and your answers are correct.")
     print(messages.solution(here, id_))
     return 0
 
@@ -321,21 +312,21 @@ def run_reset(args: argparse.Namespace) -> int:
     """Reset one exercise, or all of them."""
     here = folder.find(Path())
     if args.all == (args.id is not None):
-        raise UserError("Say what to reset: `learnetcd lesson reset 3.2`, or `--all`.")
+        raise UserError("Specify either an exercise, as in `learnetcd lesson reset 3.2`, or --all.")
     progress = Progress.read(here)
-    ids = [id_ for chapter in chapters() for id_ in ids_of(chapter)]
+    ids = [id_ for chapter in chapters() for id_ in to_check(progress, chapter)]
     for id_ in ids if args.all else [known_id(args.id, progress)]:
         path = folder.path_of(here, id_)
         if path.name == MEMBER:
             progress.by_id.pop(id_, None)
-            print(f"{id_} is open again; {MEMBER} stays as it is.")
+            print(f"Reset the progress of {id_}. {MEMBER} is unchanged.")
             continue
         for mine in (path, path.with_suffix(RECORDING)):
             if mine.is_file():
                 mine.replace(mine.with_name(f"{mine.name}.before"))
         folder.reset(here, id_)
         progress.by_id.pop(id_, None)
-        print(f"{path.relative_to(here)} is as at the start; yours is now {path.name}.before.")
+        print(f"Reset {path.relative_to(here)}. Your version is now {path.name}.before.")
     progress.save()
     return 0
 
@@ -357,6 +348,12 @@ def run_acts(args: argparse.Namespace) -> int:
     return 0
 
 
+def run_claims(args: argparse.Namespace) -> int:
+    """Print the appendix."""
+    print(messages.appendix_text())
+    return 0
+
+
 def run_lint(args: argparse.Namespace) -> int:
     """Print the problems in one chapter, or in all of them."""
     checked = chapters() if args.number is None else (chapter_by_number(args.number),)
@@ -364,8 +361,8 @@ def run_lint(args: argparse.Namespace) -> int:
     for fault in faults:
         print(fault)
     if args.number is None:
-        print(f"No chapter shows this code, in which a rule decides: {', '.join(unshown())}.")
-    print(f"{messages.count(len(checked), 'chapter')}, {messages.count(len(faults), 'fault')}.")
+        print(f"Rules whose code no chapter shows: {', '.join(unshown())}.")
+    print(f"{messages.count(len(checked), 'chapter')}, {messages.count(len(faults), 'problem')}.")
     return 1 if faults else 0
 
 
@@ -373,7 +370,7 @@ def run_new(args: argparse.Namespace) -> int:
     """Write a chapter to fill in."""
     for path in begin_chapter(args.number, args.name):
         print(f"  {path}")
-    print(f"Look for TODO in these files. Then: learnetcd lesson lint {args.number}")
+    print(f"Replace each TODO in these files, then run: learnetcd lesson lint {args.number}")
     return 0
 
 
@@ -382,7 +379,7 @@ def known_id(words: str | None, progress: Progress) -> str:
     if words is None:
         next_id = progress.next_id()
         if next_id is None:
-            raise UserError("All is done. To check an exercise again, name it: 3.2.")
+            raise UserError("You have completed the course. To recheck an exercise, give its ID.")
         return next_id
     ids = [id_ for chapter in chapters() for id_ in ids_of(chapter)]
     if words not in ids:

@@ -49,15 +49,26 @@ def believe(here: Path, form: str, *beliefs: str, left: int = 0) -> None:
 def test_the_run_has_one_right_answer_and_a_belief_behind_each_wrong_one(form: str):
     for number in ALL:
         right = Paper(form).right(number)  # a `UserError` if not exactly one holds
+        assert Paper(form).round(number).why
         for option in Paper(form).options(number):
             assert (option == right) == (option.belief not in BELIEFS), QUESTIONS[number - 1].name
+
+
+def test_an_answer_is_saved_by_id_and_the_first_editions_wording_still_counts(here: Path):
+    number = next(n for n in ALL if QUESTIONS[n - 1].name == "out_of_time")
+    option = QUESTIONS[number - 1].before.options[2]
+    (here / FILE).write_text('{"before": {"out_of_time": "x=9 is refused"}}')
+    answers = Answers.read(here)
+    assert answers.of("before", number) == option
+    answers.give("before", number, option)
+    assert Answers.read(here).given == {"before": {"out_of_time": 3}}
 
 
 def test_another_run_has_another_right_answer():
     asked = Paper("before").round(14)
     slept = right_place(asked)
     awake = right_place(
-        replace(asked, start=asked.start.replace("pause S2; ", ""), then="get S2 x")
+        replace(asked, start=asked.start.replace("pause S2; ", ""), then="v3 get S2 x serializable")
     )
     assert [asked.options[place].text for place in (slept, awake)] == ["x is 5", "x is 7"]
 
@@ -109,7 +120,7 @@ def test_it_can_be_broken_off_and_tells_nothing_before_its_end(
     assert main(["lesson", "test"]) == 0
     out = capsys.readouterr().out
     assert "Type A, B, C" in out
-    assert "You said: I don't know. Enter keeps it." in out
+    assert "You answered: I don't know." in out
     assert f"Answered: 2 of {len(QUESTIONS)}." in out
     paper = Paper("before")
     given = Answers.read(here)
@@ -117,7 +128,7 @@ def test_it_can_be_broken_off_and_tells_nothing_before_its_end(
         *(paper.options(1)[1], paper.options(2)[0], None)
     ]
     assert main(["lesson", "beliefs"]) == 0
-    assert "Right" not in capsys.readouterr().out
+    assert "Correct" not in capsys.readouterr().out
     assert main(["lesson", "test", "before", "1"]) == 2
     assert "27 are left" in capsys.readouterr().err
 
@@ -128,7 +139,7 @@ def test_a_page_fits_a_small_terminal(
     for form in FORMS:
         type_in(monkeypatch, "", *["?"] * (len(QUESTIONS) - 1), "q")
         assert main(["lesson", "test", form]) == 0
-        pages = re.split("Your letter: |Press Enter to begin: ", capsys.readouterr().out)[:-1]
+        pages = re.split("Your answer: |Press Enter to begin: ", capsys.readouterr().out)[:-1]
         assert len(pages) == 1 + len(QUESTIONS)
         for page in pages:
             lines = page.split("\n")
@@ -151,10 +162,12 @@ def test_before_and_after_stand_side_by_side_with_what_refutes_the_rest(
     assert f"after 2/2. Chapter 4. Run: learnetcd lesson test after {number}\n" in out
     assert "Read these chapters: 4." in out
     assert main(["lesson", "test", "after", str(number)]) == 0
-    assert "You said: the third. The run says: the second." in capsys.readouterr().out
+    assert re.search(
+        r"the third\. The answer is . \(the second\), because", capsys.readouterr().out
+    )
     monkeypatch.chdir(here.parent)  # as a teacher
     assert main(["lesson", "test", "after", str(number)]) == 0
-    assert "The run says: the second." in capsys.readouterr().out
+    assert "(the second)" in capsys.readouterr().out
 
 
 def test_a_class_gets_its_beliefs_and_a_line_for_each_answer(
@@ -169,7 +182,7 @@ def test_a_class_gets_its_beliefs_and_a_line_for_each_answer(
     out = capsys.readouterr().out
     assert f"M13  {BELIEFS['M13']}\n     before 1/2" in out
     assert "who holds the lock         before 1/2" in out
-    assert "raft-cid, before the chapters: 3 questions have no answer yet." in out
+    assert "raft-cid, before the course: 3 questions are unanswered." in out
     assert main(["lesson", "beliefs", "--csv", *folders]) == 0
     rows = [*csv.DictReader(io.StringIO(capsys.readouterr().out))]
     assert Counter(row["folder"] for row in rows) == {
@@ -184,7 +197,7 @@ def test_a_notebook_asks_the_next_question_with_buttons(here: Path):
     card = ask()
     paper = Paper("before")
     question, *buttons, _ = card.children  # type: ignore[attr-defined]  # a widget
-    assert "Which\nmembers say that they lead?" in question.value
+    assert "S1  leader" in question.value
     assert [one.description[3:] for one in buttons] == [
         *(one.text for one in paper.options(1)),
         "I don't know",
@@ -200,4 +213,4 @@ def test_a_spoilt_file_of_answers_is_told(
 ):
     (here / FILE).write_text(written)
     assert main(["lesson", "beliefs"]) == 2
-    assert "is no file of answers" in capsys.readouterr().err
+    assert "is not a valid answer file" in capsys.readouterr().err

@@ -11,7 +11,7 @@ from learnetcd_lessons.checks.servers import Servers
 
 ALL = "etcd-0-8, etcd-0-17 and etcd-0-14 form a cluster."
 TWO = "etcd-0-8 and etcd-0-17 form a cluster."
-ALONE = "But it stands still as soon as etcd-0-8 stops: the others can't reach each other."
+ALONE = "But it fails if etcd-0-8 stops, because the others cannot reach each other."
 NONE = "No cluster: no member reaches a majority."
 
 VERDICTS = {

@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 from learnetcd.verification.bench.servers import Server, rate
-from learnetcd_lessons.content import lesson
-from learnetcd_lessons.content.chapter import Chapter, chapters
+from learnetcd_lessons.content import claims, lesson
+from learnetcd_lessons.content.chapter import chapters
 from tests.conformance.clusters import Cluster
 from tests.processes import OURS, REAL, TIMEOUT_S, Process, environment, free_ports, url_of
 
@@ -219,22 +219,22 @@ def is_as_told(told: str, printed: str) -> bool:
 Found = Future[list[str]]
 
 
-def blocks_of(chapter: Chapter) -> list[lesson.Typed]:
-    parts = lesson.parse(chapter.text("lesson.md"))
-    return [part for part in parts if isinstance(part, lesson.Typed)]
+def blocks_of(text: str) -> list[lesson.Typed]:
+    return [part for part in lesson.parse(text) if isinstance(part, lesson.Typed)]
 
 
-TYPED = {chapter: blocks for chapter in chapters() if (blocks := blocks_of(chapter))}
+TEXTS = {one.slug: one.text("lesson.md") for one in chapters()} | {"claims": claims.text()}
+TYPED = {slug: blocks for slug, text in TEXTS.items() if (blocks := blocks_of(text))}
 
 
-def play_all(chapter: Chapter, command: tuple[str, ...], folder: Path) -> list[str]:
+def play_all(slug: str, command: tuple[str, ...], folder: Path) -> list[str]:
     """All blocks of a chapter, one after the other, each beside the members that it wants."""
     wrong = []
-    for beside in dict.fromkeys(block.beside for block in TYPED[chapter]):
+    for beside in dict.fromkeys(block.beside for block in TYPED[slug]):
         place = folder / beside
         place.mkdir(parents=True)
         with BESIDE[beside](command, place) as terminal:
-            for block in TYPED[chapter]:
+            for block in TYPED[slug]:
                 if block.beside == beside:
                     wrong += play(block, terminal, place)
     return wrong
@@ -249,17 +249,15 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[tuple[str,
     folder = tmp_path_factory.mktemp("typed")
     with ThreadPoolExecutor(4) as side_by_side:
         yield {
-            (chapter.slug, name): side_by_side.submit(
-                play_all, chapter, command, folder / chapter.slug / name
-            )
-            for chapter in TYPED
+            (slug, name): side_by_side.submit(play_all, slug, command, folder / slug / name)
+            for slug in TYPED
             for name, command in KINDS.items()
         }
     shutil.rmtree(folder)
 
 
 @pytest.mark.parametrize("name", KINDS)
-@pytest.mark.parametrize("slug", [chapter.slug for chapter in TYPED])
+@pytest.mark.parametrize("slug", TYPED)
 def test_the_commands_of_a_chapter_print_what_it_says(
     slug: str, name: str, played: dict[tuple[str, str], Found]
 ):

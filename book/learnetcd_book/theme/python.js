@@ -3,7 +3,7 @@
 // still scrolls and answers while Python computes. Until then a recorded run answers.
 
 const NO_SERVER =
-  "Python could not start: it needs these pages to come from a web server that sends .mjs files as text/javascript.";
+  "Python could not start: these pages must come from a web server that serves .mjs files as text/javascript.";
 
 let python;
 let starts = 0; // how often Python was started: each time it has forgotten all clusters
@@ -99,12 +99,12 @@ function saying(said) {
 }
 
 const LAST = Number.MAX_SAFE_INTEGER; // a step behind the end of each run
-const STARTS = "Python starts in this page. This takes some seconds.";
+const STARTS = "Starting Python in your browser. This takes a few seconds.";
 
 // A stepper that Python answers: of a recorded run, of the run in the page's address, or of an exercise.
 async function live(details) {
   const { run: name, tries, shared, title = "A shared run" } = details.dataset;
-  const link = Object.assign(document.createElement("a"), { textContent: "A link to this run, as it stands" });
+  const link = Object.assign(document.createElement("a"), { textContent: "Link to this run at this step" });
   const verdict = Object.assign(document.createElement("p"), { className: "verdict", role: "status" });
   const told = ({ code, judged, shown }) => {
     link.href = new URL(`../run.html#${code}@${shown.step}`, here);
@@ -119,7 +119,7 @@ async function live(details) {
     model = alive(first, () => ({ code: run.code, title: name, opening, step: first.get("shown").step }), told);
   } else {
     const [code, step] = (shared ?? decodeURIComponent(location.hash.slice(1))).split("@");
-    if (!code) return saying("This address has no share code after its #.");
+    if (!code) return saying("This URL has no share code after the #.");
     model = alive(saying(STARTS), () => ({ code, title, step: Number(step ?? LAST) }), told);
   }
   details.querySelector("summary").after(verdict); // above the cluster, where it is seen at each step

@@ -14,7 +14,7 @@ function withLinks(text) {
   const said = element("p", { className: "verdict" });
   for (const part of text.split(/(learnetcd tui --recording LE1-[\w-]+)/)) {
     const [, code] = part.match(/(LE1-[\w-]+)$/) ?? [];
-    said.append(code ? element("a", { href: new URL(`../run.html#${code}`, here).href }, "its run") : part);
+    said.append(code ? element("a", { href: new URL(`../run.html#${code}`, here).href }, "open the run") : part);
   }
   return said;
 }
@@ -53,7 +53,7 @@ async function makeEditor(label, isPython) {
 
 async function writeHere(details) {
   const exercise = details.dataset.writes;
-  const reply = element("div", { role: "status" }, element("p", {}, "Python starts in this page. This takes some seconds."));
+  const reply = element("div", { role: "status" }, element("p", {}, "Starting Python in your browser. This takes a few seconds."));
   details.append(reply);
   let editor;
   const failure = element("div");
@@ -90,7 +90,7 @@ async function writeHere(details) {
   const check = async () => say(await ask({ exercise, text: editor.get() }, LONGEST_MS));
   const hint = async () => say(await ask({ exercise, wants: "hint" }));
   const reset = async () => take(await ask({ exercise, wants: "reset" }));
-  details.append(editor.element, button("Check", check), button("Hint", hint), button("Begin again", reset), reply, failure);
+  details.append(editor.element, button("Check", check), button("Hint", hint), button("Reset", reset), reply, failure);
 }
 
 document.body.classList.add("has-python");
@@ -115,13 +115,13 @@ for (const group of document.querySelectorAll("[data-answers]")) {
 
 for (const place of document.querySelectorAll(".own-files")) {
   const reply = element("p", { role: "status" });
-  const save = element("button", { type: "button" }, "Save my exercises as a file");
-  const pick = element("input", { type: "file", accept: ".zip", ariaLabel: "Take exercises from a file" });
+  const save = element("button", { type: "button" }, "Export my work");
+  const pick = element("input", { type: "file", accept: ".zip", ariaLabel: "Import work from a file" });
   save.addEventListener("click", async () => {
-    reply.textContent = "Python packs the files.";
+    reply.textContent = "Packing your files…";
     const { folder } = await ask({ folder: "" });
     element("a", { href: `data:application/zip;base64,${folder}`, download: "raft.zip" }).click();
-    reply.textContent = "In a terminal: unzip raft.zip && learnetcd lesson start lessons && cd lessons";
+    reply.textContent = "To continue in a terminal: unzip raft.zip && learnetcd lesson start lessons && cd lessons";
   });
   pick.addEventListener("change", async () => {
     const reader = new FileReader();
@@ -131,5 +131,5 @@ for (const place of document.querySelectorAll(".own-files")) {
     };
     reader.readAsDataURL(pick.files[0]);
   });
-  place.append(save, element("label", {}, "Take exercises from a file: ", pick), reply);
+  place.append(save, element("label", {}, "Import work from a file: ", pick), reply);
 }

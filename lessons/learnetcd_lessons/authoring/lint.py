@@ -1,6 +1,6 @@
 """The linter, which reports the problems in a chapter that can be detected automatically.
 
-    chapter 3, grant_vote/wrong/longer_log_wins.py: must get "its own ends with 2@1"; it gets ...
+    chapter 3, grant_vote/wrong/longer_log_wins.py: expected "its own ends with 2@1"; got ...
 
 - **Text.** Every referenced symbol, scene, exercise, quiz, claim and term exists.
 - **Solutions.** The stub fails, every correct solution passes, and every incorrect one gets its
@@ -8,6 +8,8 @@
 - **Hints.** There are three, and the commands in the last one stop one command short of the goal.
 - **Leaks.** No line of a solution appears in anything a learner reads before solving the exercise:
   the preceding text and code, the task, or a hint.
+
+The chapters that ship with learnetcd must also follow `house_rules`.
 
 Left out: whether the chapter is good. Read it aloud.
 """
@@ -25,12 +27,15 @@ from learnetcd.core.raft.rules import Rules
 from learnetcd.core.tracing import Rule
 from learnetcd.errors import UserError
 from learnetcd.simulator.language import library, scene_runner
-from learnetcd_lessons.checks.beliefs import BELIEFS, CLAIMS
+from learnetcd_lessons.authoring import house_rules
+from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.configurations import FORMS
 from learnetcd_lessons.checks.exercise import Code, Exercise, OwnMember, Predict, Quiz, Right, Wrong
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import THEN, Chapter, chapters, has_acts, suffix
+from learnetcd_lessons.content.claims import CLAIMS
+from learnetcd_lessons.content.first_edition import is_shipped
 from learnetcd_lessons.content.glossary import GLOSSARY
 from learnetcd_lessons.grading import answer_sheet, folder, judge_process
 from learnetcd_lessons.grading.judging import judge_exercise
@@ -53,6 +58,8 @@ def lint(chapter: Chapter) -> list[str]:
         *(complaint for quiz in chapter.quizzes for complaint in _quiz(quiz)),
         *(complaint for one in chapter.exercises for complaint in _exercise(chapter, one)),
     ]
+    if is_shipped(chapter.package) and "## Key terms" in chapter.text("lesson.md"):
+        found += house_rules.violations(chapter)
     return [f"chapter {chapter.number}, {complaint}" for complaint in found]
 
 
@@ -109,7 +116,7 @@ def _scenes(chapter: Chapter) -> Iterator[str]:
     """Check that referenced scenes exist, and that the chapter's scenes prove their claims."""
     with suppress(UserError):
         if not chapter.scenes_played():
-            yield "lesson.md shows no scene, and a chapter opens on its first one"
+            yield "lesson.md needs a scene, because a chapter opens on its first one"
         for name in chapter.scenes_played():
             with suppress(UserError):
                 chapter.scene(name)
@@ -117,7 +124,7 @@ def _scenes(chapter: Chapter) -> Iterator[str]:
             yield f"there is no scene {name}"
     for name in chapter.scene_names():
         if name in library.scene_names():
-            yield f"scenes/{name}.txt: the library has a scene of this name"
+            yield f"scenes/{name}.txt: the library already has a scene with this name"
         result = scene_runner.play(chapter.scene(name))
         yield from (f"scenes/{name}.txt: {mismatch}" for mismatch in result.mismatches)
 
@@ -125,7 +132,7 @@ def _scenes(chapter: Chapter) -> Iterator[str]:
 def _statements(chapter: Chapter) -> Iterator[str]:
     count = len(chapter.statements)
     if count != STATEMENTS:
-        yield f"exercises.py: it takes {STATEMENTS} statements to defend; found {count}"
+        yield f"exercises.py: expected {STATEMENTS} statements; found {count}"
 
 
 # --- quizzes --------------------------------------------------------------------------------------
@@ -135,10 +142,10 @@ def _quiz(quiz: Quiz) -> Iterator[str]:
     """Check for one correct answer and at least two wrong ones, each tied to a known belief."""
     right = [option for option in quiz.options if isinstance(option, Right)]
     if len(right) != 1 or len(quiz.options) < 3:  # one right, two wrong
-        yield f"{quiz.name}: it takes one right answer and at least two wrong ones"
+        yield f"{quiz.name}: expected one correct answer and at least two wrong ones"
     for option in quiz.options:
         if isinstance(option, Wrong) and option.belief not in BELIEFS:
-            yield f"{quiz.name}: there is no belief {option.belief}"
+            yield f"{quiz.name}: there is no misconception {option.belief}"
 
 
 # --- exercises ------------------------------------------------------------------------------------
@@ -158,7 +165,7 @@ def _exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
         yield f"{exercise.name}: the stub passes, so there is nothing to do"
     if isinstance(exercise, Predict):
         if not _result(chapter, exercise, _filled_in(chapter, exercise)).passed:
-            yield f"{exercise.name}: the right answers do not pass"
+            yield f"{exercise.name}: the correct answers do not pass"
         return
     yield from _solutions(chapter, exercise)
     yield from _near(chapter, exercise)
@@ -167,9 +174,9 @@ def _exercise(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
 def _hints(exercise: Exercise) -> Iterator[str]:
     levels = [" ".join(level.split()) for level in exercise.hints.levels]
     if not all(levels) or len({*levels}) < len(levels):
-        yield "it takes three different hints"
+        yield "expected three different hints"
     if not levels[0].endswith("?"):
-        yield "the first hint is a question"
+        yield "the first hint must be a question"
 
 
 def _rounds(exercise: Predict) -> Iterator[str]:
@@ -197,22 +204,22 @@ def _solutions(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
     ending = suffix(exercise)
     for name in ("solution", *(() if isinstance(exercise, OwnMember) else ("second",))):
         if not chapter.has_attempt(exercise, f"{name}{ending}"):
-            yield f"{exercise.name}/{name}{ending} is not there"
+            yield f"{exercise.name}/{name}{ending} is missing"
     wrong = 0
     for attempt in chapter.attempts(exercise):
         result = _result(chapter, exercise, attempt.text)
         if "/wrong/" in attempt.path:
             wrong += 1
             if not attempt.gets:
-                yield f"{attempt.path}: a line '# gets: ...' must say what the check answers"
+                yield f"{attempt.path}: a line '# gets: ...' must quote the expected feedback"
             elif result.passed or attempt.gets not in " ".join(result.sentence.split()):
-                yield f"{attempt.path}: must get {attempt.gets!r}; it gets {result.sentence!r}"
+                yield f"{attempt.path}: expected {attempt.gets!r}; got {result.sentence!r}"
             continue
         if not result.passed:
             yield f"{attempt.path} does not pass: {result.sentence}"
         yield from _leaks(chapter, exercise, attempt.text)
     if wrong < LEAST_WRONG:
-        yield f"{exercise.name}/wrong/ needs {LEAST_WRONG} mistakes at least; found {wrong}"
+        yield f"{exercise.name}/wrong/ needs at least {LEAST_WRONG} files; found {wrong}"
 
 
 def _near(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
@@ -221,14 +228,14 @@ def _near(chapter: Chapter, exercise: Exercise) -> Iterator[str]:
         return
     path = f"{exercise.name}/near.txt"
     if not chapter.has(path):
-        yield f"{path} is not there: the acts of the last hint"
+        yield f"{path} is missing; it holds the commands of the last hint"
         return
     text = chapter.attempt(exercise, "near.txt")
     if _result(chapter, exercise, text).passed:
-        yield f"{path} reaches the goal; leave the last act to the learner"
+        yield f"{path} reaches the goal; leave the last command to the learner"
     result = _result(chapter, exercise, THEN.sub(r"\1", text))
     if not THEN.search(text) or not result.passed:
-        yield f"{path} and its line '# then: ACT' do not reach the goal: {result.sentence}"
+        yield f"{path} and its line '# then: COMMAND' do not reach the goal: {result.sentence}"
 
 
 def _result(chapter: Chapter, exercise: Exercise, text: str) -> ExerciseResult:

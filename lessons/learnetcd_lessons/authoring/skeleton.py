@@ -1,8 +1,8 @@
 """Create a new chapter from `chapter_template` for its author to fill in.
 
-    $ learnetcd lesson new 20 my_chapter
+    $ learnetcd lesson new 21 my_chapter
 
-The template is a valid chapter, so `learnetcd lesson lint 20` passes from the start. Placeholder
+The template is a valid chapter, so `learnetcd lesson lint 21` passes from the start. Placeholder
 sentences begin with TODO.
 """
 
@@ -23,13 +23,13 @@ def begin_chapter(number: int, name: str, home: Path = HERE / "chapters") -> lis
     """Write the files of a chapter; returns their paths."""
     if not NAME.fullmatch(name):
         raise UserError(
-            f"The name becomes a Python package, such as quorum_arithmetic; not {name!r}."
+            f"Expected a Python package name such as quorum_arithmetic, but got {name!r}."
         )
     taken = {chapter.number: chapter.title for chapter in chapters()}
     if number in taken:
-        raise UserError(f"There is a chapter {number} already: {taken[number]}.")
+        raise UserError(f"Chapter {number} already exists: {taken[number]}.")
     if (home / name).exists():
-        raise UserError(f"{home / name} exists already; choose another name.")
+        raise UserError(f"{home / name} already exists. Choose another name.")
     shutil.copytree(
         HERE / "chapter_template", home / name, ignore=shutil.ignore_patterns("__pycache__")
     )

@@ -1,12 +1,12 @@
-"""The test of beliefs: what a person believes about etcd, before the chapters and after them.
+"""The pre- and post-test, which identifies a learner's misconceptions about etcd.
 
-    $ learnetcd lesson test             one question after the other; it can be broken off
-    $ learnetcd lesson test after       the same beliefs, in other clusters
+    $ learnetcd lesson test             before the course; it can be interrupted and resumed
+    $ learnetcd lesson test after       the same misconceptions, in different clusters
 
-Each question draws a moment of a cluster and asks what comes next. The right answer is read from
-the end of the run, and each wrong one is what a certain belief predicts (`beliefs`). The result
-names the beliefs, the runs that refute them, and the chapters to read.
+Each question shows the state of a cluster and asks what happens next. The correct answer is
+computed from the run, and each wrong one corresponds to a misconception (`beliefs`). The report
+lists the learner's misconceptions, the runs that refute them, and the chapters to read.
 
-Pages, in reading order: `question`, `elections`, `writes`, `clients`, `operation`, `drawing`,
-`paper`, `answers`, `sitting`, `findings`, `command`, `notebook`.
+Modules, in reading order: `question`, `elections`, `writes`, `clients`, `operation`, `paper`,
+`answers`, `sitting`, `findings`, `command`, `notebook`.
 """

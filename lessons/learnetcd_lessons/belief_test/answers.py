@@ -1,9 +1,9 @@
-"""Answers: what a person has answered, in the file `test.json` of the folder of lessons.
+"""A learner's test answers, stored as `test.json` in the lessons folder.
 
-    {"before": {"a_plain_read": "x is 7", "three_numbers": ""}, "after": {}}
+    {"before": {"a_plain_read": 2, "three_numbers": ""}, "after": {}}
 
-The file has the words of each answer, and "" for *I don't know*. It has no result: results are
-computed from the answers, each time anew.
+An answer is the option's position in the question's definition, or "" for *I don't know*. The first
+edition stored the option's text instead, which `first_edition` translates. Scores are not stored.
 """
 
 from __future__ import annotations
@@ -17,14 +17,15 @@ from learnetcd.errors import UserError
 from learnetcd.text import read_text
 from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, Paper
 from learnetcd_lessons.belief_test.question import Answer
+from learnetcd_lessons.content.first_edition import option_texts
 
 FILE = "test.json"
 DONT_KNOW = Answer("", "")
-"""It is never right, and no belief leads to it."""
+"""It is never correct, and indicates no misconception."""
 
 
 def in_words(answer: Answer) -> str:
-    """An answer as a person reads it."""
+    """Return an answer's text."""
     return answer.text or "I don't know"
 
 
@@ -33,8 +34,8 @@ class Answers:
     """The answers of one person, to both forms."""
 
     folder: Path
-    given: dict[str, dict[str, str]] = field(default_factory=dict)
-    """By form: the words of each answer, by the name of its question."""
+    given: dict[str, dict[str, int | str]] = field(default_factory=dict)
+    """The answers, by form and question name."""
 
     @staticmethod
     def read(folder: Path) -> Answers:
@@ -43,41 +44,42 @@ class Answers:
         if not path.is_file():
             return Answers(folder)
         try:
-            found = json.loads(read_text(path, "file of answers"))
+            found = json.loads(read_text(path, "answer file"))
             given = {form: dict(answers) for form, answers in found.items()}
         except (ValueError, TypeError, AttributeError):
             raise UserError(
-                f"{path} can't be read: it is no file of answers. Move it away to begin anew."
+                f"{path} is not a valid answer file. Move it away to start over."
             ) from None
         return Answers(folder, given)
 
     def save(self) -> None:
-        """Write the file; other processes read the old file or the new one, never a part."""
+        """Write the file atomically."""
         path = self.folder / FILE
         new = path.with_name(f"{FILE}.{os.getpid()}")
         new.write_text(json.dumps(self.given, indent=1, ensure_ascii=False) + "\n", "utf-8")
         new.replace(path)
 
     def give(self, form: str, number: int, answer: Answer) -> None:
-        """Note an answer, and save it at once."""
-        self.given.setdefault(form, {})[QUESTIONS[number - 1].name] = answer.text
+        """Record an answer and save the file."""
+        options = Paper(form).round(number).options
+        saved: int | str = options.index(answer) + 1 if answer in options else ""
+        self.given.setdefault(form, {})[QUESTIONS[number - 1].name] = saved
         self.save()
 
     def of(self, form: str, number: int) -> Answer | None:
-        """The answer to a question; `DONT_KNOW`, or None if there is none yet.
-
-        The words of another version, which the question does not offer now, count as none.
-        """
-        words = self.given.get(form, {}).get(QUESTIONS[number - 1].name)
-        known = (*Paper(form).options(number), DONT_KNOW)
-        return next((one for one in known if one.text == words), None)
+        """Return the answer to a question, `DONT_KNOW`, or None if there is no valid answer."""
+        name, options = QUESTIONS[number - 1].name, Paper(form).round(number).options
+        saved = self.given.get(form, {}).get(name)
+        known: list[tuple[object, Answer]] = [("", DONT_KNOW), *enumerate(options, 1)]
+        known += zip(option_texts(name, form), options, strict=False)
+        return next((answer for key, answer in known if key == saved), None)
 
     def unanswered(self, form: str) -> list[int]:
         """The questions without an answer."""
         return [n for n in range(1, len(QUESTIONS) + 1) if self.of(form, n) is None]
 
     def next_form(self) -> str:
-        """The form that a person has begun, or else the first one; "" if there is nothing to do."""
+        """Return the form in progress, or else the first one, or "" if there is nothing to do."""
         open_ones = [form for form in FORMS if self.unanswered(form)]
         begun = [form for form in open_ones if self.given.get(form)]
         return next(iter([*begun, *(form for form in open_ones if form == "before")]), "")

@@ -1,12 +1,10 @@
-"""Findings: what the answers say about a person, or about a class.
+"""The test report for a learner or a class.
 
-    M2   What a majority has stored is committed.
+    M2   An entry is committed as soon as a majority stores it.
          before 2/2, after 1/2. Chapter 8. Run: learnetcd lesson test after 8
-    M4   A member that restarts may forget its vote.
-         before 2/2, after 0/2
 
-`2/2` means: of two answers to which this belief could lead, both were given. Whether an answer
-is right is found out anew each time, from the run of its question.
+`2/2` means that two answers could reveal this misconception, and both were given. Answers are
+graded on demand, from the runs of their questions.
 """
 
 from __future__ import annotations
@@ -17,17 +15,17 @@ from textwrap import wrap
 from typing import TextIO
 
 from learnetcd_lessons.belief_test.answers import Answers, in_words
-from learnetcd_lessons.belief_test.drawing import WIDTH
 from learnetcd_lessons.belief_test.paper import FORMS, QUESTIONS, Paper
 from learnetcd_lessons.belief_test.question import Answer, Question
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.grading.spreadsheet import write_csv
+from learnetcd_lessons.grading.state_table import WIDTH
 
 
 @dataclass(frozen=True, slots=True)
 class Mark:
-    """One answer of one person, judged."""
+    """One graded answer."""
 
     folder: str
     """The name of the person's folder."""
@@ -51,12 +49,12 @@ class Mark:
         return "" if self.is_right else self.answer.belief
 
     def could_say(self, belief: str) -> bool:
-        """Whether this belief leads to an answer of the question."""
+        """Whether the question has an option that reveals this misconception."""
         return any(one.belief == belief for one in Paper(self.form).options(self.number))
 
 
 def marks_of(people: Iterable[Answers]) -> list[Mark]:
-    """Their answers to each form that they have finished: before, nothing is judged."""
+    """Return the graded answers of every completed form."""
     return [
         Mark(one.folder.resolve().name, form, number, answer)
         for one in people
@@ -67,30 +65,30 @@ def marks_of(people: Iterable[Answers]) -> list[Mark]:
     ]
 
 
-# --- to be read -----------------------------------------------------------------------------------
+# --- as text --------------------------------------------------------------------------------------
 
 
 def report(people: Sequence[Answers]) -> str:
-    """All that was found; a form that is not finished is only named."""
+    """Return the report. Incomplete forms are mentioned, but not graded."""
     marks, parts = marks_of(people), list[str]()
     if marks:
-        parts.append(f"What wrong answers say:\n\n{beliefs_text(marks)}")
+        parts.append(f"Misconceptions (times shown / times tested):\n\n{beliefs_text(marks)}")
         if len(people) > 1:
-            parts.append(f"Right answers to each question:\n\n{questions_text(marks)}")
+            parts.append(f"Correct answers by question:\n\n{questions_text(marks)}")
         parts.append(score_text(marks))
     else:
-        parts.append("No test is finished yet: learnetcd lesson test")
+        parts.append("No test is complete yet. Run: learnetcd lesson test")
     for one in people:
         for form in FORMS:
             left = len(one.unanswered(form))
             if 0 < left < len(QUESTIONS):
                 where = one.folder.resolve().name
-                parts.append(f"{where}, {form} the chapters: {left} questions have no answer yet.")
+                parts.append(f"{where}, {form} the course: {left} questions are unanswered.")
     return "\n\n".join(parts)
 
 
 def beliefs_text(marks: Sequence[Mark]) -> str:
-    """Each belief that led to a wrong answer, with what refutes it if it still does."""
+    """List the misconceptions found, with a chapter and a run for those that remain."""
     still = latest(marks)
     lines = []
     for belief, statement in BELIEFS.items():
@@ -104,13 +102,13 @@ def beliefs_text(marks: Sequence[Mark]) -> str:
 
 
 def latest(marks: Sequence[Mark]) -> list[Mark]:
-    """Those of the form that was taken last."""
+    """Return the marks of the most recent form."""
     last = max((mark.form for mark in marks), key=FORMS.index)
     return [mark for mark in marks if mark.form == last]
 
 
 def shares(some: Sequence[Mark], all_: Sequence[Mark]) -> str:
-    """How many of the marks are among the first ones: `before 2/2, after 0/2`."""
+    """Format a subset of the marks as a fraction per form: `before 2/2, after 0/2`."""
     counts = [
         (form, *(sum(mark.form == form for mark in marks) for marks in (some, all_)))
         for form in FORMS
@@ -119,14 +117,14 @@ def shares(some: Sequence[Mark], all_: Sequence[Mark]) -> str:
 
 
 def what_refutes(mark: Mark) -> str:
-    """The chapter against the belief behind an answer, and the run of its question."""
+    """Name the chapter and the run that refute a wrong answer."""
     chapter = chapter_against(mark.belief)
     read = f". Chapter {chapter.number}" if chapter else ""
     return f"{read}. Run: learnetcd lesson test {mark.form} {mark.number}"
 
 
 def chapter_against(belief: str) -> Chapter | None:
-    """The first chapter that refutes a belief; None as long as it is not written."""
+    """The first chapter that refutes a belief; None if there is none."""
     return next((chapter for chapter in chapters() if belief in chapter.targets), None)
 
 
@@ -141,16 +139,16 @@ def questions_text(marks: Sequence[Mark]) -> str:
 
 
 def score_text(marks: Sequence[Mark]) -> str:
-    """All right answers, and the chapters that help with the others."""
+    """Return the score, and the chapters that cover the wrong answers."""
     wrong = [mark for mark in latest(marks) if not mark.is_right]
     against = {chapter_against(mark.belief or mark.question.belief) for mark in wrong}
     numbers = sorted(chapter.number for chapter in against if chapter)
     read = f"\nRead these chapters: {', '.join(map(str, numbers))}." if numbers else ""
-    return f"Right answers: {right_answers(marks)}.{read}"
+    return f"Correct answers: {right_answers(marks)}.{read}"
 
 
 def right_answers(marks: Sequence[Mark]) -> str:
-    """How many there are: `before 12/29, after 26/29`."""
+    """Format the score: `before 12/29, after 26/29`."""
     return shares([mark for mark in marks if mark.is_right], marks)
 
 

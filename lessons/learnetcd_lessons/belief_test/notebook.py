@@ -1,11 +1,10 @@
-"""Notebook: the test of beliefs in a notebook, one question each time that a cell runs.
+"""The test in a notebook, with one question each time the cell runs.
 
     from learnetcd_lessons.belief_test.notebook import ask
     ask()                   the next question, with a button for each answer
-    ask("after")            the same of the second form
+    ask("after")            the same, for the second form
 
-The answers go to the same file as those of `learnetcd lesson test`. Without the extra `lab` there
-are no buttons: the question is shown as text.
+Answers are saved to the same file as with `learnetcd lesson test`. Buttons require the `lab` extra.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ from learnetcd_lessons.jupyter.cells import Said, asked
 
 
 def ask(form: str = "") -> object:
-    """The next question; after the last one, what the answers say."""
+    """Show the next question, or the report if all are answered."""
     answers = Answers.read(folder.find(Path()))
     form = form or answers.next_form()
     left = answers.unanswered(form) if form else []
@@ -33,7 +32,7 @@ def ask(form: str = "") -> object:
     def take(letter: str) -> Said:
         answer = options[ascii_uppercase.index(letter)]
         answers.give(form, number, answer)
-        return Said(f"Noted: {in_words(answer)}. Run the cell again for the next question.")
+        return Said(f"Saved: {in_words(answer)}. Run the cell again for the next question.")
 
     texts = tuple(map(in_words, options))
     return asked(Said(paper.text(number)), paper.moment(number), texts, take)

@@ -1,4 +1,4 @@
-"""Operation: questions about disks, sizes, members and copies."""
+"""Test questions about disks, cluster sizes, membership and snapshots."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ QUESTIONS = (
         "a_disk_that_lied",
         "M5",
         before=Asked(
-            "The disk of S2 says that x=2 is saved, and it is not. S2 loses its power and starts "
-            "again. Then S1 dies, and S3 can be reached again. What is x in the store of S2 in "
+            "S2's disk reported that x=2 was synced, but it was not. S2 loses power and "
+            "restarts. Then S1 crashes, and the partition heals. What is x in S2's store in "
             "the end?",
             start="elect S1; put S1 x=1; settle; run 100 ms; cut 12|3; disk S2 lying; put S1 "
             "x=2; settle",
@@ -21,13 +21,13 @@ QUESTIONS = (
             options=(
                 Answer("1", "S2 applied x=1 and S2 applied y=1"),
                 Answer("2", "S2 applied x=2", "M5"),
-                Answer("there is no x", "not S2 applied x=1 and not S2 applied x=2", "M18"),
+                Answer("x does not exist", "not S2 applied x=1 and not S2 applied x=2", "M18"),
             ),
+            why="the commit of x=2 relied on S2's copy, and no surviving member has the entry",
         ),
         after=Asked(
-            "The disk of S3 has lost x=8, its last entry, in a crash. S3 starts again, and S4 "
-            "and S5 can be reached again. Then S1 and S2 die. What is x in the store of S3 in "
-            "the end?",
+            "S3's disk lost its last entry, x=8, in a crash. S3 restarts, and the partition "
+            "heals. Then S1 and S2 crash. What is x in S3's store in the end?",
             setup=FIVE,
             start="elect S1; put S1 x=7; settle; run 100 ms; cut 123|45; disk S3 lying; put S1 "
             "x=8; settle; crash S3; disk S3 sound",
@@ -35,17 +35,18 @@ QUESTIONS = (
             options=(
                 Answer("7", "S3 applied x=7 and S3 applied y=1"),
                 Answer("8", "S3 applied x=8", "M5"),
-                Answer("there is no x", "not S3 applied x=7 and not S3 applied x=8", "M18"),
+                Answer("x does not exist", "not S3 applied x=7 and not S3 applied x=8", "M18"),
             ),
+            why="the commit of x=8 relied on S3's copy, and no surviving member has the entry",
         ),
     ),
     Question(
         "one_more_for_safety",
         "M9",
         before=Asked(
-            "S6 was added for more safety. Now members die one after the other: S6, S5, S4, S3. "
-            "A client writes after each death. After which one does it hear nothing for the "
-            "first time?",
+            "S6 was added for more fault tolerance. Now S6, S5, S4 and S3 crash one by one, "
+            "and a client writes after each crash. After which crash does a write first time "
+            "out?",
             setup="members S1 S2 S3 S4 S5 S6",
             start="elect S1; put S1 x=1; settle",
             then="crash S6; put S1 x=2; run 6 s; crash S5; put S1 x=3; run 6 s; crash S4; put S1 "
@@ -55,11 +56,11 @@ QUESTIONS = (
                 Answer("the third", "c3 done and not c4 done"),
                 Answer("the fourth", "c4 done and not c5 done", "M9"),
             ),
+            why="six members need a quorum of four, so they tolerate two failures, just as five do",
         ),
         after=Asked(
-            "S4 was added for more safety. Now members die one after the other: S2, S3, S4. A "
-            "client writes after each death. After which one does it hear nothing for the first "
-            "time?",
+            "S4 was added for more fault tolerance. Now S2, S3 and S4 crash one by one, and a "
+            "client writes after each crash. After which crash does a write first time out?",
             setup="members S1 S2 S3 S4",
             start="elect S1; put S1 x=1; settle",
             then="crash S2; put S1 x=2; run 6 s; crash S3; put S1 x=3; run 6 s; crash S4; put S1 "
@@ -69,15 +70,17 @@ QUESTIONS = (
                 Answer("the second", "c2 done and not c3 done"),
                 Answer("the third", "c3 done and not c4 done", "M9"),
             ),
+            why="four members need a quorum of three, so they tolerate one failure, just as three "
+            "do",
         ),
     ),
     Question(
         "one_more_for_speed",
         "M9",
         before=Asked(
-            "S1, S2 and S3 are in one city, and a write took 23 ms. Now there are four more "
-            "members, in other cities: a message from S1 takes 90 ms to them. How long does a "
-            "write take?",
+            "With S1, S2 and S3 in one city, a write took 23 ms. Four members have been added "
+            "in other cities, and a message from S1 takes 90 ms to reach them. How long does "
+            "a write take now?",
             setup="members S1 S2 S3 S4 S5 S6 S7; link S1 S4 90 90; link S1 S5 90 90; link S1 S6 "
             "90 90; link S1 S7 90 90",
             start="elect S1; put S1 x=1; run until time 5 s",
@@ -87,11 +90,12 @@ QUESTIONS = (
                 Answer("23 ms", "time 5015 ms and not time 5030 ms", "M9"),
                 Answer("103 ms", "time 5095 ms and not time 5110 ms"),
             ),
+            why="a quorum of four must include one distant member",
         ),
         after=Asked(
-            "S1, S2 and S3 are in one city, and a write took 23 ms. Now there are two more "
-            "members, in other cities: a message from S1 takes 90 ms to them. How long does a "
-            "write take?",
+            "With S1, S2 and S3 in one city, a write took 23 ms. Two members have been added "
+            "in other cities, and a message from S1 takes 90 ms to reach them. How long does "
+            "a write take now?",
             setup=f"{FIVE}; link S1 S4 90 90; link S1 S5 90 90",
             start="elect S1; put S1 x=1; run until time 5 s",
             then="put S1 x=2; run until answered c2",
@@ -100,26 +104,27 @@ QUESTIONS = (
                 Answer("23 ms", "time 5015 ms and not time 5030 ms"),
                 Answer("103 ms", "time 5095 ms", "M19"),
             ),
+            why="the three nearby members still form a quorum",
         ),
     ),
     Question(
         "two_requests_at_once",
         "M14",
         before=Asked(
-            "An operator wants to add S4 and S5, and sends both requests in the same moment. "
-            "Both new machines are ready. What is the operator told within three seconds?",
+            "An operator sends the requests to add S4 and S5 at the same time. Both new "
+            "machines are ready. Which requests have succeeded after three seconds?",
             start="elect S1; put S1 x=1; settle",
             then="start S4; start S5; change S1 +S4; change S1 +S5; run 3 s",
             options=(
-                Answer("both are done", "c2 done and c3 done", "M14"),
-                Answer("only one is done", "c2 done and not c3 done"),
-                Answer("nothing", "not c2 done and not c3 done", "M19"),
+                Answer("both of them", "c2 done and c3 done", "M14"),
+                Answer("only one", "c2 done and not c3 done"),
+                Answer("neither", "not c2 done and not c3 done", "M19"),
             ),
+            why="the leader allows only one membership change at a time",
         ),
         after=Asked(
-            "An operator wants to go from five members to three. The requests to remove S4 and "
-            "S5 arrive in the same moment. A second later a client writes x=2. Which stores get "
-            "it, beside that of S1?",
+            "An operator sends the requests to remove S4 and S5 at the same time. A second "
+            "later, a client writes x=2. Which members besides S1 apply it?",
             setup=FIVE,
             start="elect S1; put S1 x=1; settle",
             then="change S1 -S4; change S1 -S5; run 1 s; put S1 x=2; run 500 ms",
@@ -132,55 +137,60 @@ QUESTIONS = (
                 Answer("S2, S3 and S5", "S3 applied x=2 and not S4 applied x=2 and S5 applied x=2"),
                 Answer("all four", "S4 applied x=2 and S5 applied x=2", "M19"),
             ),
+            why="the leader allows only one membership change at a time, so S5 remains a member",
         ),
     ),
     Question(
         "two_interfaces",
         "M16",
         before=Asked(
-            "A v2 client wrote x=1. After it a v3 client wrote x=2. Now the v2 client reads x. "
-            "What is it told?",
+            "A v2 client wrote x=1, and then a v3 client wrote x=2. Now the v2 client reads "
+            "x. What is the response?",
             start="elect S1; put S1 x=1; settle; v3 put S1 x=2; settle",
             then="get S1 x; run 1 s",
             options=(
                 Answer("x is 1", "c3 done x=1"),
                 Answer("x is 2", "c3 done x=2", "M16"),
-                Answer("x is not there", "c3 refused 100", "M16"),
+                Answer("key not found", "c3 refused 100", "M16"),
             ),
+            why="the v2 and v3 APIs have separate stores",
         ),
         after=Asked(
-            "A v2 client wrote x=1, and a v3 client wrote x=2. Now the v2 client deletes x. What "
-            "does the v3 client find after that?",
+            "A v2 client wrote x=1, and a v3 client wrote x=2. Now the v2 client deletes x. "
+            "What does the v3 client read afterward?",
             start="elect S1; put S1 x=1; settle; v3 put S1 x=2; settle",
             then="delete S1 x; settle",
             options=(
                 Answer("x is 1", "S1 applied v3 x=1", "M16"),
                 Answer("x is 2", "S1 applied v3 x=2"),
-                Answer("x is not there", "not S1 applied v3 x=1 and not S1 applied v3 x=2", "M16"),
+                Answer(
+                    "x does not exist", "not S1 applied v3 x=1 and not S1 applied v3 x=2", "M16"
+                ),
             ),
+            why="the v2 and v3 APIs have separate stores",
         ),
     ),
     Question(
         "after_the_snapshot",
         "M16",
         before=Asked(
-            "Each member has a snapshot with x=1 on its disk. Then a client deleted x. Now all "
-            "members lose their power, and start again. What is x in the end?",
+            "Each member has a snapshot with x=1 on its disk. A client has since deleted x. "
+            "Now all members lose power and restart. What is x in the end?",
             setup="knob snapshot_entries 3; knob keep_entries 1",
             start="elect S1; put S1 x=1; put S1 a=1; put S1 b=1; put S1 c=1; settle; delete S1 "
             "x; settle; run 200 ms",
             then="crash S1; crash S2; crash S3; restart S1; restart S2; restart S3; elect S1; "
             "put S1 d=1; run 1 s",
             options=(
-                Answer("1", "S1 applied x=1 and S2 applied x=1", "M16"),
-                Answer("1 at S1, which led", "S1 applied x=1 and not S2 applied x=1", "M16"),
-                Answer("there is no x", "not S1 applied x=1 and not S2 applied x=1"),
+                Answer("1 on every member", "S1 applied x=1 and S2 applied x=1", "M16"),
+                Answer("1 on the old leader only", "S1 applied x=1 and not S2 applied x=1", "M16"),
+                Answer("x does not exist", "not S1 applied x=1 and not S2 applied x=1"),
             ),
+            why="a member replays the log after its snapshot, including the delete",
         ),
         after=Asked(
-            "Each member has a snapshot with x=good on its disk. Then a script wrote x=bad. The "
-            "operator stops S3, and starts it from its disk. What is x in the store of S3 two "
-            "seconds later?",
+            "Each member has a snapshot with x=good on its disk. A script has since written "
+            "x=bad. The operator restarts S3. What is x in S3's store two seconds later?",
             setup="knob snapshot_entries 3; knob keep_entries 1",
             start="elect S1; put S1 x=good; put S1 a=1; put S1 b=1; put S1 c=1; settle; put S1 "
             "x=bad; settle; run 200 ms",
@@ -188,16 +198,17 @@ QUESTIONS = (
             options=(
                 Answer("good", "S3 applied x=good", "M16"),
                 Answer("bad", "S3 applied x=bad"),
-                Answer("there is no x", "not S3 applied x=good and not S3 applied x=bad", "M18"),
+                Answer("x does not exist", "not S3 applied x=good and not S3 applied x=bad", "M18"),
             ),
+            why="a member replays the log after its snapshot, so a snapshot is not a backup",
         ),
     ),
     Question(
         "in_this_moment",
         "M18",
         before=Asked(
-            "All three members lose their power in this moment. They start again, S1 is elected, "
-            "and a client writes z=3 there. Which keys are there in the end?",
+            "All three members lose power now. They restart, S1 is elected, and a client "
+            "writes z=3. Which keys exist in the end?",
             setup="disk 40 40",
             start="elect S1; put S1 x=1; settle; run 300 ms; put S3 y=2; run 35 ms",
             then="crash S1; crash S2; crash S3; restart S1; restart S2; restart S3; elect S1; "
@@ -207,11 +218,11 @@ QUESTIONS = (
                 Answer("x, y and z", "S1 applied x=1 and S1 applied y=2", "M18"),
                 Answer("only z", "not S1 applied x=1 and S1 applied z=3", "M18"),
             ),
+            why="x was synced to disk before the crash, but y was only in memory",
         ),
         after=Asked(
-            "S2 and S3 lose their power in this moment, and S1 burns down. S2 and S3 start "
-            "again, S2 is elected, and a client writes d=4 there. Which keys are there in the "
-            "end?",
+            "S2 and S3 lose power now, and S1 is destroyed. S2 and S3 restart, S2 is elected, "
+            "and a client writes d=4. Which keys exist in the end?",
             setup="disk 30 30",
             start="elect S1; put S1 a=1; settle; put S1 b=2; settle; run 300 ms; put S2 c=3; run "
             "25 ms",
@@ -222,15 +233,16 @@ QUESTIONS = (
                 Answer("a, b and d", "S2 applied a=1 and S2 applied b=2 and not S2 applied c=3"),
                 Answer("only d", "not S2 applied a=1 and S2 applied d=4", "M18"),
             ),
+            why="a and b were synced to disk before the crash, but c was only in memory",
         ),
     ),
     Question(
         "copies_that_do_not_vote",
         "M2",
         before=Asked(
-            "S4 and S5 are learners: they get each entry, and do not vote. S2 and S3 die. A "
-            "client writes x=2 at S1. How many disks have x=2 after a second, and is the client "
-            "told `done`?",
+            "S4 and S5 are learners, which receive entries but do not vote. S2 and S3 crash, "
+            "and a client sends x=2 to S1. After a second, how many disks have x=2, and is "
+            "the write acknowledged?",
             setup="learners S4 S5",
             start="elect S1; put S1 x=1; settle",
             then="crash S2; crash S3; put S1 x=2; run 1 s",
@@ -239,11 +251,12 @@ QUESTIONS = (
                 Answer("three, and no", "not c2 done and S5 stored 2"),
                 Answer("one, and no", "not c2 done and not S5 stored 2", "M19"),
             ),
+            why="learners do not count toward the quorum",
         ),
         after=Asked(
-            "S5 is a learner: it gets each entry, and does not vote. S3 and S4 die. A client "
-            "writes x=2 at S1. How many disks have x=2 after a second, and is the client told "
-            "`done`?",
+            "S5 is a learner, which receives entries but does not vote. S3 and S4 crash, and "
+            "a client sends x=2 to S1. After a second, how many disks have x=2, and is the "
+            "write acknowledged?",
             setup="members S1 S2 S3 S4; learners S5",
             start="elect S1; put S1 x=1; settle",
             then="crash S3; crash S4; put S1 x=2; run 1 s",
@@ -252,6 +265,7 @@ QUESTIONS = (
                 Answer("three, and no", "not c2 done and S5 stored 2"),
                 Answer("one, and no", "not c2 done and not S5 stored 2", "M19"),
             ),
+            why="learners do not count toward the quorum",
         ),
     ),
 )

@@ -1,11 +1,9 @@
-"""The paper: all questions in their order, as they are shown, and their right answers.
+"""The test's questions in order, with their presentation and their correct answers.
 
-    paper = Paper("before")
-    paper.text(4)               the cluster, the question and its options, at most 80 columns wide
-    paper.options(4)            in the order in which they are shown
-    paper.right(4)              the one that holds after the run, which is played for it
-
-No text of the paper says which answer is right.
+paper = Paper("before")
+paper.text(4)               the cluster, the question and its options, at most 80 columns wide
+paper.options(4)            the options, in display order
+paper.right(4)              the option that holds after the run
 """
 
 from __future__ import annotations
@@ -16,9 +14,9 @@ from string import ascii_uppercase
 from textwrap import wrap
 
 from learnetcd_lessons.belief_test import clients, elections, operation, writes
-from learnetcd_lessons.belief_test.drawing import WIDTH, drawn
 from learnetcd_lessons.belief_test.question import Answer, Asked, Question
 from learnetcd_lessons.grading import answer_sheet
+from learnetcd_lessons.grading.state_table import WIDTH, drawn
 
 FORMS = ("before", "after")
 QUESTIONS: tuple[Question, ...] = (
@@ -37,7 +35,7 @@ class Paper:
     """`before` or `after`."""
 
     def round(self, number: int) -> Asked:
-        """The cluster and the acts of a question."""
+        """Return a question's cluster and commands."""
         question = QUESTIONS[number - 1]
         return question.before if self.form == "before" else question.after
 
@@ -56,7 +54,7 @@ class Paper:
         return "\n".join([*drawn(answer_sheet.begun(one).world), "", *wrap(one.question, WIDTH)])
 
     def text(self, number: int) -> str:
-        """The same, with the options."""
+        """Return the cluster, the question and the options."""
         lettered = zip(ascii_uppercase, self.options(number), strict=False)
         options = (f"  {letter}   {option.text}" for letter, option in lettered)
         return "\n".join([self.moment(number), "", *options])
@@ -64,12 +62,12 @@ class Paper:
 
 @cache
 def shown_options(paper: Paper, number: int) -> tuple[Answer, ...]:
-    """The options in a random order, the same for all persons."""
+    """The options in a random order, the same for everyone."""
     name = f"{QUESTIONS[number - 1].name} {paper.form}"
     return answer_sheet.mixed(paper.round(number).options, name)
 
 
 @cache
 def right_place(one: Asked) -> int:
-    """The place of the right option; the run is played once, also for a whole class."""
+    """Return the correct option's index. The run is played only once, even for a whole class."""
     return answer_sheet.right_option(one, answer_sheet.ended(one)[0].world)

@@ -1,11 +1,12 @@
-"""Question: what the test asks, once before the chapters and once after them.
+"""A test question, in one form for before the course and one for after it.
 
-    Question("a_plain_read", "M1", before=Round(...), after=Round(...))
+    Question("a_plain_read", "M1", before=Asked(...), after=Asked(...))
 
-A round is a moment of a cluster, acts that follow, and options. Each option is a condition, and the
-right one is the one that holds after the run. So no right answer is written down. A wrong option
-names the belief that predicts it. Both rounds ask about the same beliefs, in other clusters: a
-reader can't answer the second one from memory.
+Each option is a condition, and the correct one is the one that holds after the run. A wrong option
+names the misconception that leads to it. The two forms use different clusters, so that the second
+cannot be answered from memory.
+
+Saved answers refer to an option by its position, so never reorder or remove options.
 """
 
 from __future__ import annotations
@@ -20,12 +21,12 @@ class Answer(Option):
     """One possible answer."""
 
     belief: str = ""
-    """The belief that predicts it, by its id in `beliefs`: `M4`."""
+    """The ID of the misconception that leads to it, such as `M4`."""
 
 
 @dataclass(frozen=True, slots=True)
 class Asked(Round):
-    """A round whose options name beliefs."""
+    """A round whose options name misconceptions."""
 
     options: tuple[Answer, ...]
 
@@ -35,8 +36,8 @@ class Question:
     """One question of the test, in two forms."""
 
     name: str
-    """Under which an answer is kept; it never changes."""
+    """The stable ID under which answers are saved."""
     belief: str
-    """The belief that it is about; a wrong answer may show another one."""
+    """The misconception that it targets. A wrong answer may reveal a different one."""
     before: Asked
     after: Asked

@@ -1,1 +1,1 @@
-"""A chapter to fill in: `learnetcd lesson new` copies this folder."""
+"""The template that `learnetcd lesson new` copies."""

@@ -11,20 +11,25 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 
 def s1_leads(run: Run) -> str:
-    """TODO: return what is missing, in a sentence, or ""."""
-    return "" if any(1 in elected for elected in leaders(run).values()) else "S1 does not lead yet."
+    """TODO: return a sentence about what is missing, or ""."""
+    return (
+        ""
+        if any(1 in elected for elected in leaders(run).values())
+        else "S1 has not been elected yet."
+    )
 
 
 LEAD = MakeIt(
     name="lead",
-    title="TODO: make S1 lead",
+    number=1,
+    title="TODO: elect S1",
     task="""
-TODO: Make S1 the leader. Fewer acts are better.
+TODO: Make S1 the leader.
 """,
     hints=Hints(
-        question="TODO: what does a member need in order to lead?",
+        question="TODO: what does a member need to become the leader?",
         rule="TODO: Raft §5.2: a candidate with the votes of a majority becomes leader.",
-        near="TODO: S1 must stand, and then its messages need time.",
+        near="TODO: S1 must start an election, and its messages need time to arrive.",
     ),
     goal=s1_leads,
 )
@@ -35,7 +40,7 @@ FIRST_QUESTION = Quiz(
     name="first_question",
     question="TODO: All three members vote for themselves. What happens next?",
     options=(
-        Right("TODO: There is another election.", "TODO: the next term gets a leader."),
+        Right("TODO: There is another election.", why="TODO: the candidates time out again"),
         Wrong(
             "TODO: The cluster has split.",
             belief="M10",
@@ -53,11 +58,11 @@ FIRST_QUESTION = Quiz(
 
 CHAPTER = read_chapter(
     __name__,
-    summary="TODO: what a reader can do afterwards, in one sentence.",
+    summary="TODO: what a reader can do afterward, in one sentence.",
     exercises=(LEAD,),
     quizzes=(FIRST_QUESTION,),
     statements=(
-        Statement("TODO: a sentence that the reader can defend now.", "split"),
+        Statement("TODO: a statement that summarizes the chapter.", "split"),
         Statement("TODO: a second one.", "vote-once"),
         Statement("TODO: a third one.", "first-leader"),
     ),

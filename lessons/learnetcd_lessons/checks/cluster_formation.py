@@ -70,7 +70,7 @@ def formed(texts: Sequence[str]) -> Formed:
         for place, (name, group) in enumerate(zip(names, groups, strict=True))
     ] or ["No cluster: no member reaches a majority."]
     sentences += [
-        f"But it stands still as soon as {one.name} stops: the others can't reach each other."
+        f"But it fails if {one.name} stops, because the others cannot reach each other."
         for one in largest
         if holds_all_together(one, largest, hosts)
     ]
@@ -100,7 +100,7 @@ def read_host(text: str, number: int) -> Host:
 
 def no_file(path: str) -> str:
     """Reject references to other files, which the form does not have."""
-    raise UserError(f"{path} can't be read here: write its settings into this file.")
+    raise UserError(f"{path} cannot be read from this form. Paste its settings here.")
 
 
 def joined(hosts: Sequence[Host]) -> list[Host]:
@@ -123,8 +123,8 @@ def asks(host: Host, others: Iterable[Host]) -> Host:
     return replace(
         host,
         cluster=None,
-        trouble="It does not start. Its state is 'existing', so it asks the others for the list of "
-        "members, and none can answer. In a new cluster the state is 'new'.",
+        trouble="It does not start. Its state is 'existing', so it requests the member list from "
+        "its peers, but none can respond. To bootstrap a cluster, use the state 'new'.",
     )
 
 
@@ -194,7 +194,7 @@ def with_trouble(host: Host, largest: Sequence[Host], hosts: Iterable[Host]) -> 
         if other.cluster.cluster_id != host.cluster.cluster_id:
             why = preflight.difference(host.cluster, other.cluster.members)
             return replace(host, trouble=f"{other.name} is in another cluster: {why}")
-    return replace(host, trouble="It reaches no majority of its members.")
+    return replace(host, trouble="It cannot reach a majority of its members.")
 
 
 # --- words ----------------------------------------------------------------------------------------

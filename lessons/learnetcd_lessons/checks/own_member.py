@@ -38,7 +38,7 @@ from learnetcd.verification.model.moves import Bounds
 from learnetcd.verification.model.start_states import start_states
 from learnetcd.verification.random_runs import swarm
 from learnetcd.verification.random_runs.swarm_plans import plan_of
-from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.run import REJECTIONS, Run
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,17 +62,17 @@ def recorded(setup: Setup, decisions: Iterable[Decision], title: str) -> Recordi
     return Recording.of(timeline, title)
 
 
-# --- a cluster that lives -------------------------------------------------------------------------
+# --- basic operation ------------------------------------------------------------------------------
 
 LIFE = (
     ("run until leader; settle", "no member is ever elected"),
-    ("put S1 x=1; run until c1 done", "the first write is never answered"),
+    ("put S1 x=1; run until c1 done", "the first write is never acknowledged"),
     (
         "elect S1; settle; crash S1; run until leader; settle",
-        "after the leader's crash none is elected",
+        "no leader is elected after the leader crashes",
     ),
     ("put S2 x=2; run until c2 done", "after the leader's crash no write is answered"),
-    ("restart S1; run until S1 applied x=2", "the dead member comes back, and misses a write"),
+    ("restart S1; run until S1 applied x=2", "a restarted member misses a write"),
 )
 """Pairs of commands and the message to report if they cannot be completed."""
 
@@ -99,7 +99,7 @@ def stands_still(runner: SceneRunner, complaint: str) -> Fall:
         return broken(runner)
     setup = runner.world.setup
     obstacles = Run(setup, runner.decisions).obstacles()
-    reasons = ["Rules that said no:", *obstacles] if obstacles else []
+    reasons = [REJECTIONS, *obstacles] if obstacles else []
     said = f"In a cluster of three of your members, {complaint}."
     return Fall("\n".join([said, *reasons]), recorded(setup, runner.decisions, complaint))
 
@@ -118,7 +118,7 @@ def with_promise(violation: Violation) -> str:
     return "\n".join([f"{violation}.", *broken])
 
 
-# --- storms ---------------------------------------------------------------------------------------
+# --- random fault tests ---------------------------------------------------------------------------
 
 STORMS = 1, 6, 8, 12
 """Seeds that together cover crashes, partitions, lost messages, slow disks and snapshots."""
@@ -135,7 +135,8 @@ def survives_storms(own: StudentCode, seeds: Sequence[int] = STORMS) -> Fall | N
             told = with_promise(violations[0]) if violations else f"{found.what}: {found.sentence}"
             faults = ", ".join(plan.features)
             return Fall(
-                f"After {run.steps:,} steps of storm {seed} ({faults}), {told}", run.recording()
+                f"After {run.steps:,} steps of random fault test {seed} ({faults}), {told}",
+                run.recording(),
             )
     return None
 
@@ -176,7 +177,7 @@ def plays_as_expected(own: StudentCode, scene: Scene) -> Fall | None:
     if result.ok:
         return None
     return Fall(
-        f'The scene {scene.name} should show: "{scene.claim}" With your members it does not, at '
+        f'The scene {scene.name} should show: "{scene.claim}" With your members, it differs at '
         f"{result.mismatches[0]}",
         recorded(result.scene.setup, result.decisions, scene.name),
     )
@@ -193,7 +194,7 @@ def searched(own: StudentCode) -> Fall | None:
         return None
     found = search.found
     return Fall(
-        f"The search found a run of {len(found.decisions)} steps, and then "
+        f"The model checker found a run of {len(found.decisions)} steps in which "
         f"{with_promise(found.violation)}",
         recorded(found.setup, found.decisions, found.violation.title),
     )

@@ -44,16 +44,16 @@ class Trouble(Exception):
 def serves_beside_etcd(path: Path) -> ExerciseResult:
     """Start three servers, use them, kill the learner's, and check that it recovers."""
     is_real = shutil.which(ETCD[0]) is not None
-    others = "two real etcds" if is_real else "two members of ours (etcd is not installed here)"
+    others = "two real etcd members" if is_real else "two learnetcd members (etcd is missing)"
     try:
         with running(path, ETCD if is_real else OURS) as cluster:
             cluster.play()
     except Trouble as trouble:
-        return ExerciseResult(False, f"Beside {others}: {trouble}")
+        return ExerciseResult(False, f"Running with {others}: {trouble}")
     return ExerciseResult(
         True,
-        f"Your member served beside {others}, led them, was killed with SIGKILL, and came back "
-        "with all that was written meanwhile.",
+        f"Your member joined {others}, became their leader, was killed with SIGKILL, and "
+        "caught up after restarting.",
     )
 
 
@@ -85,9 +85,9 @@ class ThreeServers:
 
     def play(self) -> None:
         """Exercise the cluster; raise `Trouble` at the first failure."""
-        self.until(lambda: self.asked(self.own, "/version"), "it does not begin to serve")
+        self.until(lambda: self.asked(self.own, "/version"), "your member did not start")
         self.write(self.own, "1")
-        self.until(lambda: self.read(self.other) == "1", "what etcdctl wrote at m1 is not at m2")
+        self.until(lambda: self.read(self.other) == "1", "a write to m1 did not reach m2")
         self.let_own_lead()
         self.write(self.own, "2")
         killed = self.processes.pop(self.own.name)
@@ -96,7 +96,7 @@ class ThreeServers:
         self.until(lambda: self.leads(self.other) or self.leads(self.members[2]), "no new leader")
         self.write(self.other, "3")
         self.start(self.own)
-        self.until(lambda: self.read(self.own) == "3", "after SIGKILL it does not come back")
+        self.until(lambda: self.read(self.own) == "3", "your member did not recover")
 
     # -- processes ----------------------------------------------------------------------------
 
@@ -116,9 +116,9 @@ class ThreeServers:
             own = self.processes.get(self.own.name)  # None while it is intentionally down
             if own is not None and own.poll() is not None:
                 said = self.journal(self.own).read_text(encoding="utf-8").rstrip().split("\n")[-1]
-                raise Trouble(f"your member has ended. {said.split(' | ')[-1]}")
+                raise Trouble(f"your member exited. {said.split(' | ')[-1]}")
             if time.monotonic() > deadline:
-                raise Trouble(f"{complaint}, in {TIMEOUT_S} seconds. Is a function of yours slow?")
+                raise Trouble(f"{complaint} within {TIMEOUT_S} seconds. Is your code slow?")
             time.sleep(PAUSE_S)
 
     # -- clients ------------------------------------------------------------------------------
@@ -139,7 +139,7 @@ class ThreeServers:
 
     def write(self, member: LocalMember, value: str) -> None:
         """Set the key, retrying while there is no leader."""
-        complaint = f"etcdctl can't write at {member.name}"
+        complaint = f"etcdctl could not write to {member.name}"
         self.until(lambda: self.ctl(member, "set", "/x", value) == value, complaint)
 
     def read(self, member: LocalMember) -> str:
@@ -169,7 +169,7 @@ class ThreeServers:
                     hand_over(member, own_id)
             return self.leads(self.own)
 
-        self.until(leads_now, "it does not become the leader")
+        self.until(leads_now, "your member did not become the leader")
 
 
 def hand_over(leader: LocalMember, successor: str) -> None:

@@ -1,11 +1,10 @@
 """The course: four learning paths through the chapters, and how long they take.
 
-    PATHS["operator"].chapters()        chapters 1, 4, 10 to 14, as far as they are written
+    PATHS["operator"].chapters()        chapters 1, 4, 6, 10 to 14, 16, 19 and 20
     minutes(chapter)                    49
 
-Each path lists the chapters that one kind of reader needs, skipping any that have not been written
-yet. Times are estimates, based on one minute per 200 words or per run, plus several minutes per
-exercise.
+Each path lists the chapters that one kind of reader needs. Times are estimates, based on one minute
+per 200 words or per run, plus several minutes per required exercise.
 """
 
 from __future__ import annotations
@@ -48,7 +47,7 @@ class CoursePath:
     has_exercises: bool = True
 
     def chapters(self) -> tuple[Chapter, ...]:
-        """Return the path's chapters that have been written."""
+        """Return the path's chapters."""
         return tuple(chapter for chapter in chapters() if chapter.number in self.numbers)
 
     @property
@@ -63,10 +62,12 @@ PATHS = {
     for path in (
         CoursePath("lecture", (3, 5, 7), "for one lecture, without exercises", False),
         CoursePath(
-            "operator", (1, 4, 10, 11, 12, 13, 14, 16), "for people who run etcd or Kubernetes"
+            "operator",
+            (1, 4, 6, 10, 11, 12, 13, 14, 16, 19, 20),
+            "for etcd and Kubernetes operators",
         ),
         CoursePath(
-            "builder", (2, 3, 5, 6, 7, 8, 9, 12, 14, 17, 18), "for people who build such systems"
+            "builder", (2, 3, 5, 6, 7, 8, 9, 12, 14, 17, 18), "for distributed systems developers"
         ),
         CoursePath("interview", (3, 4, 5, 8, 9), "for the week before an interview"),
     )
@@ -82,6 +83,6 @@ def minutes(chapter: Chapter, with_exercises: bool = True) -> int:
         return reading
     return (
         reading
-        + sum(MINUTES.get(type(one), 10) for one in chapter.exercises)
+        + sum(MINUTES.get(type(one), 10) for one in chapter.exercises if not one.optional)
         + len(chapter.quizzes)
     )

@@ -29,6 +29,7 @@ from functools import partial
 
 from learnetcd.errors import UserError
 from learnetcd.session.sources import source_of
+from learnetcd_lessons.content.tables import aligned, listed
 
 FENCE = re.compile(r"^```\{([\w-]+)\}[ \t]*(.*)$")
 ROLE = re.compile(r"\{(claim|term)\}`([^`<]+?)(?: <([^`>]+)>)?`")
@@ -43,6 +44,8 @@ APIS = {
 CODE = re.compile(r"^```\w*\n(.*?)\n```$", re.M | re.S)
 MARKED = re.compile(r"(^    .*$|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S)
 """Matches either code, in which asterisks are literal, or emphasized text."""
+LINK = re.compile(r"(^    .*$|`[^`]+`)|\[([^\]]+)\]\((https?://[^)]+)\)", re.M)
+"""Matches either code or a link."""
 QUOTATION = re.compile(r"^>.*(?:\n>.*)*", re.M)
 ITEM = re.compile(r"^(?:- |\d+\. )", re.M)
 TABLE = re.compile(r"^\|.*\|(?:\n\|.*\|)+$", re.M)
@@ -216,30 +219,22 @@ def without_claims(text: str) -> str:
     return CLAIM.sub("", text)
 
 
-def for_terminal(text: str) -> str:
-    """Format text for a terminal: indent code, turn tables into lists, and remove emphasis."""
+def for_terminal(text: str, width: int = 0) -> str:
+    """Format text for a terminal: indent code, lay out tables, and remove emphasis.
+
+    If the width is unknown, tables become lists.
+    """
     text = CODE.sub(lambda found: re.sub("^", "    ", found[1], flags=re.M), plain(text))
     text = MARKED.sub(lambda found: found[1] or found[3], text)
     text = QUOTATION.sub(lambda found: _quoted(found[0]), text)
-    return TABLE.sub(lambda found: _list_of(found[0]), text)
+    text = LINK.sub(lambda found: found[1] or f"{found[2]} ({found[3]})", text)
+    return TABLE.sub(lambda found: aligned(found[0], width) if width else listed(found[0]), text)
 
 
 def _quoted(quotation: str) -> str:
     """Prefix a quotation with a single `>`, unless it contains a list."""
     words = re.sub("^> ?", "", quotation, flags=re.M)
     return words if ITEM.search(words) else f"> {words}"
-
-
-def _list_of(table: str) -> str:
-    """Convert a table to `- name: value` items, labeling the values if there are several."""
-    rows = [[cell.strip() for cell in row.strip("|").split("|")] for row in table.split("\n")]
-    heads, _, *lines = rows
-    if len(heads) > 2:
-        lines = [
-            [f"{head} {cell}".strip() for head, cell in zip(heads, line, strict=True)]
-            for line in lines
-        ]
-    return "\n".join(f"- {first}: {'; '.join(others)}" for first, *others in lines)
 
 
 def source_text(symbol: str) -> str:

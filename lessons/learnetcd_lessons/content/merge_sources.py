@@ -20,13 +20,13 @@ from learnetcd.session.student_code.parts import PARTS
 
 WIDTH = 100
 OPENING = '''\
-"""My own member: the parts that I have written, on one page.
+"""My Raft member, assembled from my solutions by `learnetcd lesson gather`.
 
-All that is not here is learnetcd's. The page is mine: I read it from top to bottom, and improve it.
+learnetcd supplies any part that is missing here. This file is mine to read and improve.
 
-    learnetcd lesson check 17           the ladder: whole clusters of such members
-    learnetcd tui --own raft.py         step through one
-    learnetcd cluster --own raft.py     run one, with real processes
+    learnetcd lesson check 17           test whole clusters of this member
+    learnetcd tui --own raft.py         step through such a cluster
+    learnetcd cluster --own raft.py     run one as real processes
 """
 '''
 Definition = ast.FunctionDef | ast.ClassDef | ast.Assign | ast.AnnAssign
@@ -94,8 +94,8 @@ def is_known(one: Definition, piece: Piece, defined: dict[str, tuple[str, str]])
             if other == text:
                 return True
             raise UserError(
-                f"The files of {id_} and {piece.id} both define {name!r}, and not the same. Give "
-                "one of them another name."
+                f"The files of {id_} and {piece.id} define {name!r} differently. Rename it in "
+                "one of them."
             )
     return False
 

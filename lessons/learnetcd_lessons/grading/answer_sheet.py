@@ -1,9 +1,11 @@
 """Answer sheets: text files with questions, in which a learner writes the answers.
 
-    question 2: Which member leads first?
+    question 2: Which member becomes the leader?
 
-          S1 F t0 v. c0 []        stands in 1400 ms
-          S2 F t0 v. c0 []        stands in 1100 ms
+            role      term  vote  committed  timer     log
+        S1  follower     0  -             0  1,400 ms
+        S2  follower     0  -             0  1,100 ms
+
       A   S1
       B   S2
     answer 2: B
@@ -26,33 +28,18 @@ from typing import TypeVar
 from zlib import crc32
 
 from learnetcd.core.raft.seeded_random import draw
-from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
-from learnetcd.session.build_views.cluster_view import Painter
-from learnetcd.session.views import MemberView
 from learnetcd.simulator.language import conditions
 from learnetcd.simulator.language.scene_file import Scene, parse
 from learnetcd.simulator.language.scene_runner import SceneRunner, begin
-from learnetcd.simulator.statelines import state_line
-from learnetcd.simulator.words import message_text
 from learnetcd.simulator.world import World
 from learnetcd_lessons.checks.exercise import Option, Predict, Quiz, Right, Round, Wrong
 from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.grading.state_table import drawn
 
 Shown = TypeVar("Shown")
 
 WIDTH = 96
-LEGEND = """\
-S1 L t2 v1 c1 [x@1 y@2] means: S1 leads (F follows, C is a candidate, - is down) in term 2, has
-voted for S1 (v. means: for no member), knows that entry 1 is committed, and has two entries: x of
-term 1, y of term 2.
-"""
-"""How to read a line of a picture; once on each sheet."""
-LEGEND_OF_MESSAGES = """\
-append t1 after 2@1 [z] commit 2 means: in term 1, z comes after entry 2, which is of term 1 (0@0 is
-the start of the log); and the leader knows that entry 2 is committed.
-"""
-"""How to read a message, if the sheet has one."""
 ANSWER = re.compile(
     r"^[^\S\n]*answer[^\S\n]*(\d{1,9})[^\S\n]*(?:[:\uff1a.)=]|(?!\S))(.*)$",
     re.MULTILINE | re.IGNORECASE,
@@ -124,48 +111,20 @@ def predict_sheet(exercise: Predict) -> str:
         question_text(number, one.question, [option.text for option in one.options], before(one))
         for number, one in enumerate(exercise.rounds, 1)
     ]
-    return "\n".join([legend(exercise), *blocks])
-
-
-def legend(exercise: Predict) -> str:
-    """The explanation of its pictures."""
-    has_messages = any("append t" in line for one in exercise.rounds for line in before(one))
-    return LEGEND + (LEGEND_OF_MESSAGES if has_messages else "")
+    return "\n".join(blocks)
 
 
 def before(one: Round) -> list[str]:
     """Describe the cluster at the time of the question, and the commands that follow."""
-    stage = begun(one)
-    return [*picture(stage.world), f"Then: {one.then}."]
+    return [*picture(begun(one).world), f"Then: {one.then}"]
 
 
 def picture(world: World) -> list[str]:
-    """Describe the members, their timers, and the messages in flight."""
-    painter = Painter(world)
-    lines = [
-        f"{state_line(world, member.id):<34} {timer_text(member)}".rstrip()
-        for member in painter.members()
-    ]
-    for packet in painter.packets():
-        sender, receiver = map(member_name, packet.link)
-        words = message_text(
-            world.packet((*packet.link, packet.number, packet.copy_number)).message
-        )
-        wall = " (cut off)" if packet.blocked else ""
-        lines.append(f"{sender} -> {receiver} in {packet.arrives_in_ms} ms: {words}{wall}")
-    slow = [f"S{a} -> S{b} {low} ms" for a, b, low, _ in world.setup.link_ms]
-    usual = world.setup.network_ms[0]
-    lines.append(f"A message takes {', '.join([f'{usual} ms', *slow])}.")
-    if walls := [f"S{a} -> S{b}" for a, b in sorted(world.cuts)]:
-        lines.append(f"Cut: {', '.join(walls)}.")
-    return lines
-
-
-def timer_text(member: MemberView) -> str:
-    """Describe when a member will start an election."""
-    if member.timer is None or member.timer.kind != "election":
-        return ""
-    return f"stands in {member.timer.fires_in_ms} ms"
+    """Describe the members, the messages in flight, and the network's latency."""
+    slow = [f"S{a} → S{b}: {low:,} ms" for a, b, low, _ in world.setup.link_ms]
+    exceptions = f" ({', '.join(slow)})" if slow else ""
+    latency = f"A message takes {world.setup.network_ms[0]:,} ms{exceptions}."
+    return [*drawn(world, in_full=True), latency]
 
 
 def scene_of(one: Round, claim: str = "What happens?") -> Scene:

@@ -40,6 +40,7 @@ from learnetcd_lessons.grading import answer_sheet
 MEMORY = "learnetcd-lessons.json"
 EDITION = "edition"
 """A field of the progress file. Folders that were started with the first edition lack it."""
+NO_PROGRESS = f'{{"{EDITION}": 2}}\n'
 QUIZ_FILE = "quiz.txt"
 HOW = """\
 Write one command per line below, such as: time out S1, cut 1|23, step, run 200 ms.
@@ -103,7 +104,7 @@ def start(folder: Path) -> list[str]:
                 written.append(f"{chapter.slug}/{path}")
     memory = folder / MEMORY
     if not memory.exists():
-        write(memory, f'{{"{EDITION}": 2}}\n')
+        write(memory, NO_PROGRESS)
     return written
 
 

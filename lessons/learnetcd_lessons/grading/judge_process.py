@@ -51,7 +51,7 @@ def judge_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
     """Grade a learner's file in a separate process."""
     if sys.platform == "emscripten":  # no processes: the web page stops code that takes too long
         if isinstance(exercise, Extension):
-            return verdict_on("This exercise needs trio, so check it on your own machine.")
+            return verdict_on("This exercise needs trio, which cannot run in a browser.")
         return found_in(exercise, path)
     path = path.resolve()
     patience = PATIENCE if isinstance(exercise, OwnMember | Extension) else 1
@@ -66,13 +66,13 @@ def judge_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
             environment=os.environ | {"PYTHONPATH": os.pathsep.join(filter(None, sys.path))},
         )
         if ended.code == -signal.SIGXCPU:
-            stopped = f"{path.name} was stopped after {seconds} s: is there a loop without an end?"
+            stopped = f"{path.name} was stopped after {seconds} s. Is there an infinite loop?"
             return ExerciseResult(False, stopped, printed=ended.printed[:SHOWN])
         if ended.code is None:
-            waited = f"{path.name} was stopped after {timeout_s} s: what does it wait for?"
+            waited = f"{path.name} was stopped after {timeout_s} s. Is it waiting for something?"
             return ExerciseResult(False, waited, printed=ended.printed[:SHOWN])
         if not out.is_file():
-            ended_early = f"{path.name} ended its process."
+            ended_early = f"{path.name} exited before the check finished."
             return ExerciseResult(False, ended_early, printed=ended.printed[-SHOWN:])
         found = ExerciseResult(**json.loads(out.read_text(encoding="utf-8")))
     return replace(found, printed=ended.printed[:SHOWN])
@@ -86,7 +86,7 @@ def main(words: list[str]) -> None:
     id_, path, out, seconds = words
     limit(MEMORY, int(seconds))
     chapter, exercise = exercise_by_id(id_)
-    assert isinstance(exercise, Code), f"{id_} of {chapter.title} is no code"
+    assert isinstance(exercise, Code), f"{id_} of {chapter.title} is not a Code exercise"
     recording_beside(exercise, Path(path)).unlink(missing_ok=True)  # left by the previous check
     verdict = found_in(exercise, Path(path))
     Path(out).write_text(json.dumps(verdict.plain()), encoding="utf-8")
@@ -107,21 +107,21 @@ def found_in(exercise: Code, path: Path) -> ExerciseResult:
     except UserError as error:
         return verdict_on(str(error))
     except MemoryError:
-        return verdict_on("It takes more memory than there is: does a list grow for ever?")
+        return verdict_on("Your code ran out of memory. Does a list grow without bound?")
     except (Exception, SystemExit) as error:  # a learner's code may raise anything
         return verdict_on(where(error, path))
 
 
 def verdict_on(complaint: str) -> ExerciseResult:
     """Passed, if there is no complaint."""
-    return ExerciseResult(not complaint, complaint or "It does what ours does.")
+    return ExerciseResult(not complaint, complaint or "Your code passes all checks.")
 
 
 def verdict_on_client(exercise: ClientProgram, path: Path) -> ExerciseResult:
     """Report the first scenario in which a client fails, and a command that opens its run."""
     mistake, run = clients.first_mistake(exercise, getattr(load(path), exercise.name))
     if run is None:
-        return ExerciseResult(True, "It is right under all faults of this exercise.")
+        return ExerciseResult(True, "Your program is correct in every fault scenario.")
     file = recording_beside(exercise, path)
     run.save(file, exercise.title)
     watch = f"learnetcd tui --recording {path.parent.name}/{file.name}"
@@ -185,7 +185,7 @@ def where(error: BaseException, path: Path) -> str:
     """Describe an exception in the learner's code, including its line number."""
     what = f"{type(error).__name__}: {error}".removesuffix(": ")
     if isinstance(error, SyntaxError) and error.lineno:
-        return f"Line {error.lineno} can't be read: {error.msg}."
+        return f"Syntax error on line {error.lineno}: {error.msg}."
     lines = [f.lineno for f in traceback.extract_tb(error.__traceback__) if f.filename == str(path)]
     return f"Line {lines[-1]}: {what}." if lines else f"{what}."
 

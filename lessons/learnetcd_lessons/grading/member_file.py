@@ -1,9 +1,9 @@
 """Gather the learner's solutions for all parts into the module `raft.py`.
 
       grant_vote      yours
-      append_entries  yours; 7.2 asks for more
-      wal             ours, until you solve 6.3: 06_the_disk/3_wal.py
-      start_change    ours: yours does not pass `learnetcd lesson check 14.2`
+      append_entries  yours; 7.2 extends it
+      wal             reference, until you solve 6.3: 06_the_disk/3_wal.py
+      start_change    reference: yours does not pass `learnetcd lesson check 14.2`
 
 If a part fails its check, learnetcd's implementation is used instead. A `raft.py` that the learner
 has edited is never overwritten; the parts are written to `raft.new.py` for the learner to merge.
@@ -46,10 +46,10 @@ def parts_in(here: Path, progress: Progress) -> Iterator[Gathered]:
         ids = [chapter.id_of(exercise) for chapter, exercise in ways]
         solved = next((id_ for id_ in ids if is_solved(here, progress, id_)), None)
         if solved is None:
-            yield Gathered(part, ids[0], None, f"ours{why_ours(here, ids)}")
+            yield Gathered(part, ids[0], None, f"reference{why_ours(here, ids)}")
             continue
         text = without_heading(read_text(path_of(here, solved), "Python file"))
-        more = "" if solved == ids[0] else f"; {ids[0]} asks for more"
+        more = "" if solved == ids[0] else f"; {ids[0]} extends it"
         yield Gathered(part, solved, Piece(solved, part, text), f"yours{more}")
 
 
@@ -79,7 +79,7 @@ def gather(here: Path, progress: Progress) -> Iterator[str]:
         pieces += [one.piece] if one.piece else []
     progress.save()
     if not pieces:
-        raise UserError("No part is solved yet. The first one is 3.3: `learnetcd lesson 3`.")
+        raise UserError("You have not solved any part of a member yet. Start with exercise 3.3.")
     text = one_page(pieces)
     path = here / MEMBER
     old = read_text(path, "Python file") if path.is_file() else None
@@ -89,18 +89,18 @@ def gather(here: Path, progress: Progress) -> Iterator[str]:
     write(path, text)
     progress.gathered = checksum(text)
     progress.save()
-    yield f"{MEMBER} has {len(pieces)} of {len(written_parts())} parts. Now let it work:"
+    yield f"{MEMBER} contains {len(pieces)} of {len(written_parts())} parts. To test it:"
     yield "  learnetcd lesson check 17"
 
 
 def written_beside(path: Path, text: str) -> str:
     """Write the module to another file, leaving the learner's version untouched."""
     if path.is_file() and read_text(path, "Python file") != text:
-        raise UserError(f"{path.name} is there already: take over what you want, and delete it.")
+        raise UserError(f"{path.name} already exists. Merge it into {MEMBER}, then delete it.")
     write(path, text)
     return (
-        f"{MEMBER} has changes of yours, so it stays as it is. {path.name} has the parts as they "
-        "are in the exercises: take over what you want, and delete it."
+        f"You have edited {MEMBER}, so it was left unchanged. {path.name} has your current "
+        f"solutions: merge what you need into {MEMBER}, then delete it."
     )
 
 

@@ -1,9 +1,9 @@
-"""Results: a table for the teacher of a class, made from the learners' folders.
+"""A teacher's table of results, computed from the learners' folders.
 
     learnetcd lesson results raft-ann raft-bob > results.csv
 
     folder,exercise,title,done,acts,score,hints,tries
-    raft-ann,3.2,A vote without a winner,yes,3,,1,4
+    raft-ann,3.2,Split vote,yes,3,,1,4
 
 The columns `done`, `acts` and `score` come from a new check of the learner's files. `hints` and
 `tries` come from the saved progress, which a learner could edit.

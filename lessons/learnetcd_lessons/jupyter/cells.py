@@ -40,7 +40,7 @@ from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
-from learnetcd_lessons.grading import answer_sheet, explanations, folder
+from learnetcd_lessons.grading import answer_sheet, explanations, folder, member_file
 from learnetcd_lessons.grading.judge_process import failing_run
 from learnetcd_lessons.grading.judging import judge_exercise, judge_run, with_reasons
 from learnetcd_lessons.grading.progress import Progress
@@ -49,6 +49,10 @@ from learnetcd_lessons.jupyter.rule_comparison import strip
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.pages import Notebook
 
+NO_FOLDER = (
+    "This exercise combines your solutions from earlier chapters, which this notebook cannot see. "
+    "Solve it on the chapter's web page, or open the notebooks with `learnetcd lab`."
+)
 LONGEST = 80
 """The most steps that a picture of messages can show."""
 MOST_MARKS = 12
@@ -102,7 +106,7 @@ class Listing:
 
     @property
     def markdown(self) -> str:
-        """The same with its colours, below its name."""
+        """The same with its colors, below its name."""
         return f"`{self.symbol}`\n\n```python\n{self!r}\n```"
 
     def _repr_markdown_(self) -> str:
@@ -164,7 +168,9 @@ class Lesson:
             texts = tuple(option.text for option in answer_sheet.shuffled(quiz))
             return asked(Said(page.text), quiz.question, texts, lambda one: self.quiz(name, one))
         text, session = page.asks(answer)
-        return Said(text, None if session is None else picture_of(session))
+        if session is None:
+            return Said(text)
+        return Failure(text.removesuffix(pages.STEP), run=session)
 
     def predict(self, name: str, number: int = 1, answer: str = "") -> object:
         """Ask an exercise's questions on the stage, starting with `number`, or answer that one."""
@@ -202,29 +208,36 @@ class Lesson:
             case MakeIt() | BreakIt():
                 session = getattr(mine, "session", mine)
                 if not isinstance(session, Session):
-                    return Said(f"Give the cluster: lesson.check({name!r}, {name})")
+                    return Said(f"Pass the cluster: lesson.check({name!r}, {name})")
                 if (other := session.view().scene) != name and other in self.chapter.names():
-                    return Said(f"This is the cluster of {other!r}; open one for {name!r}.")
+                    return Said(f"This cluster belongs to {other!r}. Open the one for {name!r}.")
                 recording = session.recording()
                 run = Run(recording.setup, recording.decisions)
                 verdict = judge_run(self.chapter, exercise, run)
                 if verdict.passed:
                     self.notebook.done(id_, verdict, session)
                 verdict = replace(verdict, sentence=with_reasons(verdict, run))
-            case Commands() | OwnMember():
-                return Said(f"This exercise has a file: learnetcd lesson check {id_}")
-            case Code() if callable(mine):
-                verdict = self.check_code(exercise, cell_of(mine))
+            case Commands() if isinstance(mine, str):
+                verdict = self.check_code(exercise, mine)
+            case Commands():
+                return Said(f"Pass your commands as a string: lesson.check({name!r}, {name})")
+            case OwnMember() if self.here is None:
+                return Said(NO_FOLDER)
+            case Code() if callable(mine) or isinstance(exercise, OwnMember):
+                if callable(mine) and not isinstance(exercise, OwnMember):
+                    verdict = self.check_code(exercise, cell_of(mine))
+                else:
+                    verdict = self.check_member(exercise)
                 if self.failing_run is not None:
                     text = f"Not yet: {verdict.sentence}"
                     return Failure(text, run=self.failing_run, contrast=verdict.contrast)
             case _:
-                return Said(f"Give the function: lesson.check({name!r}, {name})")
+                return Said(f"Pass your function: lesson.check({name!r}, {name})")
         if verdict.passed:
             self.solved.add(name)
         return Said(f"{'Done' if verdict.passed else 'Not yet'}: {verdict.sentence}")
 
-    def check_code(self, exercise: Code, text: str) -> ExerciseResult:
+    def check_code(self, exercise: Code | Commands, text: str) -> ExerciseResult:
         """Judge the text of a cell; in a learner's folder it becomes the file of the exercise."""
         if self.here is None:
             with TemporaryDirectory() as name:
@@ -235,16 +248,33 @@ class Lesson:
         path, stub = folder.path_of(self.here, id_), folder.stub(self.chapter, exercise)
         if text.strip() != folder.without_heading(stub).strip():  # an untouched cell is no work
             folder.write(path, text)
-        verdict = self.judge_file(exercise, path)
-        progress = Progress.read(self.here)
+        return self.noted(exercise, self.here)
+
+    def check_member(self, exercise: Code) -> ExerciseResult:
+        """Assemble the learner's solved parts into a member, and grade it."""
+        assert self.here is not None, "the parts are files"
+        try:
+            list(member_file.gather(self.here, Progress.read(self.here)))
+        except UserError as error:
+            self.failing_run = None
+            return ExerciseResult(False, str(error))
+        return self.noted(exercise, self.here)
+
+    def noted(self, exercise: Code | Commands, here: Path) -> ExerciseResult:
+        """Grade an exercise's file in the learner's folder, and record the result."""
+        id_ = self.chapter.id_of(exercise)
+        verdict = self.judge_file(exercise, folder.path_of(here, id_))
+        progress = Progress.read(here)
         progress.note(id_, verdict)
         progress.save()
         return verdict
 
-    def judge_file(self, exercise: Code, path: Path) -> ExerciseResult:
+    def judge_file(self, exercise: Code | Commands, path: Path) -> ExerciseResult:
         """Judge a file, and keep the run of its mistake, if it has one."""
         verdict = judge_exercise(self.chapter, exercise, path)
-        self.failing_run = failing_run(exercise, path, verdict)
+        self.failing_run = (
+            failing_run(exercise, path, verdict) if isinstance(exercise, Code) else None
+        )
         return verdict
 
     def hint(self, name: str) -> Said:
@@ -311,5 +341,5 @@ def cell_of(function: Callable[..., object]) -> str:
     code = getattr(function, "__code__", None)
     lines = linecache.getlines(code.co_filename) if code else []
     if not lines:
-        raise UserError("The text of this function is not to be found: write it in a cell.")
+        raise UserError("Cannot find the source of this function. Define it in a notebook cell.")
     return "".join(lines)

@@ -1,6 +1,6 @@
 """A notebook form that holds three hosts' configuration files and shows the resulting cluster.
 
-    host_form.form(["as in the article", ...])
+    host_form.form(titles)
 
 The result is updated on every edit. Readers can paste in any /etc/etcd/etcd.conf of their own.
 

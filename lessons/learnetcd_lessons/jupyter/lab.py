@@ -54,7 +54,7 @@ def run(args: Namespace) -> int:
 
 def first_page(here: Path) -> str:
     """Return the URL path at which JupyterLab opens the notebook of chapter 1."""
-    path = folder.home(here, chapters()[0]) / notebook.NAME
+    path = folder.home(here, chapters()[0]) / notebook.file_name(chapters()[0])
     return f"/lab/tree/{path.relative_to(here).as_posix()}"
 
 
@@ -71,9 +71,9 @@ def prepared(name: str | None) -> Path:
         here = Path(FOLDER).resolve()
     folder.start(here)
     for chapter in chapters():
-        path = folder.home(here, chapter) / notebook.NAME
+        path = folder.home(here, chapter) / notebook.file_name(chapter)
         if not path.exists():
-            folder.write(path, notebook.text_of(chapter))
+            folder.write(path, notebook.text_of(chapter, in_folders=True))
     return here
 
 
@@ -82,6 +82,6 @@ def needs(extra: str, *modules: str) -> None:
     missing = [module for module in modules if find_spec(module) is None]
     if missing:
         raise UserError(
-            f"This needs what is not installed here: {', '.join(missing)}. "
-            f"Type: {how_to_add(extra)}"
+            f"Required packages are missing: {', '.join(missing)}. "
+            f"To install them, run: {how_to_add(extra)}"
         )

@@ -10,6 +10,7 @@ outputs, so a notebook is readable even in a viewer that does not run it.
 from __future__ import annotations
 
 import json
+import re
 import sys
 from collections.abc import Iterable, Iterator
 from functools import cache
@@ -40,22 +41,52 @@ from learnetcd_lessons.jupyter import cells, prediction
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.output import Output, outputs
 
-NAME = "lesson.ipynb"
-"""The name of its file in a learner's folder."""
+CALL = re.compile(r"lesson\.(\w+)\(.*\)")
+"""A cell that only displays part of the lesson. Its code is collapsed."""
+CAPTIONS = {
+    "scene": "Run this cell to step through the scene.",
+    "quiz": "Run this cell to answer the question.",
+    "predict": "Run this cell to make your prediction.",
+    "form": "Run this cell to edit the configurations.",
+    "source": "Run this cell after solving the exercise.",
+}
+"""The first line of such a cell, which is all that JupyterLab shows of it."""
 
 
 def main(words: list[str]) -> int:
     """Write the notebooks of all chapters into a folder."""
     for chapter in chapters():
-        path = Path(words[0]) / f"{chapter.slug}.ipynb"
-        folder.write(path, text_of(chapter))
+        folder.write(Path(words[0]) / file_name(chapter), text_of(chapter))
     return 0
 
 
+def file_name(chapter: Chapter) -> str:
+    """Return the name of a chapter's notebook: `03_leader_election.ipynb`."""
+    words = re.findall(r"\w+", chapter.title.lower())
+    return f"{chapter.number:02}_{'_'.join(words)}.ipynb"
+
+
 @cache
-def text_of(chapter: Chapter) -> str:
-    """Return the contents of a chapter's notebook file."""
-    return file_of(cells_of(chapter))
+def text_of(chapter: Chapter, in_folders: bool = False) -> str:
+    """Return a chapter's notebook. In a learner's folder, each chapter has a subfolder."""
+    found = [*map(collapsed, cells_of(chapter))]
+    if after := chapter.next_chapter:
+        found.append(next_link(after, f"../{after.slug}/" * in_folders + file_name(after)))
+    return file_of(found)
+
+
+def next_link(chapter: Chapter, target: str) -> dict[str, Any]:
+    """Return the cell that links to the next chapter."""
+    return markdown(f"**Next: [{chapter.number} {chapter.title}]({target}).** {chapter.summary}")
+
+
+def collapsed(cell: dict[str, Any]) -> dict[str, Any]:
+    """Hide the code of a cell that only displays something, behind a one-line caption."""
+    call = CALL.fullmatch("".join(cell["source"]))
+    if cell["cell_type"] != "code" or call is None or call[1] not in CAPTIONS:
+        return cell
+    source = [f"# {CAPTIONS[call[1]]}\n", call[0]]
+    return cell | {"source": source, "metadata": {"jupyter": {"source_hidden": True}}}
 
 
 def file_of(cells: Iterable[dict[str, Any]]) -> str:
@@ -75,10 +106,11 @@ def file_of(cells: Iterable[dict[str, Any]]) -> str:
 def cells_of(chapter: Chapter) -> Iterator[dict[str, Any]]:
     """All cells; the second one opens the chapter."""
     is_open = False
-    for part in chapter.parts():
+    for part in chapter.body():
         yield from part_cells(chapter, part)
         if not is_open:
-            opening = "from learnetcd_lessons.jupyter.cells import Lesson\n\n"
+            opening = "# Run this cell first (Shift+Enter).\n"
+            opening += "from learnetcd_lessons.jupyter.cells import Lesson\n\n"
             yield code(f"{opening}lesson = Lesson({chapter.number})")
             is_open = True
 
@@ -91,19 +123,15 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
         case lesson.Cell(text):
             yield code(text, *shown_below(outputs(chapter)[part]))
         case lesson.Typed(_, text):
-            yield markdown(f"*{part.label}*\n\n" * bool(part.label) + f"```console\n{text}\n```")
+            label = f"*{part.label}*\n\n" if part.label else ""
+            yield markdown(f"{label}```console\n{text}\n```")
         case lesson.FilledIn(name):
             yield code(f'lesson.form("{name}")', table(configurations.table(name)))
         case lesson.Source(symbol) if later := chapter.answered_by(symbol):
             waits = {"text/plain": [messages.folded(chapter, later, symbol)]}
             yield code(f'lesson.source("{symbol}")', waits)
         case lesson.Source(symbol):
-            listing = cells.Listing(symbol)
-            output = {
-                "text/markdown": lines_of(listing.markdown),
-                "text/plain": lines_of(repr(listing)),
-            }
-            yield code(f'lesson.source("{symbol}")', output)
+            yield markdown(cells.Listing(symbol).markdown)
         case lesson.Played(name):
             scene = chapter.scene(name)
             figure = cells.picture_of_scene(chapter, part) if part.in_strip else strip_of(scene)
@@ -115,11 +143,12 @@ def part_cells(chapter: Chapter, part: lesson.Part) -> Iterator[dict[str, Any]]:
             yield code(f'lesson.scene("{name}")')
         case lesson.Asked(name):
             page = pages.quiz_page(chapter, chapter.quiz(name), pages.Notebook(chapter, None))
-            yield code(f'lesson.quiz("{name}")', question(f"**A question.** {page.text}"))
+            yield code(f'lesson.quiz("{name}")', question(f"**Quiz.** {page.text}"))
         case lesson.Tried(name):
             exercise = chapter.exercise(name)
-            title = f"**Exercise {chapter.id_of(exercise)}: {exercise.title}**"
-            yield markdown(f"{title}\n\n{exercise.task.strip()}")
+            title = f"### Exercise {chapter.id_of(exercise)}: {messages.title_with_note(exercise)}"
+            hint = f'For a hint, run `lesson.hint("{name}")` in a new cell.'
+            yield markdown(f"{title}\n\n{exercise.task.strip()}\n\n*{hint}*")
             yield from exercise_cells(chapter, exercise)
 
 
@@ -133,11 +162,11 @@ def exercise_cells(chapter: Chapter, exercise: Exercise) -> Iterator[dict[str, A
             yield code(f'{name} = lesson.open("{name}")\n{name}')
             yield code(f'lesson.check("{name}", {name})')
         case OwnMember():
-            yield markdown(f"Type `learnetcd lesson check {chapter.id_of(exercise)}`.")
+            yield code(f'lesson.check("{name}")')
         case Commands():
-            id_ = chapter.id_of(exercise)
-            file = chapter.file_of(exercise)
-            yield markdown(f"Write it in `{file}`, then type `learnetcd lesson check {id_}`.")
+            stub = chapter.text(f"{name}/stub.txt").strip()
+            yield code(f"{name} = r'''\n{stub}\n'''")
+            yield code(f'lesson.check("{name}", {name})')
         case Extension(subclass=subclass):
             yield code(folder.without_heading(folder.stub(chapter, exercise)))
             yield code(f'lesson.check("{name}", {subclass})')
@@ -190,7 +219,7 @@ def question(text: str) -> dict[str, list[str]]:
 
 def table(text: str) -> dict[str, list[str]]:
     """A table in Markdown, and as a list."""
-    return {"text/markdown": lines_of(text), "text/plain": lines_of(lesson.for_terminal(text))}
+    return {"text/markdown": lines_of(text), "text/plain": lines_of(lesson.for_terminal(text, 100))}
 
 
 def as_list(text: str) -> str:

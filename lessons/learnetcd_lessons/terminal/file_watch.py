@@ -1,9 +1,9 @@
 """Wait until the learner saves a file or presses a key.
 
-    Not yet: 3.2 A vote without a winner
+    Not yet: 3.2 Split vote
     In term 1 a candidate may still win: S3 has its vote left.
 
-    2_split_vote.txt is watched.   [Enter] check again   [h] hint   [n] next   [q] quit
+    Watching 2_split_vote.txt.   [Enter] check again   [h] hint   [n] next   [q] quit
 
 This module polls the file five times per second. Polling works on every platform and file system,
 including network drives and containers that provide no change notifications.

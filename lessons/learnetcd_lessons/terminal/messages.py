@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import difflib
-from itertools import zip_longest
+from itertools import groupby, zip_longest
 from pathlib import Path
+from string import ascii_uppercase
 
+from learnetcd.simulator.language.library import load_scene
 from learnetcd.text import read_text
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
@@ -20,7 +22,7 @@ from learnetcd_lessons.checks.exercise import (
     Predict,
 )
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content import claims, lesson
 from learnetcd_lessons.content.chapter import (
     Chapter,
     chapter_by_id,
@@ -32,6 +34,7 @@ from learnetcd_lessons.content.chapter import (
     title_of,
 )
 from learnetcd_lessons.content.course import PATHS, CoursePath, minutes
+from learnetcd_lessons.grading.answer_sheet import shuffled
 from learnetcd_lessons.grading.folder import path_of, without_heading
 from learnetcd_lessons.grading.judging import to_open
 from learnetcd_lessons.grading.progress import Progress, Standing
@@ -48,7 +51,7 @@ KINDS = {
     MakeIt: "make it happen",
     BreakIt: "break it",
 }
-WHERE_IT_RUNS = "What it shows: see the notebook (learnetcd lab) or the book (learnetcd book)."
+WHERE_IT_RUNS = "To see the output, use the notebook (learnetcd lab) or the book (learnetcd book)."
 """Shown in place of a cell's output if the cell needs the `lab` extra and it is missing."""
 
 
@@ -67,7 +70,7 @@ def overview(progress: Progress | None) -> str:
 def glance(progress: Progress | None) -> str:
     """The whole course on a small screen: progress in each chapter, and the four paths."""
     cells = [
-        f"{chapter.number:>2} {shortened(chapter.title, 28):<28} {marks(chapter, progress):<7}"
+        f"{chapter.number:>2} {shortened(chapter.title, 27):<27} {marks(chapter, progress):<8}"
         for chapter in chapters()
     ]
     rows = -(-len(cells) // 2)
@@ -75,41 +78,48 @@ def glance(progress: Progress | None) -> str:
         " ".join(pair).rstrip() for pair in zip_longest(cells[:rows], cells[rows:], fillvalue="")
     ]
     signs = "".join(marks(chapter, progress) for chapter in chapters())
-    lines += [f"x done ({signs.count('x')} of {len(signs)})   - skipped   . open", ""]
+    lines += [f"x done ({signs.count('x')} of {len(signs)})   - skipped   . to do", ""]
     for path in PATHS.values():
-        numbers = " ".join(str(chapter.number) for chapter in path.chapters())
-        lines.append(f"{path.name:<10} {numbers:<23} {path.time:<7} {path.reader}")
+        numbers = ranges([chapter.number for chapter in path.chapters()])
+        lines.append(f"{path.name:<10} {numbers:<22} {path.time:<7} {path.reader}")
     return "\n".join(lines)
+
+
+def ranges(numbers: list[int]) -> str:
+    """Format ascending numbers compactly: `1 4 10-14`."""
+    runs = groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])
+    spans = ([str(number) for _, number in run] for _, run in runs)
+    return " ".join(f"{one[0]}-{one[-1]}" if len(one) > 2 else " ".join(one) for one in spans)
 
 
 def what_next(progress: Progress | None, first: int = 1) -> str:
     """The next thing to do, with the commands for it; without a folder, the first chapter."""
     if progress is None:
         return (
-            f"To read:  learnetcd lesson {first}\n"
-            "To do the exercises, in a folder of your own:  learnetcd lesson start DIR"
+            f"To start reading:     learnetcd lesson {first}\n"
+            "To do the exercises:  learnetcd lesson start DIR"
         )
     next_id = progress.next_id()
     if next_id is None:
-        return "All is done."
+        return "You have completed the course."
     path, number = PATHS.get(progress.path), chapter_by_id(next_id).number
     is_over = path is not None and number not in path.numbers
-    done = f"The path {progress.path} is done. " if is_over else ""
+    done = f"You have completed the {progress.path} path. " if is_over else ""
     file = path_of(progress.folder, next_id).relative_to(progress.folder)
     return (
         f"{done}Next: {next_id}, in {file}\n"
-        f"  learnetcd lesson {number:<15} read its chapter\n"
+        f"  learnetcd lesson {number:<15} read the chapter\n"
         "  learnetcd lesson check --watch   check it whenever you save the file"
     )
 
 
 def path_text(path: CoursePath, progress: Progress | None) -> str:
     """The chapters of a path, with the progress in each."""
-    lines = [f"The path {path.name}, {path.reader}: about {path.time}.", ""]
+    lines = [f"The {path.name} path, {path.reader}, takes about {path.time}.", ""]
     for chapter in path.chapters():
         time = f"{minutes(chapter, path.has_exercises)} min"
         lines.append(
-            f"{chapter.number:>2}  {chapter.title:<32} {marks(chapter, progress):<8} {time:>7}"
+            f"{chapter.number:>2}  {chapter.title:<44} {marks(chapter, progress):<10} {time:>7}"
         )
     return "\n".join(lines)
 
@@ -141,12 +151,10 @@ def mark(standing: Standing) -> str:
 
 
 def remark(standing: Standing) -> str:
-    """Summarize the command count, the first score and the hints used."""
+    """Summarize the first score and the hints used."""
     words = []
-    if standing.acts is not None:
-        words.append(f"{standing.acts} acts")
     if standing.first_score:
-        words.append(f"at first {standing.first_score}")
+        words.append(f"first try: {standing.first_score}")
     if standing.hints:
         words.append("1 hint" if standing.hints == 1 else f"{standing.hints} hints")
     return f"  ({', '.join(words)})" if words else ""
@@ -159,7 +167,7 @@ def outcome(id_: str, verdict: ExerciseResult) -> str:
     if verdict.printed.strip():
         lines += ["", "Your code printed:", verdict.printed.rstrip()]
     if not verdict.passed and not id_.endswith("quiz"):
-        lines.append(f"A hint: learnetcd lesson hint {id_}")
+        lines.append(f"For a hint: learnetcd lesson hint {id_}")
     return "\n".join(lines)
 
 
@@ -167,7 +175,7 @@ def after_success(id_: str) -> str:
     """Where to go from here."""
     if id_.endswith("quiz") or isinstance(exercise_by_id(id_)[1], OwnMember):
         return ""
-    return f"Our solution: learnetcd lesson solution {id_}"
+    return f"To compare with the reference solution: learnetcd lesson solution {id_}"
 
 
 # --- solutions ------------------------------------------------------------------------------------
@@ -177,23 +185,23 @@ def solution(folder: Path, id_: str) -> str:
     """Return the reference solution, a diff against the learner's, and an alternative."""
     chapter, exercise = exercise_by_id(id_)
     if isinstance(exercise, Predict):
-        return "The runs are the solution. `learnetcd lesson check` has shown them to you."
+        return "A prediction has no reference solution: the correct answers come from the runs."
     if isinstance(exercise, OwnMember):
-        return "Your member is the solution. Each part has ours: `learnetcd lesson solution 3.3`."
+        return "Each part has its own reference solution, such as `learnetcd lesson solution 3.3`."
     ours = body(exercise, chapter.attempt(exercise, f"solution{suffix(exercise)}"))
     path = path_of(folder, id_)
     theirs = body(exercise, read_text(path, "answer"))
-    lines = ["Ours:", "", ours.rstrip()]
+    lines = ["Reference solution:", "", ours.rstrip()]
     difference = difflib.unified_diff(
-        theirs.splitlines(), ours.splitlines(), path.name, "ours", n=2, lineterm=""
+        theirs.splitlines(), ours.splitlines(), path.name, "reference", n=2, lineterm=""
     )
-    lines += ["", "Yours and ours:", "", *difference]
+    lines += ["", "Differences from yours:", "", *difference]
     second = f"second{suffix(exercise)}"
     if chapter.has(f"{exercise.name}/{second}"):
         text = body(exercise, chapter.attempt(exercise, second))
-        lines += ["", "A second way:", "", text.rstrip()]
+        lines += ["", "An alternative solution:", "", text.rstrip()]
     if isinstance(exercise, Code) and exercise.our_code:
-        lines += ["", "The same in learnetcd itself:"]
+        lines += ["", "learnetcd's own implementation:"]
         lines += [f"\n{symbol}\n\n{lesson.source_text(symbol)}" for symbol in exercise.our_code]
     return "\n".join(lines)
 
@@ -218,35 +226,61 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
     """Render one part, hiding code that solves an exercise until the exercise is done."""
     match part:
         case lesson.Prose(text):
-            return filled(lesson.for_terminal(text))
+            return filled(lesson.for_terminal(text, WIDTH))
         case lesson.Cell(code):
             return f"{indented(code)}\n\n{shown_below(outputs(chapter).get(part))}".rstrip()
         case lesson.Typed(_, text):
             return indented(f"[{part.label}]\n{text}" if part.label else text)
         case lesson.FilledIn(name):
-            return filled(lesson.for_terminal(configurations.table(name)))
+            return filled(lesson.for_terminal(configurations.table(name), WIDTH))
         case lesson.Source(symbol):
             exercise = chapter.answered_by(symbol)
             if exercise is not None and not is_done(chapter, exercise, progress):
                 return f"    {folded(chapter, exercise, symbol)}"
             return f"{symbol}\n\n{indented(lesson.source_text(symbol))}"
         case lesson.Played(scene):
-            command = f"    Watch it (r, then n): {to_open(chapter, scene)}"
-            return f"{command}\n{aside(chapter.scene(scene).claim)}"
+            return scene_text(chapter.scene(scene).claim, to_open(chapter, scene))
         case lesson.Defended(text, scene):
             return f"{filled(f'- {text}')}\n    {to_open(chapter, scene)}"
-        case lesson.Asked(quiz):
-            return aside(f"quiz: {chapter.quiz(quiz).question}")
+        case lesson.Asked(name):
+            quiz = chapter.quiz(name)
+            lettered = zip(ascii_uppercase, shuffled(quiz), strict=False)
+            options = "\n".join(f"- {letter}: {one.text}" for letter, one in lettered)
+            number = chapter.quizzes.index(quiz) + 1
+            return aside(f"Quiz question {number}: {quiz.question}\n\n{options}")
         case lesson.Tried(name):
             one = chapter.exercise(name)
-            return aside(f"exercise {chapter.id_of(one)}: {one.title}\n\n{one.task.strip()}")
+            id_, task = chapter.id_of(one), lesson.for_terminal(one.task.strip(), WIDTH - 4)
+            how = f"Edit {path_of(Path(), id_)}, then run:\n    learnetcd lesson check {id_}"
+            return aside(f"Exercise {id_}: {title_with_note(one)}\n\n{task}\n\n{how}")
+
+
+def title_with_note(exercise: Exercise) -> str:
+    """Return an exercise's title, noting if it is optional."""
+    return exercise.title + " (optional)" * exercise.optional
+
+
+def scene_text(claim: str, command: str) -> str:
+    """Render a scene as its claim and the command that opens it."""
+    return f"{aside(f'Scene: {claim}')}\n    Watch it: {command}"
+
+
+def appendix_text() -> str:
+    """Render the appendix of common claims as plain text."""
+    texts = [
+        scene_text(load_scene(part.scene).claim, f"learnetcd tui --scene {part.scene}")
+        if isinstance(part, lesson.Played)
+        else part_text(chapters()[0], part, None)
+        for part in claims.parts()
+    ]
+    return "\n\n".join(texts)
 
 
 def shown_below(output: Output | None) -> str:
     """Render a code cell's output as text."""
     if output is None:
         return WHERE_IT_RUNS
-    return f"It shows:\n\n{indented(output.text)}" if output.text else ""
+    return f"Output:\n\n{indented(output.text)}" if output.text else ""
 
 
 def is_done(chapter: Chapter, exercise: Exercise, progress: Progress | None) -> bool:
@@ -257,7 +291,7 @@ def is_done(chapter: Chapter, exercise: Exercise, progress: Progress | None) -> 
 def folded(chapter: Chapter, exercise: Exercise, symbol: str) -> str:
     """Return the placeholder for code that would give away an exercise."""
     id_ = chapter.id_of(exercise)
-    return f"(Here stands our own code, {symbol}. You see it when exercise {id_} is done.)"
+    return f"(Solve exercise {id_} to see the reference implementation, {symbol}.)"
 
 
 def aside(text: str) -> str:

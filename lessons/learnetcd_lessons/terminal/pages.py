@@ -22,7 +22,6 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.language.scene_file import Scene, parse
 from learnetcd.simulator.language.scene_runner import with_broken_rule
 from learnetcd.text import read_text
-from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -35,17 +34,18 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
     Right,
     Round,
-    Wrong,
 )
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import QUIZ, Chapter
-from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.judging import RECORDING, judge_run
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.messages import part_text
+from learnetcd_lessons.terminal.messages import part_text, title_with_note
 from learnetcd_tui.guide import Answered, Guide, Page
+
+STEP = " Press n to step through it."
 
 
 def guide(chapter: Chapter, here: Path | None) -> Guide:
@@ -97,7 +97,7 @@ def pages(chapter: Chapter, notebook: Notebook) -> Iterator[Page]:
                     title, texts = paragraph.lstrip("# "), []
             case lesson.Played(name):
                 scene = chapter.scene(name)
-                texts.append(f"{scene.claim} Press . or n to see it.")
+                texts.append(f"{scene.claim} Press n to step through it.")
                 yield Page(title, "\n\n".join(texts), opens=partial(played, scene))
                 texts = []
             case lesson.Asked(name):
@@ -109,7 +109,7 @@ def pages(chapter: Chapter, notebook: Notebook) -> Iterator[Page]:
                 yield from exercise_pages(chapter, chapter.exercise(name), notebook)
                 texts = []
             case lesson.Defended(text, name):
-                said = f"{text} Press . or n to see the run."
+                said = f"{text} Press n to step through the run."
                 yield Page(
                     title, "\n\n".join([*texts, said]), opens=partial(played, chapter.scene(name))
                 )
@@ -175,15 +175,14 @@ def quiz_page(chapter: Chapter, quiz: Quiz, notebook: Notebook) -> Page:
             return no_option(len(options))
         number = chapter.quizzes.index(quiz) + 1
         notebook.answer(f"{chapter.number}.{QUIZ}", number, ascii_uppercase[place])
-        match options[place]:
-            case Right(because=because):
-                return f"Right. {because}", None
-            case Wrong(belief=belief, refuted_by=scene, because=because):
-                said = f"Many believe this: {BELIEFS[belief]}\n{because} Press . or n to see it."
-                return said, played(chapter.scene(scene))
+        selected = options[place]
+        said = explanations.quiz_reply(quiz, selected)
+        if isinstance(selected, Right):
+            return said, None
+        return f"{said}{STEP}", played(chapter.scene(selected.refuted_by))
 
     texts = tuple(option.text for option in options)
-    return Page("A question", f"{quiz.question}\n\n{options_text(texts)}", asks=asks)
+    return Page("Quiz", f"{quiz.question}\n\n{options_text(texts)}", asks=asks)
 
 
 # --- exercises ------------------------------------------------------------------------------------
@@ -192,7 +191,7 @@ def quiz_page(chapter: Chapter, quiz: Quiz, notebook: Notebook) -> Page:
 def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: Notebook) -> Iterator[Page]:
     """A page for each question of a `Predict`, one for any other exercise."""
     id_ = chapter.id_of(exercise)
-    title, task = f"{id_} {exercise.title}", exercise.task.strip()
+    title, task = f"{id_} {title_with_note(exercise)}", lesson.for_terminal(exercise.task.strip())
     match exercise:
         case Predict():
             yield Page(title, task)
@@ -203,11 +202,11 @@ def exercise_pages(chapter: Chapter, exercise: Exercise, notebook: Notebook) -> 
             looks = looking(chapter, exercise, notebook)
             yield Page(title, task, opens=partial(opened_stub, chapter, exercise), looks=looks)
         case OwnMember():
-            how = f"`learnetcd lesson check {id_}` tries {chapter.file_of(exercise)}."
+            how = f"Run `learnetcd lesson check {id_}` to check {chapter.file_of(exercise)}."
             yield Page(title, f"{task}\n\n{how}")
         case Code() | Commands():
             file = f"{chapter.slug}/{chapter.file_of(exercise)}"
-            how = f"Write it in {file}. `learnetcd lesson check {id_}` says how it does."
+            how = f"Edit {file}, then run `learnetcd lesson check {id_}`."
             yield Page(title, f"{task}\n\n{how}")
 
 
@@ -225,7 +224,7 @@ def looking(
         recording = session.recording()
         verdict = judge_run(chapter, exercise, Run(recording.setup, recording.decisions))
         if verdict.passed and notebook.done(id_, verdict, session):
-            return f"{verdict.sentence} The run is saved. ) goes on."
+            return f"{verdict.sentence} Press ) for the next page."
         return verdict.sentence
 
     return looks
@@ -242,7 +241,7 @@ def round_page(title: str, id_: str, number: int, one: Round, notebook: Notebook
             return no_option(len(options))
         given[:] = [place]
         notebook.answer(id_, number, ascii_uppercase[place])
-        said = f"You say: {options[place].text}. The run lies ahead: . or n goes along it."
+        said = f"You chose: {options[place].text}. Press n to step through the run."
         return said, played(answer_sheet.scene_of(one))
 
     def looks(session: Session) -> str:
@@ -250,12 +249,10 @@ def round_page(title: str, id_: str, number: int, one: Round, notebook: Notebook
         if not given or view.scene != "question" or view.step < view.length:
             return ""
         right = answer_sheet.right_option(one, answer_sheet.played(one)[0].world)
-        if given[0] == right:
-            return f"You said: {options[right].text}. So it is."
-        return f"You said: {options[given[0]].text}. It is: {options[right].text}."
+        return explanations.reply(one, given[0], right)
 
     texts = tuple(option.text for option in options)
-    text = f"{one.question} Then: {one.then}.\n\n{options_text(texts)}"
+    text = f"{one.question}\n\nThen: {one.then}\n\n{options_text(texts)}"
     return Page(
         title, text, opens=partial(opened, answer_sheet.scene_of(one)), looks=looks, asks=asks
     )

@@ -18,35 +18,43 @@ from learnetcd_lessons.checks.exercise import Quiz, Right
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.grading import answer_sheet
 
+FIRST_EDITION = 17
+"""The number of questions in the first edition. Shorter answer strings are rejected."""
+
 
 def questions() -> list[tuple[Chapter, Quiz]]:
     """One question of each chapter."""
-    return [(chapter, chapter.quizzes[-1]) for chapter in chapters() if chapter.quizzes]
+    return [(chapter, current[-1]) for chapter in chapters() if (current := quizzes_of(chapter))]
+
+
+def quizzes_of(chapter: Chapter) -> list[Quiz]:
+    """Return a chapter's quizzes, except retired ones."""
+    return [quiz for quiz in chapter.quizzes if not chapter.is_retired(quiz)]
 
 
 def run(letters: str | None, answers: TextIO, out: TextIO) -> None:
     """Ask, and name the chapter to begin with."""
     asked = questions()
-    if letters is not None and len(letters) != len(asked):
-        raise UserError(f"There are {len(asked)} questions; found {len(letters)} letters.")
+    if letters is not None and not FIRST_EDITION <= len(letters) <= len(asked):
+        raise UserError(f"Expected {len(asked)} letters, one per question, but got {len(letters)}.")
     begin: Chapter | None = None
     for number, (chapter, quiz) in enumerate(asked, 1):
         if letters is None:
             options = [option.text for option in answer_sheet.shuffled(quiz)]
             text = answer_sheet.question_text(number, quiz.question, options).rsplit("answer", 1)[0]
-            print(f"{text}\nYour letter: ", end="", file=out, flush=True)
-        letter = answers.readline() if letters is None else letters[number - 1]
+            print(f"{text}\nYour answer: ", end="", file=out, flush=True)
+        letter = answers.readline() if letters is None else letters[number - 1 : number]
         if begin is None and not is_right(quiz, letter.strip()):
             begin = chapter
     if begin is None:
-        print("\nAll answers are right. Begin with any exercise: learnetcd lesson", file=out)
+        print("\nAll answers are correct. Start with any exercise: learnetcd lesson", file=out)
         return
     where = f"chapter {begin.number}, {begin.title}"
-    print(f"\nBegin with {where}: learnetcd lesson {begin.number}", file=out)
+    print(f"\nStart with {where}: learnetcd lesson {begin.number}", file=out)
 
 
 def is_right(quiz: Quiz, letter: str) -> bool:
     """Whether this letter is the correct answer. A blank counts as incorrect."""
     options = dict(zip(ascii_uppercase, answer_sheet.shuffled(quiz), strict=False))
-    chosen = answer_sheet.read_letter(letter, "".join(options), "An answer")
+    chosen = answer_sheet.read_letter(letter, "".join(options), "Your answer")
     return isinstance(options.get(chosen), Right)

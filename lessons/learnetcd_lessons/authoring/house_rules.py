@@ -1,0 +1,63 @@
+"""Additional lint rules for the chapters that ship with learnetcd.
+
+- **Explanations.** Every wrong answer gets a reason (`why`).
+- **Closing sections.** The text ends with "Key terms" and "Further reading".
+- **Self-contained text.** Only the appendix mentions the article that inspired the project.
+- **Stable numbers.** Everything that the first edition had keeps its number, and newer exercises
+  state theirs.
+- **Fairness.** No generic cheat passes a scripted exercise (`cheats`).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from learnetcd_lessons.authoring.cheats import accepted_cheats
+from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict, Right, Wrong
+from learnetcd_lessons.content.chapter import Chapter
+
+CLOSING = ["Key terms", "Further reading"]
+ARTICLE = re.compile(r"\b(?:the|an|this) article\b", re.I)
+
+
+def violations(chapter: Chapter) -> Iterator[str]:
+    """Yield a message for each violation of these rules."""
+    yield from style_violations(chapter)
+    for exercise in chapter.exercises:
+        if isinstance(exercise, MakeIt | BreakIt):
+            yield from (f"{exercise.name}: {one}" for one in accepted_cheats(chapter, exercise))
+
+
+def style_violations(chapter: Chapter) -> Iterator[str]:
+    """Yield the violations that can be found without running anything."""
+    if re.findall(r"^## (.+)$", chapter.text("lesson.md"), re.M)[-2:] != CLOSING:
+        yield "lesson.md must end with the sections 'Key terms' and 'Further reading'"
+    for path in ("lesson.md", "exercises.py"):
+        if ARTICLE.search(" ".join(chapter.text(path).split())):
+            yield f"{path} mentions the article; state the claim in its own right"
+    yield from _explanations(chapter)
+    yield from _numbers(chapter)
+
+
+def _explanations(chapter: Chapter) -> Iterator[str]:
+    for exercise in chapter.exercises:
+        rounds = exercise.rounds if isinstance(exercise, Predict) else ()
+        for number, one in enumerate(rounds, 1):
+            if not (one.why or all(option.why for option in one.options)):
+                yield f"{exercise.name}: question {number} needs a `why`"
+    for quiz in chapter.quizzes:
+        has_reason = any(one.why for one in quiz.options if isinstance(one, Right))
+        if not (has_reason or all(one.why for one in quiz.options if isinstance(one, Wrong))):
+            yield f"{quiz.name}: the correct answer needs a `why`"
+
+
+def _numbers(chapter: Chapter) -> Iterator[str]:
+    first = chapter.released
+    quizzes = [quiz.name for quiz in chapter.quizzes]
+    for released, current in ((first.exercises, chapter.names()), (first.quizzes, quizzes)):
+        if [*current[: len(released)]] != [*released]:
+            yield f"exercises.py: learners' files require {', '.join(released)}, in this order"
+    for exercise in chapter.exercises:
+        if not (exercise.number or exercise.name in first.exercises):
+            yield f"{exercise.name} needs a `number`, which keeps it stable if the text changes"

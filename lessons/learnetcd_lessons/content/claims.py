@@ -1,0 +1,43 @@
+"""The appendix "Common claims about etcd", whose text is `claims.md`.
+
+Each entry has a heading that states the claim, a correction, and a scene or a terminal session that
+proves it. A chapter that discusses the claim repeats one of the heading's {claim} markers, and the
+appendix then refers to that chapter.
+"""
+
+from __future__ import annotations
+
+import re
+from importlib.resources import files
+
+from learnetcd_lessons.content import lesson
+from learnetcd_lessons.content.chapter import Chapter, chapters
+
+CLAIMS = frozenset(
+    f"{group}{number}"
+    for group, count in (("A", 13), ("B", 5), ("C", 18))
+    for number in range(1, count + 1)
+)
+"""The IDs that a chapter may use. A few have no entry, because no run can check them."""
+ENTRY = re.compile(r"^(### .*)\n\n((?:.+\n)*.+)", re.M)
+"""An entry's heading and its first paragraph."""
+
+
+def text() -> str:
+    """Return the appendix's source."""
+    return files(__package__).joinpath("claims.md").read_text(encoding="utf-8")
+
+
+def parts(link: str = "chapter {0.number}") -> tuple[lesson.Part, ...]:
+    """Return the appendix, with references to the chapters in the format of `link`."""
+
+    def with_references(entry: re.Match[str]) -> str:
+        found = [link.format(one) for one in discussing(*lesson.roles(entry[1], "claim"))]
+        return f"{entry[0]} See {' and '.join(found)}." if found else entry[0]
+
+    return lesson.parse(ENTRY.sub(with_references, text()))
+
+
+def discussing(*ids: str) -> list[Chapter]:
+    """Return the chapters that mark any of these claims."""
+    return [one for one in chapters() if {*ids} & {*one.targets}]

@@ -1,0 +1,59 @@
+"""Markdown tables as plain text.
+
+members  quorum  failures tolerated
+-------  ------  ------------------
+3        2       1
+"""
+
+from __future__ import annotations
+
+import re
+from itertools import zip_longest
+from textwrap import wrap
+
+GAP, INDENT = "  ", "    "
+
+
+def cells_of(table: str) -> list[list[str]]:
+    """Return a table's rows, starting with its heading."""
+    heading, _, *rows = (re.split(r"(?<!\\)\|", row)[1:-1] for row in table.split("\n"))
+    return [[cell.strip().replace("\\|", "|") for cell in row] for row in (heading, *rows)]
+
+
+def aligned(table: str, width: int) -> str:
+    """Format a table in indented columns, wrapping the widest ones until it fits."""
+    rows = cells_of(table)
+    columns = [*zip_longest(*rows, fillvalue="")]
+    widths = [max(1, *map(len, column)) for column in columns]
+    least = [max(map(len, " ".join(column).split()), default=1) for column in columns]
+    room = width - len(INDENT) - len(GAP) * (len(widths) - 1)
+    is_wrapped = sum(widths) > room
+    while sum(widths) > room:
+        shrinkable = [place for place, size in enumerate(widths) if size > least[place]]
+        if not shrinkable:
+            return listed(table)
+        widths[max(shrinkable, key=widths.__getitem__)] -= 1
+
+    def lines_of(row: list[str]) -> str:
+        cells = (
+            wrap(cell, size, break_on_hyphens=False)
+            for cell, size in zip(row, widths, strict=False)
+        )
+        lines = (
+            GAP.join(map(str.ljust, line, widths)) for line in zip_longest(*cells, fillvalue="")
+        )
+        return "\n".join(f"{INDENT}{line}".rstrip() for line in lines)
+
+    heading, *body = map(lines_of, rows)
+    rule = lines_of(["-" * size for size in widths])
+    return "\n".join([heading, rule, ("\n\n" if is_wrapped else "\n").join(body)])
+
+
+def listed(table: str) -> str:
+    """Format a table as a list, for a pane that is too narrow for columns."""
+    heading, *rows = cells_of(table)
+    labeled = (
+        [f"{name}: {cell}" if name else cell for name, cell in zip(heading, row, strict=False)]
+        for row in rows
+    )
+    return "\n".join(f"- {'; '.join(row)}" for row in labeled)

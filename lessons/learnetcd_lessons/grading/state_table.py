@@ -1,0 +1,97 @@
+"""The state of a cluster as a plain-text table, for questions that are asked without the stage.
+
+        role      term  vote  committed  timer     log (x=1@2: x=1, from term 2)
+    S1  leader       2  S1            2            x=5@1 x=7@2
+    S2  follower     2  S1            1  1,180 ms  x=5@1
+    S1 → S2: AppendEntries, arrives in 10 ms
+
+`timer` is the time until a member's election timeout.
+"""
+
+from __future__ import annotations
+
+from learnetcd.core.raft.entry import NO_MEMBER
+from learnetcd.core.raft.messages import AppendEntries, Message
+from learnetcd.core.tracing import member_name
+from learnetcd.session.build_views.cluster_view import Painter
+from learnetcd.session.symbols import role_word
+from learnetcd.session.views import Mark, MemberView, PacketView
+from learnetcd.simulator.network import describe_cut
+from learnetcd.simulator.words import log_text as entries_text
+from learnetcd.simulator.words import message_text
+from learnetcd.simulator.world import World
+
+WIDTH = 80
+HEAD = "    role      term  vote  committed  timer     log (x=1@2: x=1, from term 2)"
+UNSYNCED = "*: not yet synced to disk"
+MOST_MESSAGES = 3
+
+
+def drawn(world: World, in_full: bool = False) -> list[str]:
+    """Return a line for each member, for each message in flight, and for a partition.
+
+    Unless `in_full`, heartbeats and the contents of messages are omitted.
+    """
+    painter = Painter(world)
+    rows = [row_of(member, 2 * WIDTH if in_full else WIDTH) for member in painter.members()]
+    lines = [HEAD, *rows, *[UNSYNCED] * any("*" in row for row in rows)]
+    packets = [one for one in painter.packets() if in_full or not one.kind.startswith("heartbeat")]
+    shown = packets if in_full else packets[:MOST_MESSAGES]
+    for one in shown:
+        sender, receiver = map(member_name, one.link)
+        message = world.packet((*one.link, one.number, one.copy_number)).message
+        what = contents(one.kind, message) if in_full else one.kind
+        lines.append(f"{sender} → {receiver}: {what}, {arrival(one)}")
+    if len(packets) > len(shown):
+        lines.append(f"and {len(packets) - len(shown)} more")
+    if world.cuts:
+        lines.append(cut_text(world))
+    return lines
+
+
+def contents(kind: str, message: Message) -> str:
+    """Describe a message, spelling out the fields of an AppendEntries request."""
+    if not isinstance(message, AppendEntries):
+        return message_text(message)
+    return (
+        f"{kind} (term {message.term}, previous index {message.previous_index}, previous term "
+        f"{message.previous_term}, entries {entries_text(message.entries)}, commit index "
+        f"{message.commit_index})"
+    )
+
+
+def cut_text(world: World) -> str:
+    """Describe the partition's groups, `S1 | S2 S3`, or the links that are down, `S1 > S2`."""
+    cut = describe_cut(world.cuts, world.member_ids)
+    signs = (member_name(int(one)) if one.isdigit() else one for one in cut if one != " ")
+    return f"{'Network partition' if '|' in cut else 'Links down'}: {' '.join(signs)}"
+
+
+def arrival(packet: PacketView) -> str:
+    """Describe when a message will arrive."""
+    if packet.blocked:
+        return "will be lost"
+    if packet.held:
+        return "delayed"
+    return f"arrives in {packet.arrives_in_ms:,} ms" if packet.arrives_in_ms else "about to arrive"
+
+
+def row_of(member: MemberView, width: int) -> str:
+    """Return a member's row."""
+    role = "paused" if member.paused else role_word(member)
+    vote = "-" if member.vote == NO_MEMBER else member_name(member.vote)
+    timer = member.timer
+    left = f"{timer.fires_in_ms:,} ms" if timer and timer.kind == "election" else ""
+    state = f"{member.term:>4}  {vote:<4}  {member.commit_index:>9}  {left:>8}"
+    head = f"{member.name}  {role:<9} {state}  "
+    return f"{head}{log_text(member, width - len(head))}".rstrip()
+
+
+def log_text(member: MemberView, room: int) -> str:
+    """Format a log, or only its end if it is too long."""
+    entries = member.entries(member.first_index, member.last_index)
+    words = [f"{one.text}@{one.term}{'*' * (one.mark is Mark.STORED)}" for one in entries]
+    is_cut = member.first_index > 1
+    while len(text := " ".join(["..."] * is_cut + words)) > room:
+        words, is_cut = words[1:], True
+    return text
