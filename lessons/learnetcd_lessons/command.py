@@ -117,7 +117,7 @@ def build_parser() -> argparse.ArgumentParser:
         "file", nargs="?", metavar="FILE", type=Path, help="(default: certificate.html)"
     )
     page.add_argument("--name", default="", help="the name to print on it")
-    verify = command("verify", "verify a certificate by regrading its solutions", run_verify)
+    verify = command("verify", "verify a certificate by rechecking its solutions", run_verify)
     verify.add_argument("file", metavar="FILE", type=Path)
     verify.add_argument(
         "--run-programs", action="store_true", help="also check solutions that are programs"

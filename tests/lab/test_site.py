@@ -101,7 +101,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     assert link
 
     # The reader's code is judged as in the terminal, and is still there at the next visit.
-    page.get_by_text("Write exercise 3.3 here").click()
+    page.get_by_text("Solve exercise 3.3 here").click()
     editor, verdict = page.locator(".ace_editor"), page.locator("[data-writes] > [role=status]")
     expect(editor).to_be_visible(timeout=PYTHON_MS)
     expect(editor.locator(".ace_keyword").first).to_be_attached(timeout=PYTHON_MS)
@@ -119,12 +119,12 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     check.click()
     expect(verdict).to_contain_text("Done", timeout=PYTHON_MS)
 
-    page.get_by_text("Do exercise 3.2 here").click()
+    page.get_by_text("Solve exercise 3.2 here").click()
     expect(page.locator(".le-stage")).to_have_count(2)
     expect(page.locator(".le-stage").last.locator(".member")).to_have_count(3)
     page.wait_for_timeout(1000)  # the browser writes the files a moment later
     page.reload()
-    page.get_by_text("Write exercise 3.3 here").click()
+    page.get_by_text("Solve exercise 3.3 here").click()
     expect(editor).to_be_visible(timeout=PYTHON_MS)
     assert editor.evaluate(GET_TEXT) == solution
 

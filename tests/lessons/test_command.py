@@ -14,7 +14,7 @@ from learnetcd_lessons import command
 from learnetcd_lessons.checks.exercise import Right
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters, ids_of
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.progress import Progress
@@ -42,10 +42,10 @@ def test_without_a_folder_the_list_says_how_to_get_one(
     monkeypatch.chdir(tmp_path)
     assert main(["lesson"]) == 0
     out = capsys.readouterr().out
-    assert "3  Timers and votes" in out
+    assert f"3  {chapter_by_number(3).title}" in out
     assert "learnetcd lesson start DIR" in out
     assert main(["lesson", "check"]) == 2
-    assert "There is no folder of lessons here." in capsys.readouterr().err
+    assert "Not in a lessons folder." in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
@@ -68,7 +68,7 @@ def test_start_writes_a_file_for_each_exercise_and_keeps_what_is_there(
     (home / "3_grant_vote.py").write_text("mine")
     assert main(["lesson", "start", str(tmp_path)]) == 0
     assert (home / "3_grant_vote.py").read_text() == "mine"
-    assert "Everything is there already." in capsys.readouterr().out
+    assert "is up to date." in capsys.readouterr().out
 
 
 def test_a_success_is_remembered_with_its_acts_and_the_fewest_stay(
@@ -77,13 +77,14 @@ def test_a_success_is_remembered_with_its_acts_and_the_fewest_stay(
     assert main(["lesson", "check", "3.2"]) == 1
     solve(here)
     assert main(["lesson", "check", "3.2"]) == 0
-    assert "Done in 3 acts." in capsys.readouterr().out
+    assert "with 3 commands." in capsys.readouterr().out
     path = folder.path_of(here, "3.2")
     path.write_text(path.read_text().replace(SOLVED, f"\ntimer S1 5{SOLVED}"))
     assert main(["lesson", "check", "3.2"]) == 0
     capsys.readouterr()
     assert main(["lesson"]) == 0
-    assert "x 3.2     make it happen  A vote without a winner  (3 acts)" in capsys.readouterr().out
+    assert "x 3.2     make it happen" in capsys.readouterr().out
+    assert Progress.read(here).of("3.2").acts == 3
 
 
 def test_hints_come_one_by_one_and_the_last_stays(here: Path, capsys: pytest.CaptureFixture[str]):
@@ -102,14 +103,14 @@ def test_the_solution_is_shown_after_success_only_with_a_diff_and_a_second_way(
 ):
     assert main(["lesson", "solution", "3.2"]) == 2
     captured = capsys.readouterr()
-    assert "shown when you have one" in captured.err
+    assert "shown once yours passes" in captured.err
     assert "time out S3" not in captured.out + captured.err
     solve(here)
     main(["lesson", "check", "3.2"])
     assert main(["lesson", "solution", "3.2"]) == 0
     out = capsys.readouterr().out
-    assert "+# Each stands before it has heard of another" in out
-    assert "A second way:" in out
+    assert "\n+# " in out
+    assert "An alternative solution:" in out
 
 
 def test_skip_goes_on_to_the_next_and_reset_comes_back(
@@ -136,7 +137,7 @@ def test_an_exercise_that_does_not_exist_is_refused(here: Path, capsys: pytest.C
     assert main(["lesson", "check", "3.9"]) == 2
     assert "There is no exercise '3.9'." in capsys.readouterr().err
     assert main(["lesson", "99"]) == 2
-    assert "There is no chapter 99 yet." in capsys.readouterr().err
+    assert "There is no chapter 99." in capsys.readouterr().err
 
 
 def test_results_are_judged_anew_whatever_the_folder_remembers(
@@ -168,14 +169,14 @@ def test_what_a_later_version_has_remembered_is_read_and_kept(here: Path):
 def test_a_damaged_memory_is_told_in_a_sentence(here: Path, capsys: pytest.CaptureFixture[str]):
     (here / folder.MEMORY).write_text("{")
     assert main(["lesson"]) == 2
-    assert "can't be read" in capsys.readouterr().err
+    assert "is corrupt" in capsys.readouterr().err
 
 
 def test_a_chapter_can_be_read_in_the_terminal(capsys: pytest.CaptureFixture[str]):
     assert main(["lesson", "3"]) == 0
     out = capsys.readouterr().out
-    assert "def draw_timeout(" in out
-    assert "What you can defend now" in out
+    assert "\n    def " in out
+    assert "## Summary" in out
     after = next(chapter for chapter in chapters() if chapter.number > 3)
     assert f"Next: chapter {after.number}, {after.title}." in out
     assert "{term}" not in out
@@ -188,7 +189,7 @@ def test_code_that_answers_an_exercise_is_shown_when_the_exercise_is_done(
     main(["lesson", "3"])
     out = capsys.readouterr().out
     assert rule not in out
-    assert "You see it when exercise 3.3 is done." in out
+    assert "Solve exercise 3.3 to see" in out
     solution = chapter_by_number(3).text("grant_vote/solution.py")
     folder.path_of(here, "3.3").write_text(solution)
     assert main(["lesson", "check", "3.3"]) == 0
@@ -201,27 +202,27 @@ def test_start_leads_to_the_text_first(tmp_path: Path, capsys: pytest.CaptureFix
     main(["lesson", "start", str(tmp_path)])
     out = capsys.readouterr().out
     assert 0 < out.index("learnetcd lesson 1 ") < out.index("learnetcd lesson check")
-    assert "# The text before it: learnetcd lesson 3" in folder.path_of(tmp_path, "3.2").read_text()
+    assert "# Read the chapter: learnetcd lesson 3" in folder.path_of(tmp_path, "3.2").read_text()
 
 
 def test_a_few_questions_find_the_chapter_to_begin_with(capsys: pytest.CaptureFixture[str]):
     right = "".join(
         next(
             letter
-            for letter, option in zip("ABC", answer_sheet.shuffled(quiz), strict=True)
+            for letter, option in zip("ABCDE", answer_sheet.shuffled(quiz), strict=False)
             if isinstance(option, Right)
         )
         for _, quiz in placement.questions()
     )
     assert main(["lesson", "place", right]) == 0
-    assert "All answers are right." in capsys.readouterr().out
+    assert "All answers are correct." in capsys.readouterr().out
     wrong = {"A": "B", "B": "C", "C": "A"}[right[1]]
     assert main(["lesson", "place", f"{right[0]}{wrong}{right[2:]}"]) == 0
     second = placement.questions()[1][0]
-    assert f"Begin with chapter {second.number}, {second.title}" in capsys.readouterr().out
+    assert f"Start with chapter {second.number}, {second.title}" in capsys.readouterr().out
     assert main(["lesson", "place", "AB"]) == 2
     count = len(placement.questions())
-    assert f"There are {count} questions; found 2 letters." in capsys.readouterr().err
+    assert f"Expected {count} letters, one per question, but got 2." in capsys.readouterr().err
 
 
 def test_what_was_done_in_another_terminal_meanwhile_is_not_forgotten(
@@ -247,7 +248,7 @@ def test_a_memory_that_somebody_spoilt_is_told_with_the_way_out(
 ):
     (here / folder.MEMORY).write_text(written)
     assert main(["lesson", "hint", "3.2"]) == 2
-    assert "your files stay" in capsys.readouterr().err
+    assert "keeps your files" in capsys.readouterr().err
 
 
 def test_a_path_says_what_comes_next_and_everything_follows_it(
@@ -255,17 +256,20 @@ def test_a_path_says_what_comes_next_and_everything_follows_it(
 ):
     assert main(["lesson", "path"]) == 0
     out = capsys.readouterr().out
-    assert "for people who run etcd or Kubernetes" in out
+    assert PATHS["operator"].reader in out
     assert max(map(len, out.split("\n"))) <= 80
     assert len(out.split("\n")) <= 24
     assert main(["lesson", "path", "interview"]) == 0
-    assert "Next: 3.1, in 03_timers_and_votes" in capsys.readouterr().out
+    assert (
+        f"Next: {ids_of(chapter_by_number(3))[0]}, in 03_timers_and_votes"
+        in capsys.readouterr().out
+    )
     progress = Progress.read(here)
     for id_ in progress.ids():
         progress.of(id_).skipped = id_.partition(".")[0] in ("3", "4", "5", "8", "9")
     progress.save()
     assert main(["lesson"]) == 0
-    assert "The path interview is done. Next: 1.1," in capsys.readouterr().out
+    assert "completed the interview path. Next: 1." in capsys.readouterr().out
 
 
 def test_a_path_leaves_out_what_is_not_written_yet():

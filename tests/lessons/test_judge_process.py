@@ -77,13 +77,13 @@ def test_a_loop_without_an_end_is_told_with_its_line(tmp_path: Path):
 def test_a_line_that_takes_for_ever_is_stopped(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(judge_process, "SECONDS", 1)
     verdict = judged(tmp_path, "    return sum(iter(int, 1))\n")
-    assert "was stopped after 1 s: is there a loop" in verdict.sentence
+    assert "was stopped after 1 s. Is there an infinite loop" in verdict.sentence
 
 
 def test_a_file_that_only_waits_is_stopped_too(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(judge_process, "TIMEOUT_S", 1)
     verdict = judged(tmp_path, "    return True\n\n\nimport time\ntime.sleep(60)\n")
-    assert "was stopped after 1 s: what does it wait for?" in verdict.sentence
+    assert "was stopped after 1 s. Is it waiting" in verdict.sentence
 
 
 def test_a_process_that_was_left_behind_does_not_hold_the_check_up(tmp_path: Path):
@@ -104,7 +104,7 @@ def test_memory_without_an_end_is_refused(tmp_path: Path):
         ("    return maybe\n", "NameError"),
         ("    return\n", "True or False was expected"),
         ("  \tdef(:\n", "not Python"),
-        ("    import os\n    os._exit(0)\n", "ended its process"),
+        ("    import os\n    os._exit(0)\n", "exited before"),
     ],
 )
 def test_any_mistake_is_told_in_a_sentence(tmp_path: Path, body: str, sentence: str):

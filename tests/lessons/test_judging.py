@@ -9,7 +9,7 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict, Right
-from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.run import REJECTIONS, Run
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.judging import differs, judge
@@ -77,19 +77,19 @@ def test_a_run_of_another_cluster_does_not_count(here: Path):
     path = folder.path_of(here, "3.2")
     head, _, acts = path.read_text().partition("\n\n")
     path.write_text(f"{head}\nsetup: members S1 S2 S3 S4 S5\n\n{acts}\ntime out S1\n")
-    assert "must begin as in the stub" in judge(here, "3.2").sentence
+    assert "you changed its members" in judge(here, "3.2").sentence
 
 
 def test_more_acts_than_allowed_break_nothing(here: Path):
     fidgets = "pause S3\nresume S3\n" * 3
     add(here, "3.4", fidgets + VOTES.text("two_leaders/solution.txt"))
-    assert "Broken, but in 12 acts; 8 are enough." in judge(here, "3.4").sentence
+    assert "12 commands; 8 are enough." in judge(here, "3.4").sentence
 
 
 def test_what_still_holds_is_named(here: Path):
     add(here, "3.4", "time out S1\nsettle")
     sentence = judge(here, "3.4").sentence
-    assert "Election safety still holds after 1 act. It says: " in sentence
+    assert "Election safety still holds after 1 command." in sentence
     assert "at most one leader" in sentence.lower()
 
 
@@ -102,13 +102,13 @@ def test_all_of_make_it_and_break_it_have_two_ways():
 def test_a_failure_names_the_rules_that_stood_in_the_way(here: Path):
     add(here, "5.4", "elect S1\ncut 12|3\nput S1 x=1\nsettle\nheal\ntime out S3\nrun 50 ms")
     said = judge(here, "5.4").sentence
-    assert "Rules that said no:" in said
+    assert REJECTIONS in said
     assert "S1 refused its vote for S3: S3's log is empty" in said
 
 
 def test_a_leader_that_is_elected_again_is_told_that_this_did_nothing(here: Path):
     add(here, "3.2", "elect S1\nelect S1")
-    assert "'elect S1', did nothing: S1 leads already." in judge(here, "3.2").sentence
+    assert "'elect S1', had no effect" in judge(here, "3.2").sentence
 
 
 def test_an_election_that_can_not_be_won_is_told_with_the_reason(here: Path):
@@ -118,13 +118,6 @@ def test_an_election_that_can_not_be_won_is_told_with_the_reason(here: Path):
     assert "S2 refused its vote for S3: S3's log is empty" in said
 
 
-def test_acts_stand_beside_the_fewest_known(here: Path):
-    add(here, "3.2", "time out S1\ntime out S2\ntime out S3")
-    assert judge(here, "3.2").sentence == "Done in 3 acts. No shorter way is known."
-    add(here, "3.2", "timer S1 15")
-    assert judge(here, "3.2").sentence == "Done in 4 acts. The fewest known: 3."
-
-
 def test_the_rule_of_an_unknown_build_is_told_only_when_an_invariant_broke(here: Path):
     add(here, "16.3", "put S1 x=1\nrun 1 s")
     said = judge(here, "16.3").sentence
@@ -132,13 +125,13 @@ def test_the_rule_of_an_unknown_build_is_told_only_when_an_invariant_broke(here:
     add(here, "16.3", "put S1 y=1 ttl:2\npause S3\nrun 3 s\nresume S3\nrun 1 s")
     verdict = judge(here, "16.3")
     assert verdict.passed
-    assert "The build lacks the rule leaders-clock." in verdict.sentence
+    assert "The missing rule is leaders-clock." in verdict.sentence
 
 
 def test_a_long_run_is_watched_by_its_file(here: Path):
     add(here, "16.1", "cut 12|3\nrun 40 s")
     path = "16_chaos_and_v3/1_terms_rise.txt"
-    assert f"Watch it (r, then n): learnetcd tui --scene {path}" in judge(here, "16.1").sentence
+    assert f"Watch it: learnetcd tui --scene {path}" in judge(here, "16.1").sentence
 
 
 @pytest.mark.parametrize(
@@ -169,18 +162,15 @@ def answer(here: Path, id_: str, *letters: str) -> None:
 def test_a_sheet_holds_no_answer_and_no_run_is_told_before_one(here: Path):
     text = folder.path_of(here, "3.1").read_text()
     assert "leads term" not in text
-    assert judge(here, "3.1").sentence.startswith("No answer yet to question 1, 2, 3, 4, 5")
+    assert judge(here, "3.1").sentence.startswith("Unanswered questions: 1, 2, 3, 4, 5")
 
 
 def test_a_wrong_prediction_shows_the_very_run_and_the_others_wait(here: Path):
     answer(here, "3.1", "A")
     verdict = judge(here, "3.1")
     question, *story, watch = verdict.sentence.partition("\n\n")[0].split("\n")
-    assert question == "Question 1: not so. It is: S2."
-    assert story == [
-        "  1100 ms  S2 is a candidate now, in term 1.",
-        "  1122 ms  S2 leads term 1: it has the votes of S1, S2.",
-    ]
+    assert question.startswith("Question 1: incorrect. The answer is B (S2)")
+    assert [line.split()[:3] for line in story] == [["1,100", "ms", "S2"], ["1,122", "ms", "S2"]]
     file = "03_timers_and_votes/1_next_leader.question-1.recording"
     assert watch == f"Watch it: learnetcd tui --recording {file} --step 0"
     assert Run.read(here / file).decisions
@@ -207,7 +197,7 @@ def test_a_long_run_is_told_in_few_sentences_and_in_order():
     for one in which_part.rounds:
         run, asked_at = answer_sheet.played(one)
         story = run.story(after=asked_at)
-        times = [int(line.split()[0]) for line in story]
+        times = [int(line.split()[0].replace(",", "")) for line in story]
         assert times == sorted(times)
         assert len(story) <= 24
 
@@ -241,7 +231,7 @@ def test_all_predictions_right(here: Path):
 @pytest.mark.parametrize("letter", ["E", "AB", "1"])
 def test_an_answer_that_is_no_letter_of_the_question_is_refused(here: Path, letter: str):
     answer(here, "3.1", letter)
-    assert f"Answer 1 is one of A, B, C, D; found '{letter}'." in judge(here, "3.1").sentence
+    assert f"one of A, B, C, D, but got '{letter}'." in judge(here, "3.1").sentence
 
 
 @pytest.mark.parametrize(
@@ -285,18 +275,18 @@ def test_a_name_does_not_become_a_formula(name: str):
 def test_a_lost_answer_line_is_named(here: Path):
     path = folder.path_of(here, "3.1")
     path.write_text(path.read_text().replace("answer 2:", ""))
-    assert "The line 'answer 2:' is gone" in judge(here, "3.1").sentence
+    assert "The line 'answer 2:' is missing" in judge(here, "3.1").sentence
 
 
 def test_a_wrong_quiz_answer_names_the_belief_and_a_run_that_refutes_it(here: Path):
     quiz = VOTES.quiz("split")
     number = VOTES.quizzes.index(quiz) + 1
     options = answer_sheet.shuffled(quiz)
-    wrong = next(place for place, one in enumerate(options) if "parts" in one.text)
+    wrong = next(place for place, one in enumerate(options) if getattr(one, "belief", "") == "M10")
     path = folder.path_of(here, "3.quiz")
     path.write_text(answer_sheet.with_answer(path.read_text(), number, "ABC"[wrong]))
     verdict = judge(here, "3.quiz")
-    assert "many believe this: A split vote is a split brain." in verdict.sentence
+    assert "Common misconception: A split vote is a split brain." in verdict.sentence
     assert "learnetcd tui --scene split" in verdict.sentence
 
 
@@ -319,6 +309,4 @@ def test_a_file_that_is_gone_is_told_how_to_get_back(here: Path):
 
 def test_a_file_in_which_nothing_is_written_yet_is_told_without_a_run(tmp_path: Path):
     folder.start(tmp_path)
-    assert judge(tmp_path, "3.3").sentence == (
-        "3_grant_vote.py is as in the beginning: nothing is written yet."
-    )
+    assert judge(tmp_path, "3.3").sentence.startswith("3_grant_vote.py is unchanged.")

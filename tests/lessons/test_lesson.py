@@ -57,7 +57,7 @@ def test_a_text_is_cut_at_its_fences():
 
 @pytest.mark.parametrize("fence", ["nobody\n$ ls", "alone\nls", "alone"])
 def test_commands_without_a_sign_or_beside_nobody_are_refused(fence: str):
-    with pytest.raises(UserError, match="takes alone or three or article, and"):
+    with pytest.raises(UserError, match="takes alone, three or misconfigured"):
         lesson.parse(f"```{{terminal}} {fence}\n```\n")
 
 
@@ -86,5 +86,37 @@ def test_a_terminal_is_shown_code_and_tables_line_by_line_and_no_marks():
         "It goes in: `*/wal/*.wal`, 2 * 3 * 4"
     )
     table = "| | default | flag |\n|---|---|---|\n| name | `default` | `--name` |"
-    assert lesson.for_terminal(table) == "- name: default `default`; flag `--name`"
-    assert lesson.for_terminal("| a | b |\n|---|---|\n| one | two |") == "- one: two"
+    assert lesson.for_terminal(table) == "- name; default: `default`; flag: `--name`"
+
+
+def test_a_table_keeps_its_headings_and_wraps_to_fit():
+    table = "| command | effect |\n|---|---|\n| `cut 1\\|23` | isolates the first member |"
+    assert lesson.for_terminal(table, 34).split("\n") == [
+        "    command     effect",
+        "    ----------  ------------------",
+        "    `cut 1|23`  isolates the first",
+        "                member",
+    ]
+    assert lesson.for_terminal(table, 10).startswith("- command: ")
+
+
+@pytest.mark.parametrize(
+    "text", ["So. {claim}`A4`\nNext.", "So.\n{claim}`A4` Next.", "So ({claim}`A4`).\nNext."]
+)
+def test_a_claim_marker_is_invisible(text: str):
+    assert lesson.plain(text) == "So.\nNext."
+
+
+@pytest.mark.parametrize(
+    ("arguments", "command", "label"),
+    [
+        ("alone", "etcdctl put x 1", "v3 API"),
+        ("alone", "ETCDCTL_API=2 etcdctl set x 1", "v2 API"),
+        ("alone", "curl localhost:2379/v2/keys", "v2 API"),
+        ("alone", "ls", ""),
+        ("misconfigured v2 v3", "ls", "v2 and v3 APIs"),
+    ],
+)
+def test_a_terminal_block_names_its_api(arguments: str, command: str, label: str):
+    (block,) = lesson.parse(f"```{{terminal}} {arguments}\n$ {command}\n```")
+    assert block.label == label

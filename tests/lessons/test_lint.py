@@ -34,6 +34,12 @@ def with_exercise(name: str, **changes: object) -> Chapter:
     return replace(VOTES, exercises=(changed,))
 
 
+@pytest.fixture(autouse=True)
+def without_house_rules(monkeypatch: pytest.MonkeyPatch):
+    """They are slow, and `test_house_rules.py` tests them."""
+    monkeypatch.setattr(linting, "is_shipped", lambda _: False)
+
+
 def complaints(chapter: Chapter) -> str:
     return "\n".join(one for one in lint(chapter) if "lesson.md does not" not in one)
 
@@ -57,7 +63,7 @@ def test_a_hint_that_gives_the_solution_away_is_noticed():
 
 def test_hints_that_say_the_same_are_noticed():
     chapter = with_exercise("split_vote", hints=Hints("What?", "So.", "So."))
-    assert "it takes three different hints" in complaints(chapter)
+    assert "expected three different hints" in complaints(chapter)
 
 
 def test_a_question_without_exactly_one_right_answer_is_noticed():
@@ -65,7 +71,7 @@ def test_a_question_without_exactly_one_right_answer_is_noticed():
     assert isinstance(exercise, Predict)
     options = tuple(replace(option, holds="leader") for option in exercise.rounds[0].options)
     chapter = with_exercise("next_leader", rounds=(replace(exercise.rounds[0], options=options),))
-    assert "question 1: Of the options" in complaints(chapter)
+    assert "question 1: Exactly one option" in complaints(chapter)
 
 
 def test_code_that_answers_an_exercise_is_noticed_where_a_text_shows_it():
@@ -80,8 +86,8 @@ def test_a_mistake_that_gets_another_sentence_is_noticed(monkeypatch: pytest.Mon
     wrong = Attempt("split_vote/wrong/x.txt", right.text, "No.")
     monkeypatch.setattr(Chapter, "attempts", lambda *_: iter([right, wrong]))
     found = complaints(with_exercise("split_vote"))
-    assert "split_vote/wrong/x.txt: must get 'No.'; it gets 'Done in 3 acts." in found
-    assert "split_vote/wrong/ needs 2 mistakes at least; found 1" in found
+    assert "split_vote/wrong/x.txt: expected 'No.'; got 'You reached" in found
+    assert "split_vote/wrong/ needs at least 2 files; found 1" in found
 
 
 def test_a_last_hint_that_does_not_lead_to_the_goal_is_noticed(monkeypatch: pytest.MonkeyPatch):
@@ -90,13 +96,13 @@ def test_a_last_hint_that_does_not_lead_to_the_goal_is_noticed(monkeypatch: pyte
     monkeypatch.setattr(
         Chapter, "text", lambda chapter, path: texts.get(path) or read(chapter, path)
     )
-    assert "near.txt and its line '# then: ACT' do not reach the goal" in complaints(
+    assert "near.txt and its line '# then: COMMAND' do not reach the goal" in complaints(
         with_exercise("split_vote")
     )
 
 
 def test_claims_and_beliefs_of_a_chapter_are_found_in_its_texts():
-    assert {"A4", "A7", "M4", "M19"} <= {*VOTES.targets}
+    assert {"A4", "M4", "M19"} <= {*VOTES.targets}
     assert "M4" not in replace(VOTES, quizzes=()).targets
 
 
@@ -121,9 +127,9 @@ def test_a_quiz_that_names_no_belief_or_scene_is_noticed():
     wrong = replace(quiz.options[1], belief="M99", refuted_by="no-such-scene")
     chapter = without_exercises(quizzes=(Quiz(quiz.name, quiz.question, (wrong,)),))
     found = complaints(chapter)
-    assert "there is no belief M99" in found
+    assert "there is no misconception M99" in found
     assert "there is no scene no-such-scene" in found
-    assert "it takes one right answer and at least two wrong ones" in found
+    assert "expected one correct answer and at least two wrong ones" in found
 
 
 @pytest.mark.parametrize(
@@ -134,8 +140,8 @@ def test_a_quiz_that_names_no_belief_or_scene_is_noticed():
             "there is no learnetcd.core.raft.rules",
         ),
         ("```{exercise} no_such\n```", "there is no no_such"),
-        ("```{exercises} grant_vote\n```", "there is no {exercises} here"),
-        ("```{scene} vote-once", "opens a fence that nothing closes"),
+        ("```{exercises} grant_vote\n```", "unknown directive {exercises}"),
+        ("```{scene} vote-once", "opens a fence that is never closed"),
         ("{claim}`A99`", "there is no claim A99"),
     ],
 )

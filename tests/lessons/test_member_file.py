@@ -26,13 +26,13 @@ def gather(here: Path, progress: Progress) -> str:
 
 def test_solved_parts_become_a_member_and_the_others_are_named_with_their_exercise(begun: Path):
     progress = Progress.read(begun)
-    with pytest.raises(UserError, match="No part is solved yet"):
+    with pytest.raises(UserError, match="not solved any part"):
         gather(begun, progress)
     solve(begun, progress, "3.3", "5.3")
     said = gather(begun, progress)
-    assert "append_entries  yours; 7.2 asks for more" in said
-    assert "wal             ours, until you solve 6.3: 06_the_disk/3_wal.py" in said
-    assert f"{MEMBER} has 2 of 9 parts." in said
+    assert "append_entries  yours; 7.2 extends it" in said
+    assert "wal             reference, until you solve 6.3: 06_the_disk/3_wal.py" in said
+    assert f"{MEMBER} contains 2 of 9 parts." in said
     text = (begun / MEMBER).read_text()
     assert loaded(begun / MEMBER, text).parts == ("grant_vote", "append_entries")
     assert "learnetcd lesson check 3.3" not in text
@@ -43,15 +43,15 @@ def test_a_page_with_changes_of_the_learner_is_never_overwritten(begun: Path):
     solve(begun, progress, "3.3")
     gather(begun, progress)
     solve(begun, progress, "8.3")
-    assert "has 2 of 9 parts" in gather(begun, Progress.read(begun))
+    assert "contains 2 of 9 parts" in gather(begun, Progress.read(begun))
     mine = (begun / MEMBER).read_text() + "# mine\n"
     (begun / MEMBER).write_text(mine)
     solve(begun, progress, "9.4")
-    assert "has changes of yours, so it stays as it is" in gather(begun, progress)
+    assert "left unchanged" in gather(begun, progress)
     assert (begun / MEMBER).read_text() == mine
     assert "def serve_read" in (begun / member_file.NEW).read_text()
     (begun / member_file.NEW).write_text("# also mine\n")
-    with pytest.raises(UserError, match="is there already"):
+    with pytest.raises(UserError, match="already exists"):
         gather(begun, progress)
 
 
@@ -66,5 +66,5 @@ def test_files_may_define_the_same_thing_but_not_two_things_by_one_name():
     text = one_page(pieces)
     assert text.count("def half") == text.count("import math") == 1
     other = one.format("b").replace("size // 2", "size / 2")
-    with pytest.raises(UserError, match=r"The files of 3\.3 and 8\.3 both define 'half'"):
+    with pytest.raises(UserError, match=r"The files of 3\.3 and 8\.3 define 'half'"):
         one_page([pieces[0], Piece("8.3", "wal", other)])

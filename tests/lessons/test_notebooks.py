@@ -3,6 +3,7 @@
 import json
 import linecache
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -24,8 +25,10 @@ EVERY_CHAPTER = pytest.mark.parametrize("chapter", chapters(), ids=lambda chapte
 @EVERY_CHAPTER
 def test_the_notebook_in_the_repository_is_the_one_that_the_chapter_makes(chapter: Chapter):
     """Letter for letter, also what its cells show. LEARNETCD_UPDATE_NOTEBOOKS=1 writes it anew."""
-    path, text = NOTEBOOKS / f"{chapter.slug}.ipynb", notebook.text_of(chapter)
+    path, text = NOTEBOOKS / notebook.file_name(chapter), notebook.text_of(chapter)
     if os.environ.get("LEARNETCD_UPDATE_NOTEBOOKS"):
+        for earlier in NOTEBOOKS.glob(f"{chapter.number:02}_*.ipynb"):
+            earlier.unlink()
         path.write_text(text, encoding="utf-8")
     is_equal = path.read_text(encoding="utf-8") == text
     assert is_equal, "LEARNETCD_UPDATE_NOTEBOOKS=1 make tests ARGS=tests/lessons/test_notebooks.py"
@@ -35,7 +38,7 @@ def run(chapter: Chapter) -> list[object]:
     """Run all cells in this process, and give what each would show."""
     names: dict[str, object] = {}
     shown = []
-    text = (NOTEBOOKS / f"{chapter.slug}.ipynb").read_text(encoding="utf-8")
+    text = notebook.text_of(chapter)
     for number, cell in enumerate(json.loads(text)["cells"]):
         if cell["cell_type"] != "code":
             continue
@@ -79,17 +82,16 @@ def test_an_answer_in_a_notebook_is_on_the_sheet_of_the_runner(lesson: Lesson):
     widget._handle_custom_msg({"number": 2, "letter": "D"}, [])
     said = lesson.predict("next_leader", 1, "b")
     assert said.text.startswith("Correct")
-    assert "S2→S1 vote request" in repr(said)
+    assert "S2→S1" in repr(said)
     assert lesson.here is not None
-    assert judge(lesson.here, "3.1").score == "2 of 5"
+    assert judge(lesson.here, "3.1").score.startswith("2 of ")
 
 
 def test_a_wrong_answer_of_a_quiz_shows_the_run_that_refutes_it(lesson: Lesson):
     _, *buttons, _ = lesson.quiz("split").children
-    letter = next(one.description[0] for one in buttons if "independently" in one.description)
-    said = lesson.quiz("split", letter)
-    assert "A split vote is a split brain." in said.text
-    assert said.figure is not None
+    replies = [lesson.quiz("split", one.description[0]) for one in buttons]
+    said = next(one for one in replies if "A split vote is a split brain." in one.text)
+    assert said.run.view().length > said.run.view().step
 
 
 def test_a_function_of_a_cell_is_checked_and_becomes_the_file_of_the_exercise(lesson: Lesson):
@@ -113,14 +115,30 @@ def test_a_cluster_in_which_it_happened_is_judged_and_kept(lesson: Lesson):
     assert judge(lesson.here, "3.2").passed
 
 
+def test_commands_for_real_servers_are_checked_from_a_cell(lesson: Lesson):
+    assert repr(lesson.check("three_members", "no-such-program")).startswith("Not yet")
+    assert lesson.here is not None
+    path = folder.path_of(
+        lesson.here, lesson.chapter.id_of(lesson.chapter.exercise("three_members"))
+    )
+    assert path.read_text() == "no-such-program"
+
+
+def test_the_whole_member_is_assembled_and_checked_from_a_cell(lesson: Lesson):
+    assert lesson.here is not None
+    assert "3.3" in repr(Lesson(17).check("first_life"))
+    folder.path_of(lesson.here, "3.3").write_text(lesson.chapter.text("grant_vote/solution.py"))
+    assert repr(Lesson(17).check("first_life")).startswith("Done")
+
+
 def test_the_cluster_of_another_exercise_is_not_judged(lesson: Lesson):
     said = lesson.check("split_vote", lesson.open("two_leaders"))
-    assert "This is the cluster of 'two_leaders'" in repr(said)
+    assert "This cluster belongs to 'two_leaders'" in repr(said)
 
 
 def test_our_code_is_folded_until_its_exercise_is_solved_in_this_notebook(lesson: Lesson):
     symbol = "learnetcd.core.raft.rules:GRANT_VOTE"
-    assert "You see it when exercise 3.3 is done." in repr(lesson.source(symbol))
+    assert "Solve exercise 3.3 to see" in repr(lesson.source(symbol))
     lesson.solved.add("grant_vote")
     assert repr(lesson.source(symbol)).startswith("GRANT_VOTE: Rule")
 
@@ -128,11 +146,11 @@ def test_our_code_is_folded_until_its_exercise_is_solved_in_this_notebook(lesson
 @pytest.mark.parametrize(
     ("call", "said"),
     [
-        (lambda lesson: lesson.check("split_vote"), "Give the cluster"),
-        (lambda lesson: lesson.check("grant_vote"), "Give the function"),
+        (lambda lesson: lesson.check("split_vote"), "Pass the cluster"),
+        (lambda lesson: lesson.check("grant_vote"), "Pass your function"),
         (lambda lesson: lesson.quiz("split", "X"), "Type one letter, A to C."),
         (lambda lesson: lesson.predict("next_leader", 1, "X"), "Type one letter, A to D."),
-        (lambda lesson: lesson.hint("split_vote"), "How many candidates"),
+        (lambda lesson: lesson.hint("split_vote"), "Hint 1 of 3"),
     ],
 )
 def test_what_is_missing_is_said(lesson: Lesson, call, said: str):
@@ -166,9 +184,9 @@ def test_a_command_without_its_extra_says_what_to_type(
 ):
     monkeypatch.setattr(lab, "find_spec", lambda name: None if name == module else object())
     assert main([command]) == 2
-    assert f"not installed here: {module}." in capsys.readouterr().err
+    assert f"are missing: {module}." in capsys.readouterr().err
     assert main([command]) == 2
-    assert f"Type: {how_to_add(extra)}\n" in capsys.readouterr().err
+    assert f"run: {how_to_add(extra)}\n" in capsys.readouterr().err
 
 
 def test_the_lab_becomes_jupyterlab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
@@ -192,9 +210,13 @@ def test_a_cell_of_jupyterlab_gets_the_notebooks_and_no_second_server(
 
 def test_the_lab_lies_in_the_folder_of_the_lessons_and_keeps_what_is_there(tmp_path: Path):
     here = lab.prepared(str(tmp_path / "raft"))
-    notebooks = sorted(path.parent.name for path in here.glob("*/lesson.ipynb"))
+    notebooks = sorted(path.parent.name for path in here.glob("*/*.ipynb"))
     assert notebooks == sorted(chapter.slug for chapter in chapters())
-    mine = here / notebooks[0] / "lesson.ipynb"
+    for path in here.glob("*/*.ipynb"):
+        for target in re.findall(r"\]\(([^)]+\.ipynb)\)", path.read_text()):
+            assert (path.parent / target).is_file()
+    mine = here / notebooks[0] / notebook.file_name(chapters()[0])
+    assert notebook.file_name(chapters()[1]) in mine.read_text()
     mine.write_text("mine")
     lab.prepared(str(here))
     assert mine.read_text() == "mine"

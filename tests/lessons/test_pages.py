@@ -1,5 +1,6 @@
 """A chapter beside the stepper: what is read, answered and made to happen on the screen."""
 
+import re
 import sys
 from pathlib import Path
 
@@ -7,7 +8,9 @@ import pytest
 
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
+from learnetcd_lessons.checks.exercise import Wrong
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.grading.answer_sheet import shuffled
 from learnetcd_lessons.grading.judging import judge
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.pages import guide
@@ -22,10 +25,14 @@ VOTES = chapter_by_number(3)
 NEXT = "right_parenthesis"
 
 
-def at(title: str, here: Path | None = None) -> Application:
-    """The screen at the first page of this title."""
+def at(title: str, here: Path | None = None, text: str = "") -> Application:
+    """The TUI at the first page whose title matches this pattern, and that contains a text."""
     pages = guide(VOTES, here).pages
-    place = next(place for place, page in enumerate(pages) if page.title == title)
+    place = next(
+        place
+        for place, page in enumerate(pages)
+        if re.match(title, page.title) and text in page.text
+    )
     opens = pages[place].opens
     session = Session.open() if opens is None else opens()
     return Application(Controller(session), guide=Guide(pages, place))
@@ -41,12 +48,14 @@ def test_every_page_of_every_chapter_opens(chapter):
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 def test_the_text_stands_beside_the_cluster_and_pages_turn(size: tuple[int, int]):
-    app = Application(Controller(Session.open()), guide=guide(VOTES, None))
+    pages = [Page("First", "Before."), Page("Second", "After.")]
+    app = Application(Controller(Session.open()), guide=Guide(pages))
     text = play(app, NEXT, size=size)
-    assert "A cluster needs one member that decides" in text
+    assert "After." in text
     assert "voted for" in text
     assert "2 of" in text
-    assert "Three machines start." in play(at("The problem"), "left_parenthesis", size=size)
+    app = Application(Controller(Session.open()), guide=Guide(pages, 1))
+    assert "Before." in play(app, "left_parenthesis", size=size)
 
 
 def test_the_key_that_goes_on_leaves_out_no_line_and_leads_back_from_another_pane():
@@ -69,7 +78,7 @@ def test_the_key_that_goes_on_leaves_out_no_line_and_leads_back_from_another_pan
 
 
 def test_a_scene_page_has_its_run_ahead():
-    app = at("A first try: the first timer wins")
+    app = at("", text=VOTES.scene("yes-to-everybody").claim)
     session = app.guide.page.opens()
     app.controller.begin(session)
     play(app, "end")
@@ -81,26 +90,27 @@ def test_a_scene_page_has_its_run_ahead():
 
 
 def test_a_prediction_is_asked_before_the_run_and_written_to_the_sheet(begun: Path):
-    app = at("3.1 Who leads? (1 of 5)", begun)
+    app = at(r"3\.1 .*\(1 of", begun)
     before = play(app)
     assert "S2 leads" not in before
     assert app.controller.session.view().length == app.controller.session.view().step
-    app = at("3.1 Who leads? (1 of 5)", begun)
-    assert "It is: S2." in play(app, "a", "a", "enter", "end")
-    assert judge(begun, "3.1").sentence.startswith("Question 1: not so.")
+    app = at(r"3\.1 .*\(1 of", begun)
+    assert "The answer is B" in play(app, "a", "a", "enter", "end")
+    assert judge(begun, "3.1").sentence.startswith("Question 1: incorrect.")
 
 
 def test_a_wrong_answer_of_a_quiz_opens_the_run_that_refutes_it():
-    app = at("A question")
-    texts = [option for option in app.guide.page.text.split("\n") if "S1 and S3" in option]
-    text = play(app, "a", texts[0].strip()[0].lower(), "enter")
-    assert "Many believe this" in text
-    assert app.controller.session.view().scene == "first-leader"
+    quiz = VOTES.quiz("split")
+    app = at("Quiz", text=quiz.question)
+    options = enumerate(shuffled(quiz))
+    place, wrong = next((place, one) for place, one in options if isinstance(one, Wrong))
+    assert "Incorrect." in play(app, "a", "abcde"[place], "enter")
+    assert app.controller.session.view().scene == wrong.refuted_by
 
 
 def test_what_is_made_to_happen_on_the_screen_is_kept_and_counts(begun: Path):
-    app = at("3.2 A vote without a winner", begun)
-    assert "Done in 3 acts." in play(app, "1", "T", "2", "T", "3", "T")
+    app = at(r"3\.2 ", begun)
+    assert "with 3 commands." in play(app, "1", "T", "2", "T", "3", "T")
     assert Progress.read(begun).of("3.2").acts == 3
     assert judge(begun, "3.2").passed
 
@@ -141,10 +151,10 @@ def test_json_is_cut_after_a_comma_and_code_keeps_its_indentation():
 
 def test_the_output_of_a_cell_stands_below_it():
     text = "\n".join(page.text for page in guide(chapter_by_number(4), None).pages)
-    assert "It shows:\n\n    1 members stop at death number 1\n" in text
+    assert "Output:\n\n    " in text
 
 
 def test_a_run_of_something_else_is_not_judged():
-    app = at("3.2 A vote without a winner")
+    app = at(r"3\.2 ")
     app.controller.begin(Session.open("split"))
-    assert "Done" not in play(app, "n", "n", "n")
+    assert "reached the goal" not in play(app, "n", "n", "n")

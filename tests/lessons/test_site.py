@@ -47,7 +47,7 @@ def test_an_exercise_is_still_judged_after_python_had_to_be_started_anew(here: P
     code = code_of(solved.setup, solved.decisions)
     assert "Done" not in str(asked(cluster=1, tries="3.2", code="", step=10**9)["judged"])
     again = asked(cluster=1, tries="3.2", code=code, step=10**9)
-    assert str(again["judged"]).startswith("Done in ")
+    assert str(again["judged"]).startswith("You reached the goal")
     assert again["code"] == code
 
 
@@ -64,10 +64,10 @@ def test_a_readers_files_are_those_of_the_terminal_and_can_be_taken_along(here: 
 
     letters = asked(folder="")["folder"]
     assert asked(exercise="3.1", wants="reset")["text"] == text
-    assert asked(folder=letters)["said"].endswith("files are here now.")
+    assert asked(folder=letters)["said"].startswith("Imported")
     assert "answer 1: A" in asked(exercise="3.1")["text"]
     assert not judge(here, "3.1").passed
-    assert "no zip file" in asked(folder="bm9uc2Vuc2U=")["error"]
+    assert "not a zip file" in asked(folder="bm9uc2Vuc2U=")["error"]
 
 
 def test_each_scene_says_what_to_watch_for_and_what_one_knows_then():
@@ -75,7 +75,7 @@ def test_each_scene_says_what_to_watch_for_and_what_one_knows_then():
     for name in scene_names():
         assert name in pages["scenes/index.md"]
         heading, watch_for, stage, following = pages[f"scenes/{name}.md"].split("\n\n")[:4]
-        assert re.fullmatch(r"\*\*Watch for this:\*\* .{10,}", watch_for), name
+        assert re.fullmatch(r"\*\*What to watch for:\*\* .{10,}", watch_for), name
         assert load_scene(name).claim.removesuffix(".") in heading + following, name
         assert f'data-run="{name}"' in stage
     path, picture = scene_pages.thumbnail_file("split")

@@ -13,7 +13,7 @@ def test_a_member_of_a_learners_own_serves_beside_two_real_etcds(tmp_path: Path)
     path.write_text(whole_member("second.py"))
     result = serves_beside_etcd(path)
     assert result.passed, result.sentence
-    assert "beside two real etcds, led them, was killed with SIGKILL" in result.sentence
+    assert "two real etcd members, became their leader, was killed with SIGKILL" in result.sentence
 
 
 def test_a_mistake_that_only_real_ids_show_ends_a_server_with_one_sentence(tmp_path: Path):

@@ -1,0 +1,98 @@
+"""The rules for our own chapters, and what keeps the first edition's files valid."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from learnetcd.simulator.language.library import scene_names
+from learnetcd_lessons.authoring.cheats import accepted_cheats
+from learnetcd_lessons.authoring.house_rules import style_violations
+from learnetcd_lessons.checks import goals
+from learnetcd_lessons.checks.exercise import Right
+from learnetcd_lessons.content import claims, lesson
+from learnetcd_lessons.content.chapter import (
+    Chapter,
+    chapter_by_number,
+    first_edition_ids,
+    read_chapter,
+)
+from learnetcd_lessons.grading import answer_sheet, folder
+from learnetcd_lessons.grading.judging import judge_quizzes
+from learnetcd_lessons.grading.progress import Progress
+from learnetcd_lessons.terminal.messages import appendix_text
+
+VOTES, DISK = chapter_by_number(3), chapter_by_number(6)
+
+
+def test_a_goal_that_ignores_its_cause_is_caught():
+    def has_x(run):
+        return "" if goals.value_at(run, 1, "x") == "1" else "S1 lacks x=1."
+
+    careless = replace(DISK.exercise("worst_disk"), goal=has_x)
+    found = [one.partition(" passes")[0] for one in accepted_cheats(DISK, careless)]
+    assert {*found} == {"wiping disks", "retyping a value"}
+    careful = replace(careless, goal=goals.requiring(has_x, goals.no_write("x"), goals.no_wipe()))
+    assert [*accepted_cheats(DISK, careful)] == []
+
+
+def test_missing_reasons_sections_and_numbers_are_reported(monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(Chapter, "text", lambda *_: "## Key terms\nAs the\narticle says.")
+    predict, quiz = VOTES.exercise("next_leader"), VOTES.quizzes[0]
+    new = replace(predict, name="new", number=0, rounds=(replace(predict.rounds[0], why=""),))
+    quiz = replace(quiz, options=tuple(replace(one, why="") for one in quiz.options))
+    found = "\n".join(style_violations(replace(VOTES, exercises=(new,), quizzes=(quiz,))))
+    for part in ("Further reading", "the article", "question 1 needs", "answer needs", "`number`"):
+        assert part in found
+    assert "in this order" in found
+
+
+def test_numbers_do_not_depend_on_any_order():
+    count = len(VOTES.released.exercises)
+    new = replace(VOTES.exercises[0], name="new", number=len(VOTES.exercises) + 1)
+    exercises = (new, *reversed(VOTES.exercises))
+    module = f"{VOTES.package}.exercises"
+    chapter = read_chapter(module, summary="", exercises=exercises, quizzes=VOTES.quizzes[::-1])
+    assert chapter.names()[:count] == tuple(VOTES.released.exercises)
+    assert chapter.names()[-1] == "new"
+    assert chapter.quizzes[0] == VOTES.quizzes[0]
+
+
+def test_only_a_first_edition_sheet_may_lack_newer_questions(tmp_path: Path):
+    chapter = replace(VOTES, quizzes=(*VOTES.quizzes, replace(VOTES.quizzes[0], name="new")))
+    lines = [
+        f"answer {number}: {letter}"
+        for number, quiz in enumerate(VOTES.quizzes, 1)
+        for letter, option in zip("ABCDE", answer_sheet.shuffled(quiz), strict=False)
+        if isinstance(option, Right)
+    ]
+    path = tmp_path / "quiz.txt"
+    path.write_text("\n".join(["# One letter after each `answer`, then:", *lines]))
+    assert judge_quizzes(chapter, path).passed
+    path.write_text("\n".join([*lines, f"answer {len(lines) + 1}:"]))
+    assert judge_quizzes(chapter, path).unanswered == 1
+
+
+@pytest.mark.parametrize(("memory", "is_complete"), [("{}", True), (folder.NO_PROGRESS, False)])
+def test_a_chapter_completed_in_the_first_edition_stays_complete(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, memory: str, is_complete: bool
+):
+    new = replace(VOTES.exercises[0], name="new", optional=False)
+    grown = replace(VOTES, exercises=(*VOTES.exercises, new))
+    monkeypatch.setattr("learnetcd_lessons.content.chapter.chapters", lambda: (grown,))
+    folder.write(tmp_path / folder.MEMORY, memory)
+    progress = Progress.read(tmp_path)
+    for id_ in first_edition_ids(grown):
+        progress.of(id_).done = True
+    assert all(map(progress.settled, progress.required(grown))) == is_complete
+
+
+def test_every_claim_in_the_appendix_has_a_run():
+    entries = claims.text().split("\n### ")[1:]
+    assert len(entries) > 20
+    for entry in entries:
+        assert {*lesson.roles(entry, "claim")} <= claims.CLAIMS
+        (run,) = (part for part in lesson.parse(entry) if not isinstance(part, lesson.Prose))
+        assert isinstance(run, lesson.Typed) or run.scene in scene_names()
+    assert "{claim}" not in appendix_text()
+    assert "See chapter 3" in " ".join(appendix_text().split())
