@@ -17,8 +17,10 @@ Left out: the values themselves. G9 checks that equal indexes imply equal stores
 
 from __future__ import annotations
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.inputs import RequestSubmitted
-from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind, Request
+from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind, Request, V3Answer
+from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.simulator.invariants.invariant import Invariant
 from learnetcd.simulator.invariants.step import ASKED, Step
 
@@ -55,6 +57,8 @@ class FreshReads(Invariant):
             answer = reply.answer
             if answer.outcome is Outcome.UNKNOWN:
                 continue
+            if isinstance(answer, V3Answer) and answer.refused is not None:
+                continue  # an invalid request is rejected at once, without reading the store
             self.checked += floor != NO_READ
             if answer.raft_index < floor:
                 return (
@@ -74,12 +78,16 @@ class FreshReads(Invariant):
 
 
 def is_read(request: Request) -> bool:
-    """Whether the request only reads."""
+    """Whether the request is a v2 GET or a v3 Range."""
+    if isinstance(request, V3Request):
+        return isinstance(request.message, RangeRequest)
     return isinstance(request, KeyRequest) and request.method is Method.GET
 
 
 def is_consistent(request: Request) -> bool:
-    """Whether the request must be linearizable, which is true of all but local reads."""
+    """Whether the request must be linearizable, as all but local and serializable reads must."""
+    if isinstance(request, V3Request):
+        return not (isinstance(request.message, RangeRequest) and request.message.serializable)
     return not (isinstance(request, KeyRequest) and is_read(request)) or (
         request.read is not ReadKind.LOCAL
     )
