@@ -1,11 +1,10 @@
-"""The exercises of chapter 9: reads."""
+"""The exercises of chapter 9: linearizable and stale reads."""
 
 from __future__ import annotations
 
 from itertools import pairwise
 
-from learnetcd.core.member.request import KeyRequest, Method
-from learnetcd.simulator.clients import ClientRecord
+from learnetcd_lessons.checks.clients import ME
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     ClientProgram,
@@ -21,130 +20,147 @@ from learnetcd_lessons.checks.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import carried_out
+from learnetcd_lessons.checks.goals import Operation, reads, writes
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
+
+
+def applied_index(operation: Operation) -> int:
+    """How much of the log the member had applied when it responded."""
+    assert operation.record.answer is not None, "the operation was acknowledged"
+    return operation.record.answer.raft_index
+
 
 # --- make it happen -------------------------------------------------------------------------------
 
 
-def done(run: Run, method: Method) -> list[tuple[ClientRecord, str]]:
-    """The requests about keys that were carried out, each with the value written or read."""
-    return [
-        (record, event.node.value or "")
-        for record, event in carried_out(run)
-        if isinstance(record.request, KeyRequest) and record.request.method is method
-    ]
-
-
 def foo_after_bar(run: Run) -> str:
-    """A client reads foo, though another client had its answer for bar before."""
-    writes = {value: record for record, value in done(run, Method.PUT)}  # the last one of each
-    if "foo" not in writes:
-        return "No client has been told yet that x=foo is done."
-    if "bar" not in writes:
-        return "No client has been told yet that x=bar is done."
-    foo, bar = writes["foo"], writes["bar"]
-    if bar.asked_in < foo.answered_in:
-        return "x=bar must be written after the client of x=foo has its answer."
-    reads = [(read, value) for read, value in done(run, Method.GET) if read.asked_in > bar.asked_in]
-    if not reads:
-        return "No client has read x after that."
-    if any(value == "foo" and read.asked_in > bar.answered_in for read, value in reads):
-        return ""
-    if any(value == "foo" for _, value in reads):
-        return "A client read foo, but the client of x=bar had no answer yet: that is no mistake."
-    return "Each client that read x after that got bar."
+    """A lagging member returns foo, although the later write of bar was already acknowledged."""
+    latest = {write.value: write for write in writes(run, "x")}
+    for value in ("foo", "bar"):
+        if value not in latest:
+            return f"No write of x={value} has been acknowledged yet."
+    foo, bar = latest["foo"], latest["bar"]
+    if foo.api != bar.api:
+        return "v2 and v3 have separate stores. Use the same API for all three requests."
+    if bar.record.asked_in < foo.record.answered_in:
+        return "Send x=bar only after the last write of x=foo has been acknowledged."
+    later = [
+        read
+        for read in reads(run, "x")
+        if read.api == bar.api and read.record.asked_in > bar.record.asked_in
+    ]
+    if not later:
+        return "Both writes are done, but no later read of x through that API has returned a value."
+    old = [read for read in later if read.value == "foo"]
+    if not old:
+        return "Every later read returned bar. Read from a member that has not applied x=bar."
+    old = [read for read in old if read.record.asked_in > bar.record.answered_in]
+    if not old:
+        return "The read overlapped the write of x=bar, so foo was a valid result."
+    if all(applied_index(read) >= applied_index(bar) for read in old):
+        return "That member had already applied x=bar, so the read was not stale."
+    return ""
 
 
 FOO_BAR_FOO = MakeIt(
     name="foo_bar_foo",
-    title="Write foo, write bar, read foo",
+    title="Produce a stale read",
     task="""
-A client writes `x=foo` and has its answer. Another client writes `x=bar` and has its answer. Then a
-third client reads x, and gets `foo`. Make that happen. All rules are on.
+Write `x=foo` and wait for the acknowledgment. Do the same with `x=bar`. Then read x, and get `foo`.
+All of Raft's rules are enabled, and the cluster has no leader yet.
 
-Fewer acts are better. Is a broken cable needed?
+    elect S1                      make S1 the leader
+    v3 put S1 x=foo               send a write to S1; requests are numbered c1, c2, ...
+    run until answered c1         wait for the response to the first request
+    v3 get S2 x serializable      read from S2's own store
+
+The v2 commands `put S1 x=foo` and `get S2 x` work too. You may partition the network with
+`cut 1|23`, but can you manage without?
 """,
     hints=Hints(
-        question="Which member knows last that x=bar is committed?",
-        rule="etcd's v2 API: a member answers a plain GET from its own store. Raft §5.3: a "
-        "follower learns of a commit from the next message of its leader.",
-        near="Write both values at the leader. As soon as the client of x=bar has its answer, the "
-        "news is on its way to the followers. Ask one of them before it arrives.",
+        question="Which members are the last to learn that x=bar is committed?",
+        rule="Raft §5.3: a follower learns of a commit from the leader's next message. Until then, "
+        "its store has the previous value.",
+        near="Send both writes to the leader. At the moment when x=bar is acknowledged, the new "
+        "commit index is still on its way to the followers. Read from one of them right then.",
     ),
     goal=foo_after_bar,
 )
 
 # --- predict --------------------------------------------------------------------------------------
 
-ANSWERS = (
-    Option("2: a fresh answer", "c3 done x=2"),
-    Option("1: an old answer", "c3 done x=1"),
-    Option("no answer", "c3 unknown"),
+RESULTS = (
+    Option("2, the current value", "c3 done x=2"),
+    Option("1, a stale value", "c3 done x=1"),
+    Option("a timeout", "c3 unknown"),
 )
-ONE = "elect S1; put S1 x=1; settle; "
-"""S1 leads, and all members have x=1."""
+ONE = "elect S1; v3 put S1 x=1; settle; "
+"""S1 is the leader, and every member has x=1."""
 
 FRESH_OR_OLD = Predict(
     name="fresh_or_old",
-    title="Fresh, old, or no answer?",
+    title="Current, stale or unavailable?",
     task="""
-In each cluster a client wrote `x=1`, another one wrote `x=2`, and both were told "done". Now a
-third client reads x. `get S3 x` is a plain read at S3; with `quorum` the read goes through the log.
-What does the client get? The run is played after your answer.
+In each cluster, clients have written `x=1` and then `x=2` through the v3 API, and both writes were
+acknowledged. A third client now reads x. What does it get?
 """,
     hints=Hints(
-        question="Which member answers: the one that is asked alone, or a majority? And what does "
-        "it know to be committed?",
-        rule="etcd's v2 API: a plain GET is answered from the member's own store. With quorum=true "
-        "it becomes an entry of the log, and is answered when that entry is applied.",
-        near="For a plain read look only at the member that is asked: is its commit index (`c2`) "
-        "at the entry x=2? For a read with quorum ask whether a write at this member would get an "
-        "answer.",
+        question="Does the read involve one member or a majority? If one, what has it applied?",
+        rule="Thesis §6.4: a linearizable read needs a leader that a majority confirms. A "
+        "serializable read returns whatever the member has applied.",
+        near="A serializable read always succeeds, so ask whether that member knows that x=2 is "
+        "committed. A linearizable read is never stale, so ask whether it can reach a majority.",
     ),
     rounds=(
         Round(
-            "Nothing is broken, but messages from S1 to S3 take 80 ms. The client of x=2 has just "
-            "got its answer.",
-            ANSWERS,
+            "Nothing has failed, but messages from S1 to S3 take 80 ms. Just after x=2 is "
+            "acknowledged, the client sends a serializable read to S3.",
+            RESULTS,
             setup="link S1 S3 80 80",
-            start=ONE + "run 100 ms; put S1 x=2; run until answered c2",
-            then="get S3 x; run 6 s",
+            start=ONE + "run 100 ms; v3 put S1 x=2; run until answered c2",
+            then="v3 get S3 x serializable; run 8 s",
+            why="S1 and S2 committed x=2 without S3, which has not received it yet",
         ),
         Round(
-            "S1 was cut off. The others have elected S2, and x=2 was written there. The client "
-            "reads at S1, with quorum.",
-            ANSWERS,
-            start=ONE + "cut 1|23; elect S2; put S2 x=2; settle",
-            then="get S1 x quorum; run 6 s",
+            "S1 was partitioned from the others, which elected S2 and committed x=2. The client "
+            "sends a linearizable read to S1.",
+            RESULTS,
+            start=ONE + "cut 1|23; elect S2; v3 put S2 x=2; settle",
+            then="v3 get S1 x; run 8 s",
+            why="S1's heartbeat cannot reach a majority, so it never confirms its leadership",
         ),
         Round(
-            "S1 and S3 are dead. S2 is alone.",
-            ANSWERS,
-            start=ONE + "put S1 x=2; settle; crash S1; crash S3",
-            then="get S2 x; run 6 s",
+            "All members applied x=2, and then S1 and S3 crashed. The client sends a serializable "
+            "read to S2.",
+            RESULTS,
+            start=ONE + "v3 put S1 x=2; settle; crash S1; crash S3",
+            then="v3 get S2 x serializable; run 8 s",
+            why="a serializable read needs no other member, and S2 had applied x=2",
         ),
         Round(
-            "The same, but the client wants a quorum.",
-            ANSWERS,
-            start=ONE + "put S1 x=2; settle; crash S1; crash S3",
-            then="get S2 x quorum; run 6 s",
+            "S1 and S3 crashed as before, but the read at S2 is linearizable.",
+            RESULTS,
+            start=ONE + "v3 put S1 x=2; settle; crash S1; crash S3",
+            then="v3 get S2 x; run 8 s",
+            why="without a majority, S2 cannot rule out a newer write, even though there is none",
         ),
         Round(
-            "S3 was cut off while x=2 was written. Its cable has just been repaired. The client "
-            "reads at S3, with quorum.",
-            ANSWERS,
-            start=ONE + "cut 12|3; put S1 x=2; settle; heal",
-            then="get S3 x quorum; run 6 s",
+            "S3 was partitioned while x=2 was written, and the partition has just healed. The "
+            "client sends a linearizable read to S3.",
+            RESULTS,
+            start=ONE + "cut 12|3; v3 put S1 x=2; settle; heal",
+            then="v3 get S3 x; run 8 s",
+            why="S3 gets a read index from the leader, and responds only after catching up to it",
         ),
         Round(
-            "S1 wrote x=2, answered its client, and died. S2 has just been elected. It has all "
-            "entries. The client reads at this new leader.",
-            ANSWERS,
-            start=ONE + "put S1 x=2; run until answered c2; crash S1; time out S2; "
+            "S1 acknowledged x=2 and crashed at once. S2, which has every entry, has just been "
+            "elected. The client sends a serializable read to this new leader.",
+            RESULTS,
+            start=ONE + "v3 put S1 x=2; run until answered c2; crash S1; time out S2; "
             "run until S2 leads",
-            then="get S2 x; run 6 s",
+            then="v3 get S2 x serializable; run 8 s",
+            why="S2 has x=2 in its log, but will not apply it until it knows that it is committed",
         ),
     ),
 )
@@ -153,22 +169,27 @@ What does the client get? The run is played after your answer.
 
 TOO_EARLY = BreakIt(
     name="too_early",
-    title="A leader that answers too early",
+    title="A new leader that reads too early",
     task="""
-Here a new leader does not wait for an entry of its own term (`broken own-entry-before-read` in the
-head). It still asks a majority whether it leads.
+In this cluster, a new leader serves reads without first committing an entry from its own term. It
+still confirms its leadership with a round of heartbeats.
 
-Make a fresh read miss a write that was answered before, in at most 6 acts. `get S2 x index` is a
-fresh read at S2. (`settle` does not wait for heartbeats; `run 100 ms` does.)
+Make a linearizable read miss an acknowledged write, using at most 6 commands. Waiting is free.
+
+    elect S1                  make S1 the leader
+    v3 put S1 x=1             send a write to S1
+    run until answered c1     wait for the response to the first request
+    time out S2               make S2 start an election
+    run until S2 leads        wait for it to win
+    v3 get S2 x               send a linearizable read to S2
+    run 100 ms                let time pass, so that the heartbeats complete
 """,
     hints=Hints(
-        question="An entry is committed, and its client has been told. Which members know that at "
-        "this moment?",
-        rule="Raft §8: the Leader Completeness Property guarantees that a leader has all committed "
-        "entries, but at the start of its term, it may not know which those are.",
-        near="Write at the leader, and wait only until the client has its answer. The followers "
-        "have the entry, but the news of the commit has not arrived. Let one of them win an "
-        "election at this moment. Then read there.",
+        question="At the moment when a write is acknowledged, which members know it is committed?",
+        rule="Raft §8: a new leader has all committed entries, but at the start of its term, it "
+        "may not know which ones those are.",
+        near="Wait only until the write is acknowledged. The followers have the entry, but not the "
+        "new commit index. Have one of them start an election at that moment, and read from it.",
     ),
     twin="own-entry-before-read",
     breaks="fresh reads",
@@ -179,86 +200,151 @@ fresh read at S2. (`settle` does not wait for heartbeats; `run 100 ms` does.)
 
 SERVE_READ = Code(
     name="serve_read",
-    title="May the leader answer?",
+    title="Implement the ReadIndex check",
     task="""
-Write `serve_read(leader)`: True if the leader may answer a fresh read now, False if the read must
-wait. The leader has noted its commit index and sent a heartbeat to all members. It calls your
-function each time one of them has answered.
+Write `serve_read(leader)`. Return True if the leader may serve a linearizable read now, and False
+if the read must wait. The leader has recorded the read index and sent its heartbeats, and it calls
+your function after each response.
 
-The check runs a whole cluster with your function, and compares each answer with ours. The first
-difference ends the run.
+    leader.current_term     its term
+    leader.commit_term      the term of the entry at its commit index
+    leader.voters           the members that count toward a majority
+    leader.answered         the members that have responded, including the leader itself
+
+`answered` can include learners, which are members without a vote (chapter 14). The check runs a
+cluster on your function, and stops at the first result that differs from the reference.
 """,
     hints=Hints(
-        question="Two things can hide a write from a leader. One of them was the subject of the "
-        "exercise before. Which is the other one?",
-        rule="Thesis §6.4: 1. if the leader has not yet marked an entry from its current term "
-        "committed, it waits until it has done so; 3. it sends a new round of heartbeats, and "
-        "waits for acknowledgments from a majority of the cluster.",
-        near="Compare two terms. Then count the voters that have answered; the leader is in the "
-        "list already. They must be more than half of all voters. A member that has answered need "
-        "not be a voter.",
+        question="A leader can be unaware of a committed write for two reasons. What are they?",
+        rule="Thesis §6.4: the leader waits until it has committed an entry from its current term, "
+        "and until a majority has acknowledged a new round of heartbeats.",
+        near="Compare the two terms. Then count the members that have responded and are also "
+        "voters. They must be more than half of all voters.",
     ),
     part="serve_read",
     our_code=("learnetcd.core.raft.rules:SERVE_READ",),
 )
 
-# --- a client program -----------------------------------------------------------------------------
+# --- client programs ------------------------------------------------------------------------------
+
+
+def sees_its_own_write(run: Run, result: object) -> str:
+    """The result was read from a store that had applied the program's write."""
+    own = [write for write in writes(run, "primary") if write.value == ME and write.api == "v3"]
+    if not own:
+        return "your program did not write its name to the v3 key `primary`."
+    matching = [read for read in reads(run, "primary") if read.value == result and read.api == "v3"]
+    if not matching:
+        return f"your program returned {result!r}, but none of its reads returned that value."
+    if all(applied_index(read) < applied_index(own[0]) for read in matching):
+        return f"your program returned {result!r} from a member that had not applied your write."
+    return ""
+
+
+ETCD = "profile etcd-3.5"
+S2_LAGS = "elect S1; v3 put S1 primary=rome; settle; cut 13|2; v3 put S1 primary=oslo; settle"
+
+READ_OWN_WRITE = ClientProgram(
+    name="read_own_write",
+    number=6,
+    title="Read your own writes (v3)",
+    task="""
+Write `read_own_write(client, me)`. It sets the key `primary` to `me`, reads the key back, and
+returns the value that it read. That value must be yours, or one that another client wrote later.
+
+A load balancer sends each request to a different member. Your write always succeeds, but the
+cluster may lose its quorum right afterward, so you must use serializable reads.
+
+    client.v3_put("primary", me)
+    found = client.v3_get("primary", serializable=True)
+    found.value           the key's value
+    client.revision       the store's revision, as reported in the last response
+""",
+    hints=Hints(
+        question="How can you tell whether the member that responded has applied your write?",
+        rule="etcd's v3 API: every response header has the store's revision. In the response to a "
+        "put, it is the revision that the put created.",
+        near="Save the revision after your write. Repeat the read until a response has at least "
+        "that revision. Don't compare values, because someone may have overwritten yours.",
+    ),
+    weathers=(
+        Weather("No faults", "elect S1; v3 put S1 primary=rome; settle", (), ETCD, True),
+        Weather("S2 lags behind", S2_LAGS, (("write 1", "settle"),), ETCD, True),
+        Weather("The quorum is lost", S2_LAGS, (("write 1", "settle; crash S1"),), ETCD, True),
+        Weather(
+            "Another client overwrites your value",
+            S2_LAGS,
+            (("write 1", "settle; v3 put S1 primary=bern; settle"),),
+            ETCD,
+            True,
+        ),
+        Weather(
+            "For a while, only the lagging member is up",
+            S2_LAGS,
+            (
+                ("write 1", "settle; crash S1; crash S3"),
+                ("request 9", "restart S1; restart S3; heal; run 5 s"),
+            ),
+            ETCD,
+            True,
+        ),
+    ),
+    judge=sees_its_own_write,
+)
 
 READS = 6
 
 
 def never_goes_back(run: Run, shown: object) -> str:
-    """Six values, none older than the one before it, and the last one the newest that was read."""
-    written = [value for _, value in done(run, Method.PUT)]
-    read = [value for _, value in done(run, Method.GET)]
-    if not isinstance(shown, list) or len(shown) != READS or not {*shown} <= {*read}:
-        return f"your program returned {shown!r}, and not {READS} values that it has read."
+    """Six values, none older than the one before it, ending with the newest that was read."""
+    written = [write.value for write in writes(run, "primary")]
+    read = [one.value for one in reads(run, "primary")]
+    if not isinstance(shown, list) or len(shown) != READS or any(v not in read for v in shown):
+        return f"your program returned {shown!r}; expected a list of {READS} values that it read."
     for before, after in pairwise(shown):
         if written.index(after) < written.index(before):
-            return f"your program shows {before}, and then {after}, which is older."
+            return f"your program shows {before} and then {after}, which is older."
     if len(read) < READS:
-        return f"your program has read the key only {len(read)} times."
+        return f"your program made {len(read)} of the {READS} required reads."
     newest = max(read, key=written.index)
     if shown[-1] != newest:
-        return f"your program has read {newest}, but still shows {shown[-1]} at the end."
+        return f"your program read {newest}, but still shows {shown[-1]} at the end."
     return ""
 
 
-BEHIND = "elect S1; put S1 primary=rome; settle; cut 12|3; put S1 primary=oslo; settle"
-"""S1 and S2 have oslo, S3 still has rome."""
+S3_LAGS = "elect S1; put S1 primary=rome; settle; cut 12|3; put S1 primary=oslo; settle"
+"""S1 and S2 have oslo, while S3 still has rome."""
 
 READ_FORWARD = ClientProgram(
     name="read_forward",
-    title="A client that never goes back",
+    title="Monotonic reads (v2)",
+    optional=True,
     task="""
-A screen shows which database is the primary: the value of the key `primary`. It must show something
-even if etcd has no majority. So it uses plain reads, and may be a little late. But it must never go
-back to an older value.
+A dashboard shows the value of the v2 key `primary`. It has to keep working when etcd has no quorum,
+so it uses local reads. It may lag, but it must never go back to an older value.
 
-Write `read_forward(client, me)`. It reads the key at least six times and returns a list of the six
-values that the screen shows, one after the other. Each read goes to another member, because a load
-balancer stands before the cluster.
+Write `read_forward(client, me)`. Read the key at least six times, and return a list of the six
+values that the dashboard shows, in order. The last must be the newest value that you have read. A
+load balancer sends each request to a different member.
 
-    found = client.get("primary", quorum=False)     a plain read
-    found.value                                    such as "rome"
-    found.etcd_index                               the header X-Etcd-Index of this answer
-
-The check runs your program in a simulated cluster, under several faults.
+    found = client.get("primary", quorum=False)     a local read
+    found.value                                     the key's value, such as "rome"
+    found.etcd_index                                the response's X-Etcd-Index header
 """,
     hints=Hints(
-        question="Two answers have different values. How do you know which one is older?",
-        rule="etcd's v2 API: X-Etcd-Index is the current etcd index of the store that answered. It "
-        "grows with each change, and is the same at all members for the same store.",
-        near="Remember the highest etcd index of the answers so far. If an answer has a lower one, "
-        "it comes from a member that is behind: do not show it, and ask again.",
+        question="Two responses have different values. How can you tell which one is older?",
+        rule="etcd's v2 API: X-Etcd-Index is the etcd index of the store that responded. It "
+        "increases with every change, and means the same on every member.",
+        near="Keep the highest etcd index that you have seen. A response with a lower one comes "
+        "from a lagging member, so discard it and read again.",
     ),
     weathers=(
-        Weather("No fault", "elect S1; put S1 primary=rome; settle", balanced=True),
-        Weather("S3 is behind", BEHIND, (("request 7", "heal; settle"),), balanced=True),
-        Weather("S3 is behind, and there is no majority", f"{BEHIND}; crash S2", balanced=True),
+        Weather("No faults", "elect S1; put S1 primary=rome; settle", balanced=True),
+        Weather("S3 lags behind", S3_LAGS, (("request 7", "heal; settle"),), balanced=True),
+        Weather("S3 lags, and there is no quorum", f"{S3_LAGS}; crash S2", balanced=True),
         Weather(
-            "Only the member that is behind stays alive for a while",
-            BEHIND,
+            "For a while, only the lagging member is up",
+            S3_LAGS,
             (
                 ("request 2", "crash S1; crash S2"),
                 ("request 9", "restart S1; restart S2; heal; run 5 s"),
@@ -267,8 +353,8 @@ The check runs your program in a simulated cluster, under several faults.
             balanced=True,
         ),
         Weather(
-            "Another client writes meanwhile",
-            BEHIND,
+            "Another client writes in the meantime",
+            S3_LAGS,
             (("request 2", "put S1 primary=bern; settle"), ("request 6", "heal; run 3 s")),
             balanced=True,
         ),
@@ -280,114 +366,112 @@ The check runs your program in a simulated cluster, under several faults.
 
 ANY_MEMBER = Quiz(
     name="any_member",
-    question='A client wrote x=2 and was told "done". Another client now reads x at S3, with a '
-    "plain GET. What does it get?",
+    question="A write of x=2 has been acknowledged. Another client now sends a serializable read "
+    "to S3, a follower. What does it get?",
     options=(
         Right(
-            "2, or what was there before.",
-            "S3 looks into its own store. It may not have heard yet that x=2 is committed.",
+            "Either 2 or an earlier value.",
+            why="S3 reads its own store, and may not have applied x=2 yet",
         ),
         Wrong(
-            "2: what is done is done at all members.",
+            "2, because an acknowledged write has been applied on every member.",
             belief="M1",
-            refuted_by="back-in-time",
-            because="The client of the write has its answer when a majority has the entry. S3 "
-            "hears of it later.",
+            refuted_by="lagging-follower",
+            because="The write is acknowledged once a majority has it. S3 receives it later.",
         ),
         Wrong(
-            "2: S3 asks its leader before it answers.",
+            "2, because S3 checks with the leader before it responds.",
             belief="M27",
-            refuted_by="back-in-time",
-            because="S3 answers at once, and sends no message.",
+            refuted_by="lagging-follower",
+            because="S3 responds immediately, without sending any message.",
         ),
     ),
 )
 
 AT_THE_LEADER = Quiz(
     name="at_the_leader",
-    question="A client sends its plain reads only to the member that says that it leads. Can an "
-    "answer be old?",
+    question="A client sends its serializable reads only to a member that reports being the "
+    "leader. Can it get a stale value?",
     options=(
         Right(
-            "Yes: another member may lead by now, and S1 has not heard of it.",
-            "S1 leads term 1, and S2 leads term 2. Only S2 can commit.",
+            "Yes. The others may have elected a new leader without that member knowing.",
+            why="a deposed leader keeps its role until it sees a higher term or times out",
         ),
         Wrong(
-            "No: there is only one leader, and all writes go through it.",
+            "No. There is only one leader, and every write goes through it.",
             belief="M3",
-            refuted_by="stale-read",
-            because="There is one leader in each term. Here S1 and S2 lead at the same time.",
+            refuted_by="deposed-leader",
+            because="There is one leader per term. Here S1 and S2 lead different terms at once.",
         ),
         Wrong(
-            "No: a leader that is cut off notices it before the others elect a new one.",
+            "No. An isolated leader steps down before the others can elect a new one.",
             belief="M7",
             refuted_by="paused-leader",
-            because="A leader can't notice anything while its process stands still. When it goes "
-            "on, it still believes that it leads.",
+            because="A paused leader notices nothing, and resumes believing that it still leads.",
         ),
     ),
 )
 
 NOT_THERE = Quiz(
     name="not_there",
-    question="Your write of x=2 has timed out. You read x with quorum and get 1. What do you know?",
+    question="Your write of x=2 times out. You then do a linearizable read of x, and get 1. What "
+    "do you know about the write?",
     options=(
         Right(
-            "x=2 had not been done when the read took effect. It may still come.",
-            "The read is fresh, but it says nothing about the future.",
+            "It had not taken effect at the time of the read, but it still may.",
+            why="a request that timed out can still be on its way to the leader",
         ),
         Wrong(
-            "The write has failed, and will not be done any more.",
+            "It has failed, and will never take effect.",
             belief="M8",
             refuted_by="late-write",
-            because="In this run the write is still on its way to the leader. It arrives after the "
-            "read.",
+            because="Here the write is delayed in the network, and commits after the read.",
         ),
         Wrong(
-            "The write was done, and this member is behind.",
+            "It was committed, but the member that you read from is lagging.",
             belief="M8",
             refuted_by="late-write",
-            because="A read with quorum shows all that was done before it. Here x=2 is in no log "
-            "yet.",
+            because="A linearizable read reflects every completed write. Here x=2 is not in any "
+            "log yet.",
         ),
     ),
 )
 
 AFTER_THE_QUESTION = Quiz(
     name="after_the_question",
-    question="S1 leads. A majority answered its last heartbeat 50 ms ago. Now a client wants a "
-    "fresh read. Why does S1 send another heartbeat?",
+    question="A majority responded to the leader's last heartbeat 50 ms ago. Now a linearizable "
+    "read arrives. Why does the leader send another heartbeat?",
     options=(
         Right(
-            "Another member may have been elected since, and may have answered a write.",
-            "Only an answer that comes after the question shows that S1 led at the question.",
+            "Another member may have been elected since then, and may have committed a write.",
+            why="only responses sent after the read arrived prove who was the leader at that time",
         ),
         Wrong(
-            "It need not: no election can end within 50 ms.",
+            "It doesn't have to, because no election can finish within 50 ms.",
             belief="M7",
             refuted_by="lease-pause",
-            because="Here S1 trusts its clock like that. But its process stood still for a while, "
-            "and it did not notice.",
+            because="Here S1 trusts its clock in that way, and does not notice that it was paused.",
         ),
         Wrong(
-            "All members must have the newest value before the client gets it.",
+            "Every member must have the latest value before the client may see it.",
             belief="M19",
-            refuted_by="read-index",
-            because="One answer is enough here, and it says only that S2 or S3 still follows S1.",
+            refuted_by="linearizable-read",
+            because="S3 is down here. One follower's response is enough to confirm the leader.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Say which answers may be old, and what a fresh one costs.",
-    exercises=(FOO_BAR_FOO, FRESH_OR_OLD, TOO_EARLY, SERVE_READ, READ_FORWARD),
+    summary="Explain which reads can be stale, and what a linearizable read costs.",
+    exercises=(FOO_BAR_FOO, FRESH_OR_OLD, TOO_EARLY, SERVE_READ, READ_FORWARD, READ_OWN_WRITE),
     quizzes=(ANY_MEMBER, AT_THE_LEADER, NOT_THERE, AFTER_THE_QUESTION),
     statements=(
-        Statement("A plain read may be old, even at the leader.", "stale-read"),
-        Statement("A fresh read needs a majority, but no entry in the log.", "read-index"),
+        Statement("A serializable read can be stale, even at the leader.", "deposed-leader"),
+        Statement("A linearizable read needs a majority, but no log entry.", "linearizable-read"),
         Statement(
-            "A new leader has all committed entries, and does not know it.", "read-new-leader"
+            "A new leader must commit an entry from its own term before it serves reads.",
+            "read-new-leader",
         ),
     ),
 )

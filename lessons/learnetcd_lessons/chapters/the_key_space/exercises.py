@@ -1,10 +1,15 @@
-"""The exercises of chapter 10: conditions that travel with a write, and what the indexes count."""
+"""The exercises of chapter 10: revisions, transactions, and their v2 counterparts."""
 
 from __future__ import annotations
 
-from learnetcd.core.member.request import KeyRequest, Method, Outcome
+from itertools import pairwise
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import KeyRequest, Outcome, V3Answer
 from learnetcd.core.store.errors import KEY_EXISTS
+from learnetcd.core.wire.rpcpb.kv import CompareResult, CompareTarget, TxnRequest, TxnResponse
 from learnetcd.simulator.clients import ClientRecord
+from learnetcd_lessons.checks.clients import ME
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     Code,
@@ -19,174 +24,361 @@ from learnetcd_lessons.checks.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import carried_out
+from learnetcd_lessons.checks.goals import writes
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
 # --- make it happen -------------------------------------------------------------------------------
 
 
+def creates_the_lock(record: ClientRecord) -> bool:
+    """Whether a request writes `lock` on the condition that the key does not exist."""
+    match record.request:
+        case KeyRequest(prev_exist=False) as request:
+            return request.key == "/lock"
+        case V3Request(TxnRequest(compare=(compare,), success=success)):
+            is_absent = (
+                compare.target in (CompareTarget.VERSION, CompareTarget.CREATE, CompareTarget.MOD)
+                and compare.result == CompareResult.EQUAL
+                and not (compare.version or compare.create_revision or compare.mod_revision)
+            )
+            written = [one.request_put.key for one in success if one.request_put is not None]
+            return is_absent and compare.key == b"lock" and b"lock" in written
+        case _:
+            return False
+
+
+def won(record: ClientRecord) -> bool | None:
+    """Whether an attempt created the key, or None if its client does not know."""
+    answer = record.answer
+    if isinstance(answer, V3Answer):
+        return answer.response.succeeded if isinstance(answer.response, TxnResponse) else None
+    if answer is not None and answer.error is not None and answer.error.code == KEY_EXISTS:
+        return False
+    return True if answer is not None and answer.outcome is Outcome.DONE else None
+
+
 def first_is_refused(run: Run) -> str:
-    """Two clients create the same key; the one that asked first gets error 105."""
-    asked = [
-        record
-        for record in run.world.clients.values()
-        if isinstance(record.request, KeyRequest)
-        and record.request.method is Method.PUT
-        and record.request.key == "/lock"
-    ]
-    if not asked:
-        return "No client has asked for the key `lock` yet."
-    if any(getattr(one.request, "prev_exist", None) is not False for one in asked):
-        return "A plain `set` is never refused. Ask with `prev_exist:off`, as `mk` does."
-    refused = [one for one in asked if was_refused(one)]
-    if not refused:
-        return "No client has been refused yet."
-    winner = next(one for one in asked if one.answer and one.answer.outcome is Outcome.DONE)
-    if winner.request_id < refused[0].request_id:
-        return f"c{winner.request_id} asked first, and has the lock."
+    """Two clients try to create the same key, and the one that sent its request first loses."""
+    attempts = [record for record in run.world.clients.values() if creates_the_lock(record)]
+    if any(write.record not in attempts for write in writes(run, "lock")):
+        return "An unconditional write always succeeds. Create `lock` only if it does not exist."
+    if not attempts:
+        return "No client has tried to create the key `lock` yet."
+    first, *later = attempts
+    if won(first):
+        return f"c{first.request_id} was sent first, and it got the lock."
+    if won(first) is None:
+        return f"The first attempt, c{first.request_id}, has no result yet."
+    if not any(won(one) for one in later):
+        return "No later attempt has been acknowledged as the winner yet."
     return ""
-
-
-def was_refused(record: ClientRecord) -> bool:
-    """Whether the key was there already."""
-    error = record.answer.error if record.answer else None
-    return error is not None and error.code == KEY_EXISTS
 
 
 ASKED_FIRST = MakeIt(
     name="asked_first",
-    title="Asked first, and refused",
+    title="First to ask, second in the log",
     task="""
-Ann and Bob both want the lock. Each asks etcd for `mk /lock NAME`. As an act, this is
-`put S1 lock=ann prev_exist:off`. (On the screen: `Z`, then `ctl mk /lock ann`.)
+Ann and Bob each try to create the key `lock`. Ann sends her request first, but Bob gets the lock.
+Make that happen, and wait for both responses with `settle`. S1 is the leader.
 
-Ann asks first. Make it happen that Bob gets the lock, and that Ann is told error 105. Fewer acts
-are better.
+This command sends Ann's attempt to S1. You can send a request to any member.
+
+    v3 txn S1 if version(lock)=0 then put lock=ann
+
+The v2 equivalent, `put S1 lock=ann prev_exist:off`, works too.
 """,
     hints=Hints(
-        question="What decides who is first: when a client asks, or something that happens later? "
-        "And where does it happen?",
-        rule="Raft §5.3: the leader appends each command to its log as a new entry. All members "
-        "apply the entries in the order of the log.",
-        near="Ann asks a follower, which has to pass the command on to the leader. Bob asks the "
-        "leader itself, before Ann's command has arrived there. Then wait for the answers.",
+        question="What determines the order of two requests, and where is it determined?",
+        rule="Raft §5.3: the leader appends commands to its log as they reach it, and every member "
+        "applies them in that order.",
+        near="Send Ann's request to a follower, which has to forward it. Send Bob's straight to "
+        "the leader before Ann's arrives there.",
     ),
     goal=first_is_refused,
 )
 
 # --- predict --------------------------------------------------------------------------------------
 
-SESSION = (
-    ("set /msg hello", "put S1 msg=hello", 1),
-    ("mk /msg again", "put S1 msg=again prev_exist:off", 1),
-    ("set /msg hello", "put S1 msg=hello", 2),
-    ("get --quorum /msg", "get S1 msg quorum", 2),
-    ("mkdir /team", "put S1 team is_dir:on prev_exist:off", 3),
-    ("setdir --ttl 60 /team", "put S1 team is_dir:on ttl:60", 3),
-    ("set /team/a/lead ann", "put S1 team/a/lead=ann", 4),
-    ("rmdir /team", "delete S1 team is_dir:on", 4),
-    ("update --ttl 1 /msg bye", "put S1 msg=bye prev_exist:on ttl:1", 5),
-    ("", "run 2 s", 6),
-    ("rm --recursive /team", "delete S1 team recursive:on", 7),
-    ("mk --in-order /queue mow", "post S1 queue=mow", 8),
+V3_STEPS = (
+    ("`put a 1`, in an empty store.", "v3 put S1 a=1", 2, "every put creates a revision"),
+    (
+        "`put a 1` again, with the same value.",
+        "v3 put S1 a=1",
+        3,
+        "a put adds a version even if the value is unchanged",
+    ),
+    ("`get a`, a linearizable read.", "v3 get S1 a", 3, "a read changes nothing"),
+    (
+        "`del b`, although there is no such key.",
+        "v3 delete S1 b",
+        3,
+        "a delete that matches nothing takes a log entry, but changes no key",
+    ),
+    ("`del a`, which exists.", "v3 delete S1 a", 4, "a delete is a change: it adds a tombstone"),
 )
-"""Twelve lines: what the client types, the act, and the etcd index after it."""
-
-NOTES = {
-    2: "The key is there already.",
-    3: "The key has this value already.",
-    4: "This read goes through the log.",
-    6: "The directory is there already.",
-    7: "The directory `/team/a` is missing.",
-    8: "The directory is not empty.",
-    10: "Nothing is typed. Two seconds pass, and the key `/msg` had one second to live.",
-    11: "There are three nodes: `/team`, `/team/a` and `/team/a/lead`.",
-}
-"""About some of the lines, by their numbers."""
+"""The question, its scene command, the revision afterward, and the reason."""
 
 
-def round_of(number: int) -> Round:
-    """A question about one line: the index before it is known."""
-    typed, act, _ = SESSION[number - 1]
-    before = SESSION[number - 2][2] if number > 1 else 0
-    said = f"The client types `{typed}`. " if typed else ""
+def revision_round(position: int) -> Round:
+    """Ask for the revision after one step. Two reads then probe which revisions exist."""
+    question, command, _, why = V3_STEPS[position]
+    before = V3_STEPS[position - 1][2] if position else 1
+    probes = (f"v3 get S1 a revision:{before + more} serializable" for more in (1, 2))
+    first, second = f"c{position + 2}", f"c{position + 3}"
     return Round(
-        f"The etcd index is {before}. {said}{NOTES.get(number, '')}".strip(),
-        tuple(Option(f"{index}", exactly(index)) for index in (before, before + 1, before + 3)),
+        f"The store is at revision {before}. The client runs {question}",
+        (
+            Option(f"{before}", f"{first} refused"),
+            Option(f"{before + 1}", f"{first} done and {second} refused"),
+        ),
         setup="members S1",
-        start="; ".join(["elect S1", *(f"{one}; settle" for _, one, _ in SESSION[: number - 1])]),
-        then=f"{act}; settle",
+        start="; ".join(["elect S1", *(f"{step[1]}; settle" for step in V3_STEPS[:position])]),
+        then="; ".join([command, "settle", *probes]),
+        why=why,
     )
 
 
-def exactly(index: int) -> str:
-    """The condition that the store of S1 has this index, and no higher one."""
-    return f"S1 etcd index {index} and not S1 etcd index {index + 1}"
+WHICH_REVISION = Predict(
+    name="which_revision",
+    number=5,
+    title="Predict the revision (v3)",
+    task="""
+A client runs five `etcdctl` commands in a row. What is the store's revision after each one?
+
+To find out, each run ends by trying to read the next two revisions. etcd rejects a read of a
+revision that does not exist yet.
+""",
+    hints=Hints(
+        question="Does the command add anything to the history of any key?",
+        rule="etcd's data model: the revision increases once for each request that modifies the "
+        "key space.",
+        near="etcd never checks whether a put changes the value. It does know whether a delete "
+        "found a key.",
+    ),
+    rounds=tuple(map(revision_round, range(len(V3_STEPS)))),
+)
+
+CHANGE = "each successful change takes one index"
+V2_STEPS = (
+    ("`set /msg hello`.", "put S1 msg=hello", 1, CHANGE),
+    (
+        "`mk /msg again`. The key already exists.",
+        "put S1 msg=again prev_exist:off",
+        1,
+        "a rejected command changes nothing",
+    ),
+    (
+        "`set /msg hello`. The key already has this value.",
+        "put S1 msg=hello",
+        2,
+        "a write counts as a change even if the value is the same",
+    ),
+    (
+        "`get --quorum /msg`, which goes through the log.",
+        "get S1 msg quorum",
+        2,
+        "the read advances the Raft index, but does not change the store",
+    ),
+    (
+        "`mkdir /team`.",
+        "put S1 team is_dir:on prev_exist:off",
+        3,
+        "creating a directory is a change",
+    ),
+    (
+        "`setdir --ttl 60 /team`. The directory already exists.",
+        "put S1 team is_dir:on ttl:60",
+        3,
+        "`setdir` is rejected for an existing directory",
+    ),
+    (
+        "`set /team/a/lead ann`. The directory `/team/a` does not exist yet.",
+        "put S1 team/a/lead=ann",
+        4,
+        "the key and its new parent directory share one index",
+    ),
+    (
+        "`rmdir /team`. The directory is not empty.",
+        "delete S1 team is_dir:on",
+        4,
+        "`rmdir` is rejected unless the directory is empty",
+    ),
+    ("`update --ttl 1 /msg bye`.", "put S1 msg=bye prev_exist:on ttl:1", 5, CHANGE),
+    ("nothing for two seconds.", "run 2 s", 6, "`/msg` expires, which is a change like any other"),
+    (
+        "`rm --recursive /team`, which removes three nodes.",
+        "delete S1 team recursive:on",
+        7,
+        "one command takes one index, however many nodes it removes",
+    ),
+    ("`mk --in-order /queue mow`.", "post S1 queue=mow", 8, CHANGE),
+)
+"""The question, its scene command, the etcd index afterward, and the reason."""
+
+
+def index_round(position: int) -> Round:
+    """Ask for the etcd index after one step."""
+    question, command, _, why = V2_STEPS[position]
+    before = V2_STEPS[position - 1][2] if position else 0
+    return Round(
+        f"The etcd index is {before}. The client runs {question}",
+        tuple(
+            Option(f"{index}", f"S1 etcd index {index} and not S1 etcd index {index + 1}")
+            for index in (before, before + 1, before + 3)
+        ),
+        setup="members S1",
+        start="; ".join(["elect S1", *(f"{step[1]}; settle" for step in V2_STEPS[:position])]),
+        then=f"{command}; settle",
+        why=why,
+    )
 
 
 WHICH_INDEX = Predict(
     name="which_index",
-    title="Which index comes next?",
+    title="Predict the etcd index (v2)",
+    optional=True,
     task="""
-A client types twelve lines, one after the other. Which etcd index does the store have after each of
-them?
+A client runs a series of v2 `etcdctl` commands against a simulated member, whose etcd index starts
+at 0. What is the index after each step?
 """,
     hints=Hints(
-        question="What does the etcd index count? Is the line such a thing?",
-        rule="etcd's v2 API: the index is incremented by each change of the key space. Commands "
-        "that are refused, and reads, are no changes.",
-        near="Each line adds 0 or 1. One command that changes several nodes gives all of them one "
-        "index. A key that expires is a change, too.",
+        question="What does the etcd index count?",
+        rule="etcd's v2 API: the index increases with each change to the store. Reads and rejected "
+        "commands are not changes.",
+        near="Each step adds 0 or 1. A command that changes several nodes takes a single index, "
+        "and an expiry is a change too.",
     ),
-    rounds=tuple(map(round_of, range(1, len(SESSION) + 1))),
+    rounds=tuple(map(index_round, range(len(V2_STEPS)))),
 )
 
 # --- code -----------------------------------------------------------------------------------------
 
 APPLY = Code(
     name="apply",
-    title="Compare, then swap",
+    title="Implement compare-and-swap (v2)",
     task="""
-Write `apply(there, command)`. The command is committed, so each member asks your function what it
-does to the key: `Write(value)`, `Remove()`, or `Refuse(code)`. `there` is the key as it is in the
-store of this member, or None.
+Write `apply(there, command)`, which every member calls for each committed v2 command. `there` is
+the key's current state, with `value` and `modified_index`, or None if the key does not exist.
+Return `Write(command.value)`, `Remove()` or `Refuse(code)`, depending on `command.action`:
 
-The check compares your answers with ours. Then a whole cluster runs with your function.
+    set                 write
+    create              write; KEY_EXISTS if the key exists
+    update              write; KEY_NOT_FOUND if it does not
+    delete              remove; KEY_NOT_FOUND likewise
+    compareAndSwap      like update, but COMPARE_FAILED unless the conditions hold
+    compareAndDelete    like delete, with the same conditions
+
+The conditions are `command.prev_value` and `command.prev_index`. An empty value or an index of 0
+means that the client did not set that condition.
 """,
     hints=Hints(
-        question="Which actions need a key that is there? Which one needs a key that is not there? "
-        "And which ones look at what is in it?",
-        rule="etcd's v2 API: compareAndSwap sets the value only if the conditions given by the "
-        "client match the current ones: prevValue checks the previous value of the key, prevIndex "
-        "its previous modifiedIndex. Two conditions must both match.",
-        near="First refuse what needs a key and has none, then what needs no key and has one. Then "
-        'compare. An expected value of "" and an expected index of 0 were not given, and fit '
-        "each key. What is left writes or removes.",
+        question="Which actions need an existing key, and which one needs a missing key?",
+        rule="etcd's v2 API: prevValue is compared with the key's value, and prevIndex with its "
+        "modifiedIndex. If both are given, both must match.",
+        near="Check for existence first, and then check each condition that is set. A command that "
+        "passes these checks either writes or removes the key.",
     ),
     part="apply",
     our_code=("learnetcd.core.store.store:Store._compare",),
 )
 
-# --- a client program -----------------------------------------------------------------------------
+# --- client programs ------------------------------------------------------------------------------
 
-ME = "me"
+ACCOUNTS = (b"ann", b"ben")
+AMOUNT = 7
+
+
+def money_is_conserved(run: Run, result: object) -> str:
+    """The program moves the amount in one revision, once, and only if Ann can afford it."""
+    keys = run.world.member(min(run.world.alive_ids)).v3.store.keys
+    states = list[tuple[int, int]]()
+    for revision in range(2, keys.current_revision + 1):
+        ann, ben = (keys.get(name, revision) for name in ACCOUNTS)
+        if ann is None or ben is None or not (ann.value + ben.value).replace(b"-", b"").isdigit():
+            return "your program deleted an account, or stored something other than an integer."
+        states.append((int(ann.value), int(ben.value)))
+    moved = 0
+    for (ann_had, ben_had), (ann_has, ben_has) in pairwise(states):
+        change = ann_has - ann_had, ben_has - ben_had
+        if ann_has < 0:
+            return f"your program overdrew Ann's account, which went from {ann_had} to {ann_has}."
+        if change == (-AMOUNT, AMOUNT):
+            moved += 1
+        elif change != (0, 0) and change not in OTHER_CHANGES:
+            return (
+                f"one revision took ann from {ann_had} to {ann_has} and ben from {ben_had} to "
+                f"{ben_has}; expected it to move exactly {AMOUNT} from ann to ben."
+            )
+    if moved > 1:
+        return f"your program made the transfer {moved} times."
+    if not moved and states[-1][0] >= AMOUNT:
+        return f"Ann has {states[-1][0]}, but your program did not make the transfer."
+    if result is not bool(moved):
+        did = "made" if moved else "did not make"
+        return f"your program {did} the transfer, but returned {result!r}."
+    return ""
+
+
+OTHER_CHANGES = ((100, 0), (0, 100), (-5, 0))
+"""What the other clients in the scenarios do to the two balances."""
+FUNDED = "elect S1; v3 txn S1 then put ann=10, put ben=0; settle"
+
+
+def interference(name: str, change: str) -> tuple[Weather, ...]:
+    """The scenarios in which another client writes after the program's first or second request."""
+    return tuple(
+        Weather(
+            f"{name} after your {which} request",
+            FUNDED,
+            ((f"request {number}", f"settle; v3 txn S1 {change}; settle"),),
+        )
+        for number, which in ((1, "first"), (2, "second"))
+    )
+
+
+TRANSFER = ClientProgram(
+    name="transfer",
+    number=6,
+    title="An atomic transfer (v3)",
+    task=f"""
+The keys `ann` and `ben` hold account balances, such as `"10"`. Write `transfer(client, me)`, which
+moves {AMOUNT} from `ann` to `ben` and returns True. If Ann has less than {AMOUNT}, change nothing
+and return False. Other clients update both accounts while you work, but no request times out.
+
+    found = client.v3_get("ann")
+    found.value, found.mod_revision
+    client.v3_txn("mod(a)=3 and mod(b)=5", "put a=1, put b=2")
+
+`v3_txn` runs the operations if all comparisons hold, and returns whether they did.
+""",
+    hints=Hints(
+        question="Which keys did you compute the new balances from? What if one of them changes?",
+        rule="etcd's v3 API: a transaction is applied atomically, and only if every one of its "
+        "comparisons holds.",
+        near="In a loop, read both accounts and check Ann's balance. Write both in one transaction "
+        "that compares the mod revision of each. If it fails, start again with the reads.",
+    ),
+    weathers=(
+        Weather("No other clients", FUNDED),
+        Weather("Ann has too little", "elect S1; v3 txn S1 then put ann=6, put ben=0; settle"),
+        *interference("Ann receives 100", "if value(ann)=10 then put ann=110"),
+        *interference("Ben receives 100", "if value(ben)=0 then put ben=100"),
+        *interference("Ann spends 5", "if value(ann)=10 then put ann=5"),
+    ),
+    judge=money_is_conserved,
+)
 
 
 def nobody_is_lost(run: Run, result: object) -> str:
-    """Each server that was added is in the list, once."""
-    written = [
-        event.node
-        for _, event in carried_out(run)
-        if event.action != "get" and event.node.key == "/web"
-    ]
-    wanted = {name for node in written for name in (node.value or "").split(",")} | {ME}
+    """Every server that was ever added is in the final list exactly once."""
+    added = {name for write in writes(run, "web") for name in write.value.split(",")} | {ME}
     found = run.world.member(min(run.world.alive_ids)).node_at("web")
     names = found.value.split(",") if found is not None and found.value else []
-    for name in sorted(wanted):
+    for name in sorted(added):
         if names.count(name) != 1:
-            how = "is missing" if name not in names else "is there twice"
-            return f"in the end the list is {','.join(names) or 'empty'}: {name} {how}."
+            problem = "is missing" if name not in names else "appears more than once"
+            return f"the final list is {','.join(names) or 'empty'}, in which {name} {problem}."
     return ""
 
 
@@ -194,49 +386,45 @@ START = "elect S1; put S1 web=a; settle"
 
 ADD_SERVER = ClientProgram(
     name="add_server",
-    title="A list that loses nobody",
+    title="Prevent a lost update (v2)",
     task="""
-The key `web` has a list of names: `a,b,c`. Write `add_server(client, me)`. It adds the name
-`me` to the end of the list. Other clients do the same at the same time, each with its own name.
+The v2 key `web` holds a list of names, such as `a,b,c`. Write `add_server(client, me)`, which
+appends `me` to the list, creating the key if necessary. Other clients add their names at the same
+time. In the end, every name must appear exactly once.
 
-    found = client.get("web")              the key, or None if there is none
+    found = client.get("web")                   None if the key does not exist
     found.value, found.modified_index
-    client.put("web", "a,b", prev_index=7)      also: prev_value="a", prev_exist=False
+    client.put("web", "a,b", prev_index=7)      or prev_value="a", or prev_exist=False
 
-Both may raise `NoAnswer`; then the client asks another member next time. `put` raises `Refused` if
-its condition does not hold. In the end each name must be there once.
-
-The check runs your program in a simulated cluster, under several faults.
+`put` raises `Refused` if its condition does not hold. Either call can raise `NoAnswer`, in which
+case the request may or may not have taken effect, and the next one goes to another member.
 """,
     hints=Hints(
-        question="Your write was refused: what has happened since you read the list? Your write "
-        "got no answer: what may have happened?",
-        rule="etcd's v2 API: with prevIndex, the key is set only if it was last modified at this "
-        "index; with prevExist=false, only if it is not there. After a timeout, a write may have "
-        "been done.",
-        near="Go round in a loop: read, stop if your name is in the list, and else write the "
-        "longer list under the condition that the key is as you read it. After `Refused` and after "
-        "`NoAnswer`, begin again.",
+        question="What has happened if your write is rejected? What may have, if it times out?",
+        rule="etcd's v2 API: prevIndex makes a write depend on the key's modifiedIndex, and "
+        "prevExist=false on its absence. A write that timed out may have been committed.",
+        near="In a loop, read the list and stop if it has your name. Otherwise, write the longer "
+        "list on the condition that the key is as you read it. After either exception, loop again.",
     ),
     weathers=(
-        Weather("No fault", START),
+        Weather("No faults", START),
         Weather(
             "Another client adds a name after your read",
             START,
             (("request 1", "settle; put S1 web=a,b; settle"),),
         ),
         Weather(
-            "There is no list yet, and another client begins one after your read",
+            "Another client creates the list after your read",
             "elect S1; settle",
             (("request 1", "settle; put S1 web=b; settle"),),
         ),
         Weather(
-            "Your write was done, but its answer got lost",
+            "Your write commits, but the response is lost",
             START,
             (("write 1", "deliver S1>S2 append; run 3 ms; crash S1; elect S2; settle"),),
         ),
         Weather(
-            "Your write got lost, and another client adds a name",
+            "Your write is lost, and another client adds a name",
             START,
             (("write 1", "cut 1|23; crash S1; elect S2; put S2 web=a,b; settle"),),
         ),
@@ -248,88 +436,109 @@ The check runs your program in a simulated cluster, under several faults.
 
 WHO_COMPARES = Quiz(
     name="who_compares",
-    question="Two clients swap the same old value, at the same moment and at two members. In both "
-    "stores the old value is still there. What happens?",
+    question="Two clients send a compare-and-swap for the same key to two different members. The "
+    "comparison holds in both members' stores when the requests arrive. What happens?",
     options=(
         Right(
-            "Both commands go into the log, and the second one is refused.",
-            "Each member compares when it applies the entry. By then the first one has changed "
-            "the value, at every member.",
+            "Both requests enter the log, and the second one's comparison fails.",
+            why="comparisons are evaluated when an entry is applied, after the entries before it",
         ),
         Wrong(
-            "Both are done: each member has compared, and found the old value.",
+            "Both succeed, because each member found the expected state.",
             belief="M20",
-            refuted_by="one-wins",
-            because="The member that is asked compares nothing. It only passes the command on.",
+            refuted_by="one-transaction-wins",
+            because="The member that receives a request only forwards it to the leader.",
         ),
         Wrong(
-            "Only one command goes into the log. The leader has refused the other one.",
+            "Only one enters the log, because the leader rejects the other.",
             belief="M30",
-            refuted_by="one-wins",
-            because="The log has both commands. The leader does not look into them.",
+            refuted_by="one-transaction-wins",
+            because="The leader appends both requests without evaluating them.",
+        ),
+    ),
+)
+
+ATOMIC_REVISION = Quiz(
+    name="atomic_revision",
+    question="The store is at revision 7, and a transaction writes three keys. What is the "
+    "revision afterward?",
+    options=(
+        Right("8", why="all the writes of a transaction share one revision"),
+        Wrong(
+            "10, one more for each key",
+            belief="M17",
+            refuted_by="v3-one-revision",
+            because="Both balances change in revision 4, with no state in between.",
+        ),
+        Wrong(
+            "It depends on the length of the Raft log.",
+            belief="M17",
+            refuted_by="v3-one-revision",
+            because="The revision counts changes to the store, not log entries.",
         ),
     ),
 )
 
 THE_NEXT_NAME = Quiz(
     name="the_next_name",
-    question="A queue has the keys 21 and 22. `mk --in-order` makes the next one, and its name is "
-    "30. What has happened?",
+    question="A v2 queue has the keys 21 and 22. The next `mk --in-order` creates key 30. What "
+    "explains the gap?",
     options=(
         Right(
-            "Other keys have been changed seven times.",
-            "The name is the etcd index, which all keys share. It grows, and that is all that a "
-            "queue needs.",
+            "There were seven changes to other keys.",
+            why="an in-order key is named after the etcd index, which all keys share",
         ),
         Wrong(
-            "Seven jobs of this queue were taken out, or lost.",
+            "Seven jobs in this queue must have been removed or lost.",
             belief="M31",
             refuted_by="in-order",
-            because="In this run the names are 1 and 4, and no job was ever taken out.",
+            because="Here the keys are 1 and 4, although no job was ever removed.",
         ),
         Wrong(
-            "Each directory counts for itself, and seven commands were refused.",
+            "Each directory has its own counter, and seven commands were rejected.",
             belief="M17",
             refuted_by="in-order",
-            because="No command is refused here. The store has one counter, and another key has "
-            "moved it.",
+            because="Nothing is rejected here. Writes to another key advance the store's counter.",
         ),
     ),
 )
 
 WHOSE_CLOCK = Quiz(
     name="whose_clock",
-    question="A key has 60 seconds to live. The clock of S2, a follower, runs twice as fast. When "
-    "does the key go at S2?",
+    question="A v2 key has a TTL of 60 seconds. The clock of S2, a follower, runs twice as fast as "
+    "it should. When does the key expire on S2?",
     options=(
         Right(
-            "When S2 applies an entry with the leader's time.",
-            "So the key goes at the same place of the log everywhere.",
+            "When S2 applies an entry in which the leader's time has passed the deadline.",
+            why="expiry goes through the log, so it happens at the same index on every member",
         ),
         Wrong(
-            "After 30 seconds: S2 looks at its own clock.",
+            "After 30 seconds, by S2's own clock.",
             belief="M32",
             refuted_by="ttl",
-            because="By the clock of S2 the time is long up, and x is still there.",
+            because="By S2's clock, the deadline has long passed, but x is still there.",
         ),
         Wrong(
-            "After 60 seconds of the real time, to the second.",
+            "After exactly 60 seconds of real time.",
             belief="M7",
             refuted_by="ttl-leader-dies",
-            because="Here no member leads for a while. So no member says what time it is, and x "
-            "outlives its time.",
+            because="While there is no leader, nobody logs the time, so x outlives its TTL.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Change a key without losing another client's change, and say what an index counts.",
-    exercises=(ASKED_FIRST, APPLY, ADD_SERVER, WHICH_INDEX),
-    quizzes=(WHO_COMPARES, THE_NEXT_NAME, WHOSE_CLOCK),
+    summary="Use revisions and transactions to update keys without losing other clients' changes.",
+    exercises=(ASKED_FIRST, APPLY, ADD_SERVER, WHICH_INDEX, WHICH_REVISION, TRANSFER),
+    quizzes=(WHO_COMPARES, THE_NEXT_NAME, WHOSE_CLOCK, ATOMIC_REVISION),
     statements=(
-        Statement("Of two clients that swap the same old value, exactly one wins.", "one-wins"),
-        Statement("To read, change and write back may undo the work of others.", "lost-server"),
-        Statement("An expired key goes when the log says so, not when a clock does.", "ttl"),
+        Statement("An unconditional read-modify-write can lose an update.", "lost-server"),
+        Statement(
+            "Comparisons are evaluated in log order, so only one of two conflicting transactions "
+            "succeeds.",
+            "one-transaction-wins",
+        ),
+        Statement("All the writes of a transaction share one revision.", "v3-one-revision"),
     ),
 )

@@ -1,14 +1,14 @@
-"""A screen that never goes back, and never asks twice.
+"""Monotonic reads without retries.
 
-If an answer is old, it shows the value that it has already. So it works with six reads. The first
-way asks until a member is as far as the last one was, which takes long if only old ones are left.
+When a response is stale, the dashboard keeps showing the value that it already has, so six reads
+are always enough. The first solution can spin for a long time if only lagging members are up.
 """
 
 from learnetcd_lessons.checks.clients import Client
 
 
 def read_forward(client: Client, me: str) -> list[str]:
-    """Show the newest answer so far."""
+    """Show the newest response so far."""
     newest, shown = None, list[str]()
     for _ in range(6):
         found = client.get("primary", quorum=False)

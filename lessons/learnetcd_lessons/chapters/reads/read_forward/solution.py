@@ -1,10 +1,10 @@
-"""A screen that never goes back."""
+"""Monotonic reads with the v2 API."""
 
 from learnetcd_lessons.checks.clients import Client
 
 
 def read_forward(client: Client, me: str) -> list[str]:
-    """Ask again when an answer is older than the one before it."""
+    """Read again whenever a response is older than the previous one."""
     shown: list[str] = []
     latest = 0
     while len(shown) < 6:

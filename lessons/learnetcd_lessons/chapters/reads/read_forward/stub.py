@@ -1,8 +1,8 @@
-"""A screen that never goes back, by me."""
+"""Monotonic reads with the v2 API."""
 
 from learnetcd_lessons.checks.clients import Client
 
 
 def read_forward(client: Client, me: str) -> list[str]:
-    """Read the key `primary` at least six times; return the six values that the screen shows."""
+    """Read `primary` at least six times, and return the six values that the dashboard shows."""
     raise NotImplementedError

@@ -1,15 +1,15 @@
-"""A leader that is asked for a fresh read, in two steps.
+"""The ReadIndex check, with one line for each reason to wait.
 
-This is longer, but each reason to wait has a line of its own. It counts those that are missing:
-a majority has answered when they are fewer than half of the voters.
+This version counts the voters that have not responded. A majority has responded once fewer than
+half are missing.
 """
 
 from learnetcd.session.student_code import ReadingLeader
 
 
 def serve_read(leader: ReadingLeader) -> bool:
-    """Wait as long as one of two things may hide a write."""
+    """Wait while the leader could be unaware of a committed write."""
     if leader.commit_term < leader.current_term:
-        return False  # the leader before may have committed more
+        return False  # the previous leader may have committed more
     silent = [voter for voter in leader.voters if voter not in leader.answered]
-    return len(silent) < len(leader.voters) / 2  # else another member may lead
+    return len(silent) < len(leader.voters) / 2  # otherwise there may be a newer leader

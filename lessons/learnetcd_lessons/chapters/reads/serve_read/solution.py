@@ -1,10 +1,10 @@
-"""A leader that is asked for a fresh read."""
+"""The ReadIndex check."""
 
 from learnetcd.session.student_code import ReadingLeader
 
 
 def serve_read(leader: ReadingLeader) -> bool:
-    """Answer if the leader knows what is committed, and a majority still follows it."""
+    """Serve the read if the commit index is current and a majority still follows the leader."""
     followers = {*leader.answered} & {*leader.voters}
     knows_the_commits = leader.commit_term == leader.current_term
     return knows_the_commits and len(followers) > len(leader.voters) // 2

@@ -1,7 +1,7 @@
-"""A client that adds a server to a list, and compares values.
+"""Add a server to a shared list, comparing values.
 
-An equal value is enough here: if the list is the same as before, the new one is right, too. This
-client needs one read less, because it believes a write that was answered.
+The ABA problem is harmless here: if the list is the same as before, the longer list is still
+correct. This version also saves a read, because it stops once its write is acknowledged.
 """
 
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused

@@ -1,10 +1,10 @@
-"""A client that adds a server to a list."""
+"""Add a server to a shared list."""
 
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def add_server(client: Client, me: str) -> None:
-    """Read, and swap what was read for the longer list, until the own name is there."""
+    """Repeat the read and the compare-and-swap until the list contains `me`."""
     while True:
         try:
             found = client.get("web")
@@ -15,4 +15,4 @@ def add_server(client: Client, me: str) -> None:
             else:
                 return
         except (NoAnswer, Refused):
-            pass  # the next read shows what has happened
+            pass  # the next read shows what happened

@@ -1,6 +1,6 @@
-"""A committed command, verb by verb.
+"""Apply a committed v2 command, with one case for each action.
 
-This repeats a check or two. But each verb stands alone, as in a manual.
+This repeats a few checks, but it reads like the API's reference.
 """
 
 from learnetcd.session.student_code import (
@@ -16,7 +16,7 @@ from learnetcd.session.student_code import (
 
 
 def apply(there: Key | None, command: Command) -> Write | Remove | Refuse:
-    """Look up the verb."""
+    """Dispatch on the action."""
     match command.action:
         case "set":
             return Write(command.value)

@@ -1,4 +1,4 @@
-"""A committed command, and the key that it is about."""
+"""Apply a committed v2 command to a key."""
 
 from learnetcd.session.student_code import (
     COMPARE_FAILED,
@@ -13,7 +13,7 @@ from learnetcd.session.student_code import (
 
 
 def apply(there: Key | None, command: Command) -> Write | Remove | Refuse:
-    """Ask first whether the key must be there, then whether it is as the client expects."""
+    """Check the key's existence first, and then the client's conditions."""
     if there is None and command.action not in ("set", "create"):
         return Refuse(KEY_NOT_FOUND)
     if there is not None and command.action == "create":
@@ -25,6 +25,6 @@ def apply(there: Key | None, command: Command) -> Write | Remove | Refuse:
 
 
 def fits(there: Key, command: Command) -> bool:
-    """Compare what the client has named; commands without a condition name nothing."""
+    """Whether every condition that the client set holds."""
     same_value = command.prev_value in ("", there.value)
     return same_value and command.prev_index in (0, there.modified_index)

@@ -1,3 +1,3 @@
-# gets: S3 is behind: your program shows oslo, and then rome, which is older.
+# gets: your program shows oslo and then rome, which is older.
 def read_forward(client, me):
     return [client.get("primary", quorum=False).value for _ in range(6)]

@@ -1,4 +1,4 @@
-"""A client that reads after a write without an answer, and only then."""
+"""A client that reads again only after a failure."""
 
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 

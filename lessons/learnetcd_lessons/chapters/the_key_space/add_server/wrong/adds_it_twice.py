@@ -1,4 +1,4 @@
-# gets: its answer got lost: in the end the list is a,me,me: me is there twice.
+# gets: the final list is a,me,me, in which me appears more than once.
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

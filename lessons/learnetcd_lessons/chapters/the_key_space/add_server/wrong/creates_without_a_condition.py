@@ -1,4 +1,4 @@
-# gets: begins one after your read: in the end the list is me: b is missing.
+# gets: creates the list after your read: the final list is me, in which b is missing.
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

@@ -1,4 +1,4 @@
-# gets: adds a name after your read: in the end the list is a,b: me is missing.
+# gets: the final list is a,b, in which me is missing.
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

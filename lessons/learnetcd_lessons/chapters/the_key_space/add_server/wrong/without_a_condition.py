@@ -1,4 +1,4 @@
-# gets: adds a name after your read: in the end the list is a,me: b is missing.
+# gets: the final list is a,me, in which b is missing.
 from learnetcd_lessons.checks.clients import NoAnswer
 
 
