@@ -14,7 +14,6 @@ from pathlib import Path
 
 from learnetcd.cli import HintingParser, how_help_looks
 from learnetcd.errors import UserError, did_you_mean
-from learnetcd.simulator.language import acts, conditions
 from learnetcd_lessons.authoring.lint import lint, unshown
 from learnetcd_lessons.authoring.skeleton import begin_chapter
 from learnetcd_lessons.belief_test.command import run_beliefs, run_test
@@ -339,12 +338,7 @@ def run_results(args: argparse.Namespace) -> int:
 
 def run_acts(args: argparse.Namespace) -> int:
     """List all scene commands and conditions."""
-    width = max(len(form.example) for form in acts.FORMS)
-    for form in acts.FORMS:
-        print(f"  {form.example:<{width}}  {form.meaning}")
-    print("\nConditions, for `run until`:")
-    for condition in conditions.FORMS:
-        print(f"  {condition.example:<{width}}  {condition.meaning}")
+    print(messages.commands_text())
     return 0
 
 

@@ -31,7 +31,9 @@ def test_a_goal_that_ignores_its_cause_is_caught():
 
     careless = replace(DISK.exercise("worst_disk"), goal=has_x)
     found = [one.partition(" passes")[0] for one in accepted_cheats(DISK, careless)]
-    assert {*found} == {"wiping disks", "retyping a value"}
+    assert {*found} == {"retyping a value"}
+    revived = replace(careless, goal=lambda run: "" if run.world.alive(1) else "S1 is down.")
+    assert next(accepted_cheats(DISK, revived)).startswith("wiping disks")
     careful = replace(careless, goal=goals.requiring(has_x, goals.no_write("x"), goals.no_wipe()))
     assert [*accepted_cheats(DISK, careful)] == []
 

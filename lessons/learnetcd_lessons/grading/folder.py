@@ -43,7 +43,7 @@ EDITION = "edition"
 NO_PROGRESS = f'{{"{EDITION}": 2}}\n'
 QUIZ_FILE = "quiz.txt"
 HOW = """\
-Write one command per line below, such as: time out S1, cut 1|23, step, run 200 ms.
+Write one command per line below, such as: time out S1, partition 1|23, step, run 200 ms.
 `learnetcd lesson acts` lists the commands. To work in the TUI instead: learnetcd lesson {}
 """
 DOCSTRING = re.compile(r'(    """[^\n]+?)\n\n.*?"""', re.S)

@@ -10,6 +10,8 @@
 
 from __future__ import annotations
 
+import re
+
 from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.messages import AppendEntries, Message
 from learnetcd.core.tracing import member_name
@@ -18,7 +20,7 @@ from learnetcd.session.symbols import role_word
 from learnetcd.session.views import Mark, MemberView, PacketView
 from learnetcd.simulator.network import describe_cut
 from learnetcd.simulator.words import log_text as entries_text
-from learnetcd.simulator.words import message_text
+from learnetcd.simulator.words import message_name, message_text
 from learnetcd.simulator.world import World
 
 WIDTH = 80
@@ -40,7 +42,7 @@ def drawn(world: World, in_full: bool = False) -> list[str]:
     for one in shown:
         sender, receiver = map(member_name, one.link)
         message = world.packet((*one.link, one.number, one.copy_number)).message
-        what = contents(one.kind, message) if in_full else one.kind
+        what = contents(message) if in_full else message_name(message)
         lines.append(f"{sender} → {receiver}: {what}, {arrival(one)}")
     if len(packets) > len(shown):
         lines.append(f"and {len(packets) - len(shown)} more")
@@ -49,14 +51,14 @@ def drawn(world: World, in_full: bool = False) -> list[str]:
     return lines
 
 
-def contents(kind: str, message: Message) -> str:
-    """Describe a message, spelling out the fields of an AppendEntries request."""
+def contents(message: Message) -> str:
+    """Describe a message, spelling out its term and the fields of an AppendEntries request."""
     if not isinstance(message, AppendEntries):
-        return message_text(message)
+        return re.sub(r" t(\d+) (.+)", r" (term \1, \2)", message_text(message), count=1)
     return (
-        f"{kind} (term {message.term}, previous index {message.previous_index}, previous term "
-        f"{message.previous_term}, entries {entries_text(message.entries)}, commit index "
-        f"{message.commit_index})"
+        f"{message_name(message)} (term {message.term}, previous index {message.previous_index}, "
+        f"previous term {message.previous_term}, entries {entries_text(message.entries)}, "
+        f"commit index {message.commit_index})"
     )
 
 

@@ -6,7 +6,9 @@ import difflib
 from itertools import groupby, zip_longest
 from pathlib import Path
 from string import ascii_uppercase
+from textwrap import wrap
 
+from learnetcd.simulator.language import acts, conditions
 from learnetcd.simulator.language.library import load_scene
 from learnetcd.text import read_text
 from learnetcd_lessons.checks import configurations
@@ -51,6 +53,7 @@ KINDS = {
     MakeIt: "make it happen",
     BreakIt: "break it",
 }
+COLUMN = 28
 WHERE_IT_RUNS = "To see the output, use the notebook (learnetcd lab) or the book (learnetcd book)."
 """Shown in place of a cell's output if the cell needs the `lab` extra and it is missing."""
 
@@ -176,6 +179,36 @@ def after_success(id_: str) -> str:
     if id_.endswith("quiz") or isinstance(exercise_by_id(id_)[1], OwnMember):
         return ""
     return f"To compare with the reference solution: learnetcd lesson solution {id_}"
+
+
+def commands_text() -> str:
+    """List the scene commands and conditions by group."""
+    sections = {
+        "COMMANDS": {
+            title: [(f.example, f.meaning) for f in forms] for title, forms in acts.GROUPS.items()
+        },
+        "CONDITIONS, for `run until`": {
+            title: [(f.example, f.meaning) for f in forms]
+            for title, forms in conditions.GROUPS.items()
+        },
+    }
+    lines = []
+    for section, groups in sections.items():
+        lines += ["", section]
+        for title, forms in groups.items():
+            lines += ["", title, *(line for form in forms for line in defined(*form))]
+    return "\n".join(lines[1:])
+
+
+def defined(example: str, meaning: str) -> list[str]:
+    """Format an example with its meaning in a second column."""
+    first, margin = f"  {example}  ".ljust(COLUMN), " " * COLUMN
+    if len(first) > COLUMN:
+        return [
+            first.rstrip(),
+            *wrap(meaning, WIDTH, initial_indent=margin, subsequent_indent=margin),
+        ]
+    return wrap(meaning, WIDTH, initial_indent=first, subsequent_indent=margin)
 
 
 # --- solutions ------------------------------------------------------------------------------------
