@@ -13,11 +13,14 @@ changed since the last build on this machine, the result is copied from the user
 
 from __future__ import annotations
 
+import io
 import os
 import shutil
 import sys
 import sysconfig
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, redirect_stdout
 from functools import partial
 from hashlib import blake2b
 from importlib.metadata import version
@@ -31,6 +34,7 @@ ROOT = Path(__file__).parents[1]
 sys.path.insert(0, str(ROOT))
 
 from learnetcd.compiled import digest  # noqa: E402  # found by the line above
+from learnetcd.progress import counted, working  # noqa: E402
 
 PACKAGE = "learnetcd_compiled"
 
@@ -44,6 +48,9 @@ COMPILED = """
 core/member/*  core/member/api_v3/*
 core/mvcc/*  core/raft/*  core/store/*  core/tracing/*  core/wire/*
 etcd/api/*  etcd/disk/*  etcd/disk/bolt/*  etcd/peer/*
+etcd/v3/frames  etcd/v3/header_blocks  etcd/v3/headers  etcd/v3/http2*  etcd/v3/pieces
+server/http/task_pool  server/v3/callers  server/v3/grpc_connection  server/v3/handlers
+server/v3/large_reads  server/v3/member_requests
 simulator/clients  simulator/transitions  simulator/decisions/*  simulator/disks/disk
 simulator/disks/disk_faults  simulator/disks/file_disk  simulator/disks/initial_disk
 simulator/histories/linearizability  simulator/machine  simulator/world_queries  simulator/network
@@ -108,17 +115,31 @@ def compiled() -> Path:
     shutil.rmtree(work / "source", ignore_errors=True)
     shutil.rmtree(work / PACKAGE, ignore_errors=True)
     stamp = digest()  # take the stamp first, so that later edits invalidate it
+    print("Compiling the core. This takes a few minutes.", flush=True)
     write_copies(work / "source")
     package = work / PACKAGE
     shutil.copytree(work / "source" / PACKAGE, package)
     os.chdir(work / "source")  # the compiler names modules by their paths from here
-    shared, *of_pages = extensions(work)  # the first holds all code; the rest are shims
+    with working("Translating to C"), quiet_unless_it_fails():
+        shared, *of_pages = extensions(work)  # the first holds all code; the rest are shims
     build_one = partial(build, objects=work / f"objects-{LEVEL}", package=package)
     build_one(shared)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        list(pool.map(build_one, of_pages))
+        list(counted("Linking", pool.map(build_one, of_pages), len(of_pages)))
     (package / "stamp").write_text(stamp)
     return package
+
+
+@contextmanager
+def quiet_unless_it_fails() -> Iterator[None]:
+    """Hold back mypyc's output, which on success is only notes about how it compiles generators."""
+    output = io.StringIO()
+    try:
+        with redirect_stdout(output):
+            yield
+    except BaseException:
+        print(output.getvalue(), end="")
+        raise
 
 
 def write_copies(folder: Path) -> None:
@@ -182,11 +203,14 @@ def build(extension: Any, objects: Path, package: Path) -> None:  # noqa: ANN401
             [file],
             output_dir=str(objects),
             include_dirs=include,
-            extra_postargs=extension.extra_compile_args,
+            extra_postargs=[*extension.extra_compile_args, "-w"],  # the C code is generated
         )
 
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        made = [name for names in pool.map(compiled, extension.sources) for name in names]
+        results = pool.map(compiled, extension.sources)
+        if len(extension.sources) > 1:
+            results = counted("Compiling", results, len(extension.sources))
+        made = [name for names in results for name in names]
     file = f"{extension.name.replace('.', '/')}{sysconfig.get_config_var('EXT_SUFFIX')}"
     compiler.link_shared_object(made, str(package / file))
 

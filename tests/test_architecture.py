@@ -32,7 +32,7 @@ A module belongs to the box with the longest name that its path begins with.
 
 FREE_TO_ALL = {
     *("compiled", "duration", "errors", "extras", "fast_dataclass", "old_names"),
-    *("resource_limits", "text", "search", ""),
+    *("progress", "resource_limits", "text", "search", ""),
 }
 """These modules, and `learnetcd` itself for its version. They import nothing of ours."""
 

@@ -16,6 +16,7 @@ from math import inf
 from pathlib import Path
 
 from learnetcd.errors import UserError, unknown_name
+from learnetcd.progress import ProgressLine
 from learnetcd.session.figures.operations import operations as drawn
 from learnetcd.session.student_code.trial import loaded_after_trial
 from learnetcd.simulator.histories.history import histories as histories_of
@@ -24,7 +25,6 @@ from learnetcd.simulator.recording import Recording
 from learnetcd.text import count
 from learnetcd.verification.jobs import runner
 from learnetcd.verification.jobs.pool import SOUND, Report
-from learnetcd.verification.jobs.progress_line import ProgressLine
 from learnetcd.verification.mutation.mutant import Mutant
 from learnetcd.verification.mutation.mutants import MUTANTS
 from learnetcd.verification.random_runs.verdict import LINEARIZABILITY

@@ -24,6 +24,7 @@ from time import monotonic
 
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
+from learnetcd.progress import ProgressLine, draw, working
 from learnetcd.simulator.language import quotes
 from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_file import Line, Scene
@@ -36,7 +37,6 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.words import client_line
 from learnetcd.simulator.world import World
 from learnetcd.text import harmless, printable, printable_lines, user_path
-from learnetcd.verification.jobs.progress_line import ProgressLine
 
 
 def run_simulate(args: Namespace) -> int:
@@ -50,7 +50,8 @@ def run_simulate(args: Namespace) -> int:
     is_as_written = scene.setup == written.setup
     announce(scene)
     teller = Teller(narrate=args.narrate)
-    result = (play if is_as_written else improvise)(scene, teller.watch)
+    with working(teller.progress):
+        result = (play if is_as_written else improvise)(scene, teller.watch)
     if args.record is not None:
         record(result, Path(args.record))
     code = conclude(result, teller, is_as_written)
@@ -182,9 +183,14 @@ class Teller:
         self.runner: SceneRunner | None = None
         self._shown: dict[str, str] = {}
 
+    def progress(self) -> str:
+        """Describe how far a long command has come."""
+        return f"Simulating, now at {self.runner.world.now if self.runner else 0:,} ms"
+
     def watch(self, runner: SceneRunner, line: Line | None, trouble: str) -> None:
         """Print the initial state, a note or a command."""
         self.runner = runner
+        draw("")
         if line is None:
             print()
         elif line.act is None:

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from learnetcd.cli import HintingParser, how_help_looks
 from learnetcd.errors import UserError, did_you_mean
+from learnetcd.progress import counted
 from learnetcd_lessons.authoring.lint import lint, unshown
 from learnetcd_lessons.authoring.skeleton import begin_chapter
 from learnetcd_lessons.belief_test.command import run_beliefs, run_test
@@ -351,7 +352,7 @@ def run_claims(args: argparse.Namespace) -> int:
 def run_lint(args: argparse.Namespace) -> int:
     """Print the problems in one chapter, or in all of them."""
     checked = chapters() if args.number is None else (chapter_by_number(args.number),)
-    faults = [fault for chapter in checked for fault in lint(chapter)]
+    faults = [fault for chapter in counted("Linting", checked) for fault in lint(chapter)]
     for fault in faults:
         print(fault)
     if args.number is None:

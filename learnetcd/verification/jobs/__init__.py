@@ -1,5 +1,4 @@
 """Jobs: running checks in other processes and on other machines, and reporting the results.
 
-Modules, in reading order: `searches`, `findings`, `seeds`, `child`, `pool`, `workers`, `runner`,
-`progress_line`.
+Modules, in reading order: `searches`, `findings`, `seeds`, `child`, `pool`, `workers`, `runner`.
 """

@@ -27,6 +27,7 @@ from pathlib import Path
 
 from learnetcd.core.raft.broken_rules import BROKEN_RULES, BrokenRule
 from learnetcd.errors import UserError, unknown_name
+from learnetcd.progress import ProgressLine
 from learnetcd.session.student_code.adapters import with_student_code
 from learnetcd.session.student_code.file import StudentCode
 from learnetcd.session.student_code.trial import loaded_after_trial
@@ -40,7 +41,6 @@ from learnetcd.simulator.timeline import Timeline
 from learnetcd.text import count
 from learnetcd.verification.jobs import runner
 from learnetcd.verification.jobs.pool import SOUND, Report
-from learnetcd.verification.jobs.progress_line import ProgressLine
 from learnetcd.verification.shrinking import Broken, breaks, shrink, wishes_of
 
 LONGEST = 240

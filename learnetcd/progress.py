@@ -1,0 +1,84 @@
+"""A progress line for commands that take long, shown only on a terminal.
+
+    for chapter in counted("Linting", chapters): ...        Linting: 3 of 20
+    with working("Building the pages"): ...                 Building the pages: 12 s
+
+It is omitted when output goes to a file or a pipe.
+"""
+
+from __future__ import annotations
+
+import sys
+import threading
+from collections.abc import Callable, Iterable, Iterator, Sized
+from contextlib import contextmanager
+from itertools import count
+from typing import TypeVar
+
+Item = TypeVar("Item")
+
+ERASE = "\x1b[K"
+"""Clears the rest of the line."""
+
+
+class ProgressLine:
+    """A terminal line that is redrawn twice per second."""
+
+    def __init__(self) -> None:
+        """Start with nothing displayed."""
+        self._shown = 0.0
+
+    def show(self, elapsed: float, line: str) -> None:
+        """Redraw the line, at most once every half second."""
+        if elapsed - self._shown > 0.5:
+            self._shown = elapsed
+            draw(line)
+
+    def end(self) -> None:
+        """Remove the line."""
+        if self._shown:
+            draw("")
+
+
+def counted(label: str, items: Iterable[Item], total: int | None = None) -> Iterator[Item]:
+    """Yield the items, showing how many are done. An iterator needs its `total`."""
+    if total is None:
+        assert isinstance(items, Sized), "an iterator has no length"
+        total = len(items)
+    try:
+        draw(f"{label}: 0 of {total}")
+        for done, item in enumerate(items, 1):
+            yield item
+            draw(f"{label}: {done} of {total}")
+    finally:
+        draw("")
+
+
+@contextmanager
+def working(label: str | Callable[[], str]) -> Iterator[None]:
+    """Show the elapsed time of work that can't be counted, once it has taken a second."""
+    if not sys.stderr.isatty():
+        yield
+        return
+    done = threading.Event()
+
+    def tick() -> None:
+        for seconds in count(1):
+            if done.wait(1):
+                return
+            draw(f"{label() if callable(label) else label}: {seconds} s")
+
+    ticker = threading.Thread(target=tick, daemon=True)
+    ticker.start()
+    try:
+        yield
+    finally:
+        done.set()
+        ticker.join()
+        draw("")
+
+
+def draw(line: str) -> None:
+    """Replace the terminal's current line."""
+    if sys.stderr.isatty():
+        print(f"\r{line}{ERASE}", end="", file=sys.stderr, flush=True)
