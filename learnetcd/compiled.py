@@ -69,8 +69,8 @@ def use() -> None:
         sys.meta_path.insert(0, CompiledFinder(folder))
         return
     print(
-        "learnetcd: the compiled core is older than the source, so the plain source runs. "
-        "`make fast` compiles it again.",
+        "learnetcd: the compiled core is out of date, so the plain source is running. Run `make "
+        "fast` to recompile it.",
         file=sys.stderr,
     )
 

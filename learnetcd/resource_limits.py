@@ -6,9 +6,11 @@ the program, so the command line prints a short message instead of a traceback.
 
 import errno
 
-NO_MEMORY = "Out of memory: this machine, or a limit of this process (`ulimit -v`), gives no more."
-NO_FILES = "Out of file descriptors: this process may open no more files (`ulimit -n`)."
-NO_THREADS = "Out of threads: this machine, or a limit of this user (`ulimit -u`), gives no more."
+NO_MEMORY = (
+    "Out of memory: the machine's memory or this process's limit (`ulimit -v`) is exhausted."
+)
+NO_FILES = "Out of file descriptors: this process has reached its limit (`ulimit -n`)."
+NO_THREADS = "Out of threads: the machine's or this user's limit (`ulimit -u`) has been reached."
 BY_NUMBER = {errno.ENOMEM: NO_MEMORY, errno.EMFILE: NO_FILES, errno.ENFILE: NO_FILES}
 
 

@@ -40,16 +40,16 @@ def read_text(path: Path, kind: str) -> str:
     `kind` describes the expected file in error messages, for example "recording".
     """
     if path.is_dir():
-        raise UserError(f"{path} is a folder, not a text file. Name the {kind} itself.")
+        raise UserError(f"{path} is a folder. Give the path of the {kind} itself.")
     data = path.read_bytes()
     if is_utf_16(data):
-        raise UserError(f"{path} is written in UTF-16. Save it as UTF-8.")
+        raise UserError(f"{path} is encoded as UTF-16. Save it as UTF-8.")
     try:
         return plain(data.decode("utf-8"))
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
         raise UserError(
-            f"{path} is not UTF-8 text (line {line}). Save the {kind} with the encoding UTF-8."
+            f"{path} is not valid UTF-8 (line {line}). Save the {kind} as UTF-8."
         ) from None
 
 

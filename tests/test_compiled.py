@@ -43,7 +43,7 @@ def test_a_page_that_was_only_checked_out_again_does_not(built):
 
 @pytest.mark.parametrize(
     ("switch", "complaint"),
-    [("", "learnetcd: the compiled core is older than the source, so the plain source"), ("0", "")],
+    [("", "learnetcd: the compiled core is out of date, so the plain source"), ("0", "")],
 )
 def test_an_old_one_never_runs_and_one_variable_switches_it_off(tmp_path, switch, complaint):
     package = tmp_path / "learnetcd_compiled"

@@ -21,18 +21,18 @@ def test_a_text_is_the_same_however_an_editor_saved_it(tmp_path: Path, saved: by
 @pytest.mark.parametrize("coding", ["utf-16", "utf-16-le", "utf-16-be"])
 def test_utf_16_is_named(tmp_path: Path, coding: str):
     (tmp_path / "x").write_bytes("claim: A.\n".encode(coding))
-    with pytest.raises(UserError, match=r"x is written in UTF-16\. Save it as UTF-8"):
+    with pytest.raises(UserError, match=r"x is encoded as UTF-16\. Save it as UTF-8"):
         read_text(tmp_path / "x", "scene")
 
 
 def test_a_file_in_another_coding_is_refused_with_the_line(tmp_path: Path):
     (tmp_path / "x").write_bytes("one\nzwölf\n".encode("latin-1"))
-    with pytest.raises(UserError, match=r"x is not UTF-8 text \(line 2\)"):
+    with pytest.raises(UserError, match=r"x is not valid UTF-8 \(line 2\)"):
         read_text(tmp_path / "x", "scene")
 
 
 def test_a_folder_is_no_text(tmp_path: Path):
-    with pytest.raises(UserError, match="is a folder, not a text file"):
+    with pytest.raises(UserError, match="is a folder"):
         read_text(tmp_path, "scene")
 
 

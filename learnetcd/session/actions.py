@@ -93,7 +93,7 @@ class Actions(Navigation):
     def time_out(self, member: int) -> None:
         """Make a member start an election, as if its timer had fired."""
         if world_queries.role_name(self._world, member) == "leader":
-            raise UserError(f"{member_name(member)} leads: it has no election timer.")
+            raise UserError(f"{member_name(member)} is the leader, so it has no election timer.")
         self._act(Campaign(member), member=member)
 
     def crash(self, member: int) -> None:
@@ -143,7 +143,7 @@ class Actions(Navigation):
         voters = len(world_queries.core(self._world, members[0]).configuration.voters)
         needed = candidates_that_split(len(members), voters)
         return (
-            f"{_names(members)} stand for election at once. Each votes for itself, so the vote "
+            f"{_names(members)} will start elections at once. Each votes for itself, so the vote "
             f"splits. With {len(members)} members running, that takes {needed} candidates."
         )
 
@@ -151,7 +151,7 @@ class Actions(Navigation):
     def spread_timers(self) -> str:
         """Prevent split votes by staggering the election timers. Returns a description."""
         members = self._set_timers(apart=TICKS_APART)
-        return f"{_names(members)} stand for election in this order, if no earlier one wins."
+        return f"{_names(members)} will start elections in this order, until one of them wins."
 
     def _set_timers(self, apart: int) -> list[int]:
         """Set the timers of running, unpaused non-leaders, and return them in firing order."""
@@ -159,12 +159,12 @@ class Actions(Navigation):
         leader = world_queries.leader_of_latest_term(world)
         if leader and world_queries.reaches_a_quorum(world, leader):
             raise UserError(
-                f"{member_name(leader)} leads, and its heartbeats reset all election timers. "
-                "Crash it or cut it off first."
+                f"{member_name(leader)} is the leader, and its heartbeats reset all election "
+                "timers. Crash it or cut it off first."
             )
         able = [one for one in world.alive_ids if one != leader and not world.paused(one)]
         if not able:
-            raise UserError("No member is running: start one first.")
+            raise UserError("All members are down. Restart one first.")
         ticks = max(world.config(member).election_ticks for member in able)
         self._act(*(SetTimer(member, ticks + at * apart) for at, member in enumerate(able)))
         return able
@@ -181,8 +181,8 @@ class Actions(Navigation):
             links = parse_cut(text, members)
         except ValueError:
             raise UserError(
-                f"{text!r} is no cut. Type groups such as 1|23, or one way such as 1>3; "
-                f"there are {', '.join(map(member_name, members))}."
+                f"{text!r} is not a valid partition. Type groups such as 1|23, or one direction "
+                f"such as 1>3. The members are {', '.join(map(member_name, members))}."
             ) from None
         self._act(Cut(links))
 
@@ -202,7 +202,7 @@ class Actions(Navigation):
         """
         kind = kind_named(kind)
         if kind not in ("message", *NAMES):
-            raise unknown_name("kind of message", kind, ["message", *NAMES.values()])
+            raise unknown_name("message type", kind, ["message", *NAMES.values()])
         self._act(LoseNext(*link, limits.MESSAGES.read(count), kind.replace(" ", "-")))
 
     def hold(self, packet: PacketView) -> None:
@@ -274,7 +274,7 @@ class Actions(Navigation):
         """Read a key, as a client of a member: `local`, `quorum` or `index`."""
         kinds = [kind.value for kind in ReadKind]
         if read not in kinds:
-            raise unknown_name("kind of read", read, kinds)
+            raise unknown_name("read mode", read, kinds)
         return self._submit(member, KeyRequest(Method.GET, key, read=ReadKind(read)))
 
     def ctl(self, member: int, line: str) -> int:
@@ -311,7 +311,7 @@ class Actions(Navigation):
     def _change(self, kind: ChangeKind, member: int) -> int:
         leader = world_queries.leader_of_latest_term(self._world)
         if not leader:
-            raise UserError("There is no leader, and only a leader can change the members.")
+            raise UserError("There is no leader, and only a leader can change the membership.")
         is_new = kind is not ChangeKind.REMOVE and member not in self._world.member_ids
         starts = (StartMember(member),) if is_new else ()
         change = ConfigChange((Change(kind, member),))

@@ -110,7 +110,7 @@ class Branching(Actions):
         place, _ = self._find_branch(old)
         new = new.strip()
         if not new or new in self._branch_names():
-            raise UserError(f"A branch can't be called {new!r}: the name is taken or empty.")
+            raise UserError(f"Cannot name a branch {new!r}: the name is empty or already in use.")
         self._histories[place].rename(old, new)
         for positions in (self._undo, self._redo):
             positions[:] = [_renamed(position, place, old, new) for position in positions]

@@ -30,7 +30,7 @@ from learnetcd.simulator.world import World
 RECORDED_WAIT_MS = 60_000
 """The longest wait on a recorded run."""
 
-END_OF_RECORDED = "The prepared run ends here. From now on, n lets the cluster go on by itself."
+END_OF_RECORDED = "The script ends here. From now on, n lets the cluster run on its own."
 
 
 class Facts(NamedTuple):
@@ -127,10 +127,14 @@ def _difference(before: Facts | None, now: Facts) -> str:
 def nothing_changed(world: World, waited_ms: int) -> str:
     """Explain why nothing changed, and suggest actions that would cause a change."""
     if not world.alive_ids:
-        return "Nothing can change: all members are down. U starts the chosen one again."
+        return "Nothing can change, because all members are down. U restarts the selected one."
     leader = world_queries.leader_of_latest_term(world)
-    why = f"{member_name(leader)} leads and only sends heartbeats" if leader else "nothing is due"
+    why = (
+        (f"{member_name(leader)} is the leader and only sends heartbeats")
+        if leader
+        else ("nothing is scheduled")
+    )
     return (
-        f"Nothing has changed for {waited_ms} ms: {why}. "
-        "A write (P), a crash (K), a cut (C) or a timeout (T) would change something."
+        f"Nothing has changed for {waited_ms:,} ms: {why}. Try a write (P), a crash (K), a "
+        "partition (C) or a timeout (T)."
     )

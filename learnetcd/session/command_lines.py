@@ -49,7 +49,7 @@ def request_of(line: str) -> KeyRequest | WatchRequest:
         verb = ABOUT_KEYS[name]
         flags, arguments = parse(verb.flags, in_order(verb.flags, words[1:]))
     except (ValueError, Misused) as trouble:
-        raise UserError(f"{line!r} is no command of etcdctl: {trouble}.") from None
+        raise UserError(f"{line!r} is not a valid etcdctl command: {trouble}.") from None
     module, function_name = verb.work.split(":")
     carry_out: Callable[[Call], None] = getattr(
         import_module(f"learnetcd.ctl.{module}"), function_name
@@ -61,7 +61,7 @@ def request_of(line: str) -> KeyRequest | WatchRequest:
         return as_the_server_reads_it(asked.request)
     except CommandEnded as end:
         raise UserError(f"{line!r}: {end.text.removeprefix('Error:').strip()}.") from None
-    raise AssertionError(f"{name} asks for nothing")
+    raise AssertionError(f"{name} sends no request")
 
 
 class AskedFor(Exception):

@@ -83,7 +83,7 @@ def compare(left: History, left_branch: str, right: History, right_branch: str) 
 def _verdict(end: World) -> str:
     violations = end.judge.violations if end.judge else ()
     names = ", ".join(violation.title for violation in violations)
-    return f"breaks {names}" if names else "breaks nothing"
+    return f"violates {names}" if names else "violates nothing"
 
 
 def _sentences_between(

@@ -187,7 +187,9 @@ class Navigation:
         """Go to any step of this branch."""
         timeline = self._timeline
         if not 0 <= step <= timeline.length:
-            raise UserError(f"There is no step {step}: this branch has 0 to {timeline.length}.")
+            raise UserError(
+                f"There is no step {step}: this branch has steps 0 to {timeline.length}."
+            )
         with self._move(None):
             self._go_to(Position(self._place, timeline.branch, step))
 
@@ -214,7 +216,7 @@ class Navigation:
         """Execute exactly this decision next."""
         decision = choice.decision if isinstance(choice, Choice) else choice
         if not isinstance(decision, Decision):
-            raise UserError("Choose one of the things that can happen next.")
+            raise UserError("Select one of the events that can happen next.")
         with self._move(Grain.CHANGE):
             self._later_ms = 0
             self._decide(decision)
@@ -273,13 +275,19 @@ class Navigation:
             if condition.holds(world):
                 self._history.loosen(first, self._timeline.step)
                 return Reached(
-                    True, f"{condition.text}: true at {world.now} ms, step {world.step}."
+                    True, f"{condition.text}: true at {world.now:,} ms, step {world.step}."
                 )
             decision = self._next_decision()
             if decision is None or world.now >= until:
                 self._history.loosen(first, self._timeline.step)
-                why_ended = "nothing happens any more" if decision is None else "the time is up"
-                return Reached(False, f"{condition.text}: not true at {world.now} ms; {why_ended}.")
+                why_ended = (
+                    "nothing more can happen"
+                    if decision is None
+                    else ("the time limit was reached")
+                )
+                return Reached(
+                    False, f"{condition.text}: not true at {world.now:,} ms; {why_ended}."
+                )
             self._decide(decision)
         self._history.loosen(first, self._timeline.step)
         self._history.story.landmarks()  # computed per slice to keep the next view fast

@@ -78,7 +78,7 @@ def _message_text(world: World, decision: Deliver | Drop | Duplicate) -> str:
         case Drop():
             at_cut = (sender, receiver) in world.cuts
             why = "cut" if at_cut else "lost" if world.alive(receiver) else "down"
-            return f"lose {what}: {why}"
+            return f"drop {what}: {why}"
 
 
 def _timer_text(world: World, member: int) -> str:

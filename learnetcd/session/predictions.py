@@ -88,7 +88,7 @@ def judge(question: Prediction, answer: int, timeline: Timeline, story: Story) -
     came_true = last if outcome is None else outcome
     explain = why.why_not if came_true == last else why.why
     found = explain(timeline, story, question.subject(world))
-    verdict = "Right" if answer == came_true else "Not so"
+    verdict = "Correct" if answer == came_true else "Incorrect"
     sentence = f"{verdict}: {question.options[came_true]}. {found.title}"
     return Judgement(answer == came_true, came_true, sentence, found)
 
@@ -107,7 +107,11 @@ def _who_leads_next(world: World, old: int) -> Iterator[Prediction]:
     # If no member can win, terms rise forever. Ask once rather than once per term.
     can_win = any(world_queries.reaches_a_quorum(world, member) for member in able)
     term = max(world_queries.term(world, member) for member in able) if can_win else "no end"
-    now = f"{member_name(old)} leads, but reaches no quorum" if old else "There is no leader"
+    now = (
+        (f"{member_name(old)} is the leader, but cannot reach a quorum")
+        if old
+        else "There is no leader"
+    )
 
     def next_leader(world: World) -> int | None:
         leader = world_queries.leader_of_latest_term(world)
@@ -119,7 +123,7 @@ def _who_leads_next(world: World, old: int) -> Iterator[Prediction]:
 
     yield Prediction(
         key=f"leader after {old} and term {term}: {able}",
-        question=f"{now}. Which member leads next?",
+        question=f"{now}. Which member will be the next leader?",
         options=(*map(member_name, able), f"none of them within {LIMIT_S} s"),
         outcome=outcome,
         subject=lambda world: Subject.role(next_leader(world) or able[0]),
@@ -158,8 +162,8 @@ def _fate_of(entry: Entry, world: World) -> int | None:
 
 ANSWERS = {
     Outcome.DONE: "done",
-    Outcome.REFUSED: "refused: nothing was changed",
-    Outcome.UNKNOWN: "a time-out or a broken connection: it may have happened",
+    Outcome.REFUSED: "an error: nothing changed",
+    Outcome.UNKNOWN: "a timeout or a broken connection: the outcome is unknown",
 }
 
 
@@ -172,8 +176,8 @@ def _what_the_client_gets(record: ClientRecord) -> Prediction:
 
     return Prediction(
         key=f"client {number}",
-        question=f"c{number} asked {member}: {request_text(record.request)}. What does it get?",
-        options=(*ANSWERS.values(), f"no answer within {LIMIT_S} s"),
+        question=f"c{number} sent {request_text(record.request)} to {member}. What will it get?",
+        options=(*ANSWERS.values(), f"no response within {LIMIT_S} s"),
         outcome=outcome,
         subject=lambda world: Subject.client(number),
     )
@@ -200,9 +204,9 @@ def what_comes_next(world: World) -> Prediction:
 
     return Prediction(
         key=f"next after {before}",
-        question="What comes next?",
+        question="What happens next?",
         options=(
-            "a new term: a member stands for election",
+            "a member starts an election in a new term",
             "a member commits an entry",
             f"neither within {LIMIT_S} s",
         ),

@@ -202,7 +202,9 @@ class Queries(Branching):
             raise UserError(f"Choose one of the {len(question.options)} answers.")
         is_decided = Condition(question.question, lambda now: question.outcome(now) is not None)
         if self._run_to(is_decided, predictions.LIMIT_S * 1000) is STOPPED:
-            raise UserError("The question is open: another view moved this session.")
+            raise UserError(
+                "The question cannot be decided, because another view moved this session."
+            )
         with self.lock:
             return predictions.judge(question, answer, self._timeline, self._history.story)
 

@@ -34,7 +34,7 @@ CITATIONS = {
 def compare_reads(world: World, member: int, key: str) -> Explanation:
     """Read a key from a member in each mode, and report the results."""
     lines = tuple(_try(world, member, key, kind) for kind in ReadKind)
-    return Explanation(f"get {key} at {member_name(member)}, in three ways from this moment", lines)
+    return Explanation(f"Three ways to get {key} from {member_name(member)} at this moment", lines)
 
 
 def _try(world: World, member: int, key: str, kind: ReadKind) -> Line:
@@ -63,14 +63,14 @@ def _try(world: World, member: int, key: str, kind: ReadKind) -> Line:
     record = trial.clients[number]
     answer, truth = record.answer, RequestOutcomes(trial).of(record)
     if answer is None or answer.outcome is Outcome.UNKNOWN:
-        told = f"no answer within {(trial.now - world.now) // 1000} s"
+        told = f"no response within {(trial.now - world.now) // 1000} s"
     else:
         told = f"{result_text(record)}, after {record.answered_at - record.asked_at} ms"
-    is_old = truth.startswith("old: ")
-    told += f". It is {truth}" if is_old else ""
+    is_old = truth.startswith("stale: ")
+    told += f", which is {truth}" if is_old else ""
     is_good = answer is not None and answer.outcome is Outcome.DONE and not is_old
     costs = _costs(("message", messages), ("log entry", entries), ("disk write", writes))
-    return ("+" if is_good else "-", f"{kind.value}: {told}. Costs {costs}.", CITATIONS[kind])
+    return ("+" if is_good else "-", f"{kind.value}: {told}. Cost: {costs}.", CITATIONS[kind])
 
 
 def _goes_on(trial: World, caused: set[int]) -> bool:

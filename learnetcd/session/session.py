@@ -66,7 +66,7 @@ class Session(Queries):
         `own_at`, or else all, run the student's code `own`.
         """
         if members is not None and not 1 <= members <= 7:
-            raise UserError(f"A cluster has 1 to 7 members, not {members}.")
+            raise UserError(f"A cluster must have 1 to 7 members, not {members}.")
         scene = scene or ""
         opened = library.load_scene(scene) if scene else None
         setup = opened.setup if opened else Setup()
@@ -107,7 +107,7 @@ class Session(Queries):
             for decision in recording.decisions:
                 timeline.decide(decision)
         except UserError as error:  # impossible now, or written by a later version
-            missing = f"With your own parts, step {timeline.length + 1} is not possible: {error}"
+            missing = f"Step {timeline.length + 1} cannot be replayed with your code: {error}"
         history = History(timeline, Origin(recording.title))
         history.missing = missing
         return Session(history)
@@ -188,7 +188,7 @@ class Session(Queries):
 
     def past(self) -> Session:
         """The run so far as a simulated session, for a session that can't go back itself."""
-        raise UserError("This session is simulated already: go back in it (,).")
+        raise UserError("This session is already simulated. Press , to step back.")
 
     def has_news(self) -> bool:
         """Whether something arrived from outside that the last `view` does not show."""

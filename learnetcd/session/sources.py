@@ -27,7 +27,8 @@ def source_of(symbol: str) -> tuple[str, int, tuple[str, ...]]:
     module_name, _, qualified = symbol.partition(":")
     if module_name.split(".")[0] != "learnetcd":
         raise UserError(
-            f"{symbol!r} is not of learnetcd: it would be 'learnetcd.core.raft.log:RaftLog'."
+            f"{symbol!r} is not a learnetcd symbol. Expected a name such as "
+            "'learnetcd.core.raft.log:RaftLog'."
         )
     try:
         lines = file_of(module_name).read_text(encoding="utf-8").splitlines()

@@ -52,10 +52,10 @@ def span(timeline: Timeline, story: Story, title: str, first: int, last: int) ->
     """Build a single view of steps `first` through `last` of the current branch."""
     if not 1 <= first <= last <= timeline.length:
         raise UserError(
-            f"There are no steps {first} to {last}: {timeline.branch} has the steps "
-            f"1 to {timeline.length}."
+            f"Steps {first} to {last} are out of range: {timeline.branch} has steps 1 to "
+            f"{timeline.length}."
             if timeline.length
-            else "Nothing has happened yet, so there is nothing to draw: go a step forward first."
+            else "There is nothing to draw yet. Take a step first."
         )
     world = timeline.world_at(first - 1)
     began_ms, walk = world.now, Walk(world)
@@ -251,6 +251,6 @@ def labels_of_notice(notice: Event | WatchResponse) -> list[str]:
     if isinstance(notice, WatchResponse):
         if notice.canceled:
             return ["too late"]
-        return [f"told {event_in_words(one).removeprefix('put ')}" for one in notice.events]
+        return [f"event {event_in_words(one).removeprefix('put ')}" for one in notice.events]
     key = key_text(notice.node.key)
-    return [f"told -{key}" if notice.is_removal else f"told {node_text(notice.node)}"]
+    return [f"event -{key}" if notice.is_removal else f"event {node_text(notice.node)}"]

@@ -51,14 +51,14 @@ LANDMARKS = {
 """Timeline symbols in increasing priority. Where two coincide, the later one is shown."""
 
 LANDMARK_MEANINGS = {
-    "branch": "another branch parts here",
-    "question": "a class was asked, or saw the answer",
+    "branch": "another branch forks here",
+    "question": "a class question, or its answer",
     "disk": "a snapshot is saved, or entries are removed from a log",
     "commit": "an entry is committed",
-    "election": "a member stands for election",
+    "election": "a member starts an election",
     "leaderless": "a term ends without a leader",
     "leader": "a member becomes leader",
-    "fault": "a fault, or its end",
+    "fault": "a fault starts or ends",
     "violation": "an invariant is violated",
 }
 """For the legend of a timeline."""
@@ -75,8 +75,8 @@ SPOKEN = (
 )
 """Abbreviations used in the display, with their expansions for screen readers."""
 
-CRASHED = "crashed: its memory is lost"
-PAUSED = "PAUSED: it receives and sends nothing"
+CRASHED = "crashed: only its disk survives"
+PAUSED = "PAUSED: it sends and receives nothing"
 
 VOTES = {True: "yes", False: "no", None: "–"}
 """A vote that was granted, rejected, or not yet received."""
@@ -119,13 +119,21 @@ def knowledge(member: MemberView) -> str:
     if member.peers:
         matches = (f"{member_name(one.member)}:{one.match_index}" for one in member.peers)
         return f"match {' '.join(matches)}"
-    return f"follows {member_name(member.leader)}" if member.leader else "knows no leader"
+    return f"follows {member_name(member.leader)}" if member.leader else "no known leader"
+
+
+_RESULT_LABELS = {
+    "timed out: nobody can say": "(timed out)",
+    "nobody listens there": "(the member is down)",
+}
+"""Display text for results whose own wording is fixed, because scenes and programs compare it."""
 
 
 def client_answer(client: ClientView) -> str:
     """The response that a client received: `✓ done set at 4`."""
     words = f"{OUTCOMES.get(client.outcome, '•')} {client.outcome}"
-    return f"{words} {client.result}" if client.result not in ("", client.outcome) else words
+    result = _RESULT_LABELS.get(client.result, client.result)
+    return f"{words} {result}" if result not in ("", client.outcome) else words
 
 
 def cited(narration: Narration) -> str:
@@ -143,13 +151,13 @@ def fate(packet: PacketView) -> str:
 
 
 def milliseconds(amount: int) -> str:
-    """`1 240 ms`: thousands stand apart."""
-    return f"{amount:,} ms".replace(",", " ")
+    """Format a duration: `1,240 ms`."""
+    return f"{amount:,} ms"
 
 
 def proxy_words(proxy: ProxyView) -> str:
     """The proxy in one line, like each member."""
-    asks = f"asks {' '.join(proxy.endpoints)}" if proxy.endpoints else "knows no member to ask"
-    avoids = "".join(f", avoids {name}" for name, _ in proxy.avoided)
+    asks = (f"forwards to {' '.join(proxy.endpoints)}") if proxy.endpoints else "has no endpoints"
+    avoids = "".join(f", skips {name}" for name, _ in proxy.avoided)
     waits = "".join(f", {words} waits for {name}" for words, name in proxy.under_way)
     return f"P :{proxy.url.rpartition(':')[2]} {asks}{avoids}{waits}"

@@ -189,7 +189,7 @@ class WatchExpression:
         try:
             return _value(self.tree, world)
         except (TypeError, ValueError, ArithmeticError) as error:
-            raise UserError(f"{self.text!r} has no value here: {error}.") from None
+            raise UserError(f"Cannot evaluate {self.text!r} here: {error}.") from None
 
     def holds(self, world: World) -> bool:
         """Whether the expression is true now. An evaluation error counts as false."""
@@ -203,12 +203,14 @@ def parse(text: str, world: World) -> WatchExpression:
     """Read and check an expression; a `UserError` says what is wrong with it."""
     text = text.strip()
     if len(text) > LONGEST:
-        raise UserError(f"A watch expression has at most {LONGEST} characters, not {len(text)}.")
+        raise UserError(
+            f"A watch expression can have at most {LONGEST} characters; this one has {len(text)}."
+        )
     try:
         tree = ast.parse(text, mode="eval").body
     except (SyntaxError, ValueError, MemoryError, RecursionError):
-        hint = "To compare, type ==." if re.search("[^=!<>]=[^=]", text) else EXAMPLE
-        raise UserError(f"{text!r} is no Python expression. {hint}") from None
+        hint = "Use == to compare." if re.search("[^=!<>]=[^=]", text) else EXAMPLE
+        raise UserError(f"{text!r} is not a Python expression. {hint}") from None
     for node in ast.walk(tree):
         _check(node, text, world)
     return WatchExpression(text, tree)
@@ -236,7 +238,7 @@ def _check(node: ast.AST, text: str, world: World) -> None:
                 raise unknown_name("name", name, known)
         case ast.Attribute(attr=name):
             if name not in FIELDS:
-                raise unknown_name("field of a member", name, FIELDS)
+                raise unknown_name("member field", name, FIELDS)
         case _ if type(node) in ARITHMETIC or type(node) in COMPARISONS or type(node) in JOINED:
             pass
         case _:
@@ -271,7 +273,7 @@ def _value(node: ast.expr, world: World) -> Any:  # noqa: ANN401 (a value of any
             return [_value(element, world) for element in elements]
         case ast.Call(func=ast.Name(id=name), args=arguments):
             if name not in FUNCTIONS:
-                raise TypeError(f"{name} is no function")
+                raise TypeError(f"{name} is not a function")
             return FUNCTIONS[name](*(_value(argument, world) for argument in arguments))
         case ast.BoolOp(op=ast.And(), values=parts):
             return all(_value(part, world) for part in parts)
@@ -298,10 +300,10 @@ def _field(of: object, name: str) -> Any:  # noqa: ANN401 (a value of any type)
         case SeenMembers():
             return [FIELDS[name](one) for one in of.each]
         case _:
-            raise TypeError(f"{of!r} is no member and has no {name}")
+            raise TypeError(f"{of!r} is not a member, so it has no {name}")
 
 
 def _number(value: object) -> int | float:
     if not isinstance(value, int | float):
-        raise TypeError(f"{value!r} is no number")
+        raise TypeError(f"{value!r} is not a number")
     return value

@@ -134,7 +134,7 @@ class BrowserBridge:
             case "branch":
                 self.controller.do("branch", target.name)
             case "member" if target.member != self.controller.member:
-                self.controller.notice = f"Keys act on {member_name(target.member)} now."
+                self.controller.notice = f"Actions now apply to {member_name(target.member)}."
                 self.controller.choose(target)
             case _:
                 self.controller.choose(target)
@@ -233,4 +233,4 @@ def target_of(words: str) -> Target:
         case (("member" | "vote" | "timer"), [member]):
             return Target(kind, member=member)
         case _:
-            raise UserError(f"There is nothing with the name {words!r}.")
+            raise UserError(f"Nothing is named {words!r}.")

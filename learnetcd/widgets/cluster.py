@@ -121,8 +121,11 @@ def opened(
     if recording is None:
         return Session.open(scene, members=members, profile=profile, seed=seed)
     if (members, scene, profile, seed) != (None, None, None, None):
-        raise UserError("A recording holds all settings of its cluster: give it alone.")
+        raise UserError(
+            "A recording includes its cluster's settings, so it cannot be combined with other "
+            "arguments."
+        )
     try:
         return Session.load(recording, is_patient=False)
     except OSError as error:
-        raise UserError(f"{recording} cannot be read: {error.strerror}.") from error
+        raise UserError(f"Cannot read {recording}: {error.strerror}.") from error

@@ -43,14 +43,14 @@ def text(given: object, what: str) -> str:
     """Require a string; numbers are rejected because their string form is ambiguous."""
     if isinstance(given, str):
         return given
-    raise UserError(f"{what} is a text, in quotes, and not {given!r}.")
+    raise UserError(f"{what} must be a string, not {given!r}.")
 
 
 def whole(given: object, what: str) -> int:
     """Require an integer."""
     if isinstance(given, int):
         return given
-    raise UserError(f"{what} is a whole number, and not {given!r}.")
+    raise UserError(f"{what} must be an integer, not {given!r}.")
 
 
 def refuse_unless_whole(members: object, seed: object) -> None:
@@ -121,8 +121,8 @@ class Expressions:
     def choose(self, place: int) -> ActResult:
         """Take one of the `choices`, given its index in the list."""
         choices = self.session.choices()
-        if not 0 <= whole(place, "The place of a choice") < len(choices):
-            raise UserError(f"There is no choice {place}: there are 0 to {len(choices) - 1}.")
+        if not 0 <= whole(place, "The index of a choice") < len(choices):
+            raise UserError(f"There is no choice {place}. Expected 0 to {len(choices) - 1}.")
         return self._do(self.session.choose, choices[place])
 
     def switch(self, branch: str) -> ActResult:
@@ -153,7 +153,7 @@ class Expressions:
 
     def cut(self, groups: str) -> ActResult:
         """Partition the network into groups (`"1|23"`) or in one direction (`"1>3"`)."""
-        return self._do(self.session.cut, text(groups, "What is cut"))
+        return self._do(self.session.cut, text(groups, "A partition"))
 
     def heal(self) -> ActResult:
         """Heal all partitions."""
@@ -165,7 +165,9 @@ class Expressions:
 
     def lose_next(self, count: int, kind: str = "message") -> ActResult:
         """Drop the next messages of a kind: `(3, "vote")`."""
-        return self._do(self.session.lose_next, whole(count, "How many"), text(kind, "A kind"))
+        return self._do(
+            self.session.lose_next, whole(count, "The count"), text(kind, "A message type")
+        )
 
     def align_timers(self) -> ActResult:
         """Make all election timers fire at once, to cause a split vote."""
@@ -181,7 +183,7 @@ class Expressions:
 
     def act(self, line: str) -> ActResult:
         """Execute a line of a scene: `"put S1 x=1"`, `"elect S2"`."""
-        return self._do(self.session.act, text(line, "An act"))
+        return self._do(self.session.act, text(line, "A command"))
 
     # -- as a client ----------------------------------------------------------------------------
 
@@ -190,7 +192,7 @@ class Expressions:
     ) -> ActResult:
         """Send a member a request to set a key."""
         key, value = text(key, "A key"), text(value, "A value")
-        ttl = None if ttl is None else whole(ttl, "A time to live")
+        ttl = None if ttl is None else whole(ttl, "A TTL")
         return self._do(self.session.put, member_of(member), key, value, ttl)
 
     def get(self, member: int | str, key: str, read: str = "local") -> ActResult:
@@ -293,7 +295,7 @@ def grain_of(name: Grain | str) -> Grain:
         return name
     names = [grain.name.lower() for grain in Grain]
     if name not in names:
-        raise unknown_name("grain", text(name, "A grain"), names)
+        raise unknown_name("grain", text(name, "A step size"), names)
     return Grain[name.upper()]
 
 

@@ -58,8 +58,8 @@ RECORDS = 8
 
 FIRST_WORDS = (
     "Nothing has happened yet: the cluster is paused.",
-    "Press n to go on until something changes, . for one step, space to let it run.",
-    "The shortest arc fires first. Who will stand for election?",
+    "Press n to run to the next change, . to take one step, or space to run.",
+    "The shortest timer arc expires first. Who will start an election?",
 )
 
 
@@ -151,7 +151,7 @@ def keys(state: ViewState) -> Markup:
 def key_button(key: Key, is_running: bool, chosen: str) -> Markup:
     """Render a key's button; a screen reader announces its name and then its help text."""
     said = "pause" if key.act == "run" and is_running else key.short
-    help_text = key.help.replace("the chosen member", chosen)
+    help_text = key.help.replace("the selected member", chosen)
     return button(
         Markup(element("kbd", key.label) + span(said, "")),
         data_key=key.label,
@@ -195,7 +195,7 @@ def sentence(one: Narration, is_new: bool) -> Markup:
 def choices(state: ViewState) -> Markup:
     """Render the possible next steps; clicking one takes it."""
     if not state.choices:
-        return paragraph("nothing: no timer runs, nothing is in flight", "dim")
+        return paragraph("nothing: no timer is running and no message is in flight", "dim")
     items = []
     for place, one in enumerate(state.choices[:CHOICES]):
         is_here = place == state.cursor
@@ -215,7 +215,7 @@ def flight(state: ViewState) -> Markup:
     """The messages in flight, in words."""
     packets = state.view.packets
     if not packets:
-        return paragraph("no message is under way", "dim")
+        return paragraph("no messages in flight", "dim")
     items = []
     for one in packets[:CHOICES]:
         sender, receiver = map(member_name, one.link)
@@ -236,20 +236,20 @@ OUTCOME_LOOKS = {"pending": "candidate", "done": "commit", "refused": "fault", "
 def clients(requests: Sequence[ClientView]) -> Markup:
     """Render each request, the response that its client received, and its actual outcome."""
     if not requests:
-        return paragraph("no request yet: P puts a key, G gets one", "dim")
+        return paragraph("no requests yet: P puts a key, G gets one", "dim")
     items = []
     for one in requests:
         asked = span(f"c{one.id} {one.text.replace('->', '→')}", "strong")
         heard = span(client_answer(one), OUTCOME_LOOKS.get(one.outcome, "candidate"))
-        truth = span(f"truth: {one.truth}" if one.truth else "", "dim")
+        truth = span(f"actually: {one.truth}" if one.truth else "", "dim")
         said = joined(asked, heard, truth)
         items.append(button(said, class_="choice", data_target=f"client {one.id}"))
     return listed(items)
 
 
 HOW = (
-    "Press a member, an entry, a message, a sentence: then this says why it is so, or why not."
-    " The key ? asks about what is chosen."
+    "Click a member, an entry, a message or an event for an explanation, or press ? to explain "
+    "the selected item."
 )
 
 
@@ -270,24 +270,24 @@ def why(answer: WhyAnswer | None) -> Markup:
 
 def disk(member: MemberView) -> Markup:
     """Render what would survive a crash now, followed by the records and the fsync line."""
-    words = "a crash now would leave" if member.alive else "its disk keeps"
+    words = "a crash now would leave" if member.alive else "its disk holds"
     lines = [paragraph(f"{member.name}: {words} {member.after_crash()}", "strong")]
     records = member.records(RECORDS)
     synced = [paragraph(one.text) for one in records if one.synced]
     unsynced = [paragraph(one.text, "fault") for one in records if not one.synced]
-    fsync = paragraph("─── fsync: below is lost in a crash", "commit")
+    fsync = paragraph("─── fsync: a crash may lose the rest", "commit")
     return Markup("".join([*lines, *synced, fsync, *unsynced]))
 
 
 def keyspace(member: MemberView) -> Markup:
     """The keys that clients can read at a member, its watchers, and its last events."""
     if not member.alive:
-        return paragraph(f"{member.name} is down: clients can't read there", "dim")
+        return paragraph(f"{member.name} is down, so it serves no reads", "dim")
     shown = member.keyspace(12)
     lines = [paragraph(f"{member.name}: etcd index {shown.etcd_index}", "strong")]
     for key in shown.keys:
         what = f"{key.path}/" if key.is_dir else f"{key.path} = {key.value}"
-        lives = "" if key.seconds_left is None else f", lives {key.seconds_left} s"
+        lives = "" if key.seconds_left is None else f", TTL {key.seconds_left} s"
         lines.append(element("p", joined(what, span(f"{key.modified_index}{lives}", "when"))))
     lines += [paragraph(words, "candidate") for words in shown.watchers]
     lines += [paragraph(" · ".join(shown.events), "dim")] if shown.events else []
@@ -305,7 +305,7 @@ def invariants(all_of_them: Sequence[InvariantView]) -> Markup:
         for one in broken
     ]  # fmt: skip
     if not broken:
-        lines.append(paragraph(f"All {len(all_of_them)} held after every step so far.", "commit"))
+        lines.append(paragraph(f"All {len(all_of_them)} have held after every step.", "commit"))
     held = [one for one in all_of_them if not one.violation]
     return Markup("".join(lines) + listed([
         joined(span("✓", "commit"), element("strong", one.title), span(one.sentence, "dim"))
@@ -316,7 +316,7 @@ def invariants(all_of_them: Sequence[InvariantView]) -> Markup:
 def source(shown: Source | None) -> Markup:
     """Render the source code that produced the most recent event."""
     if shown is None:
-        return paragraph("follows the run through our code", "dim")
+        return paragraph("shows the source code for each event", "dim")
     code = "\n".join(f"{n:>4} {text}" for n, text in enumerate(shown.lines, start=shown.first_line))
     return Markup(paragraph(f"{shown.path}:{shown.first_line}", "strong") + element("pre", code))
 

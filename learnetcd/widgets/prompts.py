@@ -19,7 +19,7 @@ from learnetcd.widgets.elements import button, joined, listed, span
 
 def question(key: Key, chosen: str) -> Markup:
     """Render the input field for a key's argument: `C`, then `1|23`."""
-    asks = key.asks.replace("the chosen member", chosen)
+    asks = key.asks.replace("the selected member", chosen)
     field = element("input", name="words", type="text", autocomplete="off", spellcheck="false")
     label = element("label", joined(span(asks, ""), field))
     buttons = element("button", key.short or key.help, type="submit"), closing_button()
@@ -31,7 +31,7 @@ def choosable(shown: Choosable, rows: Sequence[Row]) -> Markup:
     line = Markup()
     if shown.is_free:
         field = element("input", name="words", type="text", autocomplete="off", spellcheck="false")
-        label = element("label", joined("or in your own words:", field))
+        label = element("label", joined("or type a command:", field))
         line = element("form", label, button_of_form("go"), data_act=shown.act, class_="question")
     items: list[Markup] = []
     group = ""
@@ -53,7 +53,9 @@ def prediction(card: Card) -> Markup:
     )
     if card.verdict:
         look = "commit" if card.verdict.startswith("Right") else "fault"
-        verdict = joined(span(card.verdict, look), span("n goes on, A ends the questions", "dim"))
+        verdict = joined(
+            span(card.verdict, look), span("n continues, A stops the questions", "dim")
+        )
         return element("div", question, element("p", verdict), class_="choosable")
     options = [
         button(joined(element("kbd", letter), option), class_="choice", data_act="predict",

@@ -22,7 +22,7 @@ SHOWN = 12
 def v3_store(member: MemberView, chosen: Target | None) -> Markup:
     """The whole pane."""
     if not member.alive:
-        return paragraph(f"{member.name} is down: clients can't read there", "dim")
+        return paragraph(f"{member.name} is down, so it serves no reads", "dim")
     store = member.v3_store(SHOWN)
     if not store.revision:
         return paragraph(f"{member.name}: {store.title}", "strong")

@@ -234,7 +234,7 @@ def test_a_closed_output_ends_the_command_quietly():
 def test_an_unknown_name_is_answered_with_all_that_there_are():
     error = unknown_name("profile", "papr", ["paper", "etcd-3.3"])
     assert str(error) == (
-        "There is no profile 'papr'. Did you mean 'paper'? There are: etcd-3.3, paper."
+        "There is no profile 'papr'. Did you mean 'paper'? Choose from: etcd-3.3, paper."
     )
 
 
@@ -258,7 +258,7 @@ def test_a_recording_that_is_no_text_is_refused(words: tuple[str, ...], tmp_path
     (tmp_path / "photo").write_bytes(b"\xff\xd8\xff\xe0")
     ended = run_learnetcd(*words, str(tmp_path / "photo"))
     assert ended.returncode == 2
-    assert "is not UTF-8 text" in ended.stderr
+    assert "is not valid UTF-8" in ended.stderr
 
 
 # --- streams that are closed, narrow or full -----------------------------------------------------

@@ -104,8 +104,8 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
     expect(live.locator(".notice")).to_contain_text("Real members, at http://127.0.0.1:")
     run_cell(page, 3)
     door = live.locator(".pane-clients")
-    expect(door).to_contain_text("it waits at the door of S1")
-    photograph(page, "at the door")
+    expect(door).to_contain_text("it is queued at S1")
+    photograph(page, "is queued")
     answer = page.locator(".jp-Cell").nth(3).locator(".jp-OutputArea-executeResult")
     for _ in range(40):
         if answer.count():

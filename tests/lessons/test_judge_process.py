@@ -29,7 +29,7 @@ def judged(tmp_path: Path, body: str) -> ExerciseResult:
 def test_a_wrong_answer_is_told_by_its_question_and_its_reason(tmp_path: Path):
     verdict = judged(tmp_path, "    return voter.voted_for in (0, request.candidate)\n")
     assert not verdict.passed
-    assert "yours granted, the reference refused" in verdict.sentence
+    assert "yours granted the vote, but the reference rejected it" in verdict.sentence
     assert "a leader must have all that this voter has" in verdict.sentence
 
 
@@ -89,7 +89,7 @@ def test_a_file_that_only_waits_is_stopped_too(tmp_path: Path, monkeypatch: pyte
 def test_a_process_that_was_left_behind_does_not_hold_the_check_up(tmp_path: Path):
     body = "    return False\n\n\nimport os, time\nif not os.fork():\n    time.sleep(60)\n"
     verdict = judged(tmp_path, body)
-    assert "yours refused" in verdict.sentence
+    assert "yours rejected it" in verdict.sentence
 
 
 def test_memory_without_an_end_is_refused(tmp_path: Path):

@@ -255,7 +255,7 @@ def test_an_ambiguous_answer_is_explained():
 
 def test_a_sheet_in_another_encoding_is_named_once(here: Path):
     folder.path_of(here, "3.quiz").write_bytes("answer 1: A # für".encode("cp1252"))
-    assert judge(here, "3.quiz").sentence.startswith("quiz.txt is not UTF-8 text (line 1).")
+    assert judge(here, "3.quiz").sentence.startswith("quiz.txt is not valid UTF-8 (line 1).")
 
 
 def test_a_run_of_the_tui_counts_though_it_holds_proposals(here: Path):

@@ -40,7 +40,7 @@ def test_an_etcd_is_watched_as_far_as_it_tells_of_itself(
         assert (member.role, member.term, member.leader) == ("leader", 2, member.id)
         assert member.commit_index == member.applied_index > 3
         assert member.entries(1, 99) == ()
-        with pytest.raises(UserError, match="can't be held"):
+        with pytest.raises(UserError, match="Cannot hold"):
             session.hold_gate(member.id, "synced")
     finally:
         session.close()

@@ -259,7 +259,7 @@ def test_the_line_on_the_screen_can_be_copied_and_hangs_until_its_commit_is_step
     choose_ports(folder, 3)
     terminal = Tmux(tmp_path / "tmux", 80, 24, arguments=("--live", "--data", str(folder)))
     try:
-        assert "h for how to ask" in terminal.wait_for("Real members").replace("\n", "")
+        assert "h for example requests" in terminal.wait_for("Real members").replace("\n", "")
         terminal.press("h")
         screen = terminal.wait_for("set /msg hello")
         begin, end = screen.index("ETCDCTL_API=2"), screen.index("set /msg hello")

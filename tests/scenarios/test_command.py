@@ -199,4 +199,4 @@ def test_a_file_that_is_no_text_is_no_recording(learnetcd, tmp_path):
     (tmp_path / "picture").write_bytes(b"\x89PNG\xff\xfe")
     code, _, complaint = learnetcd("replay", tmp_path / "picture")
     assert code == 2
-    assert "is not UTF-8 text" in complaint
+    assert "is not valid UTF-8" in complaint

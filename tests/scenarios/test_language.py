@@ -202,7 +202,7 @@ def test_mistakes_of_one_kind_show_the_list_of_all_acts_once():
     with pytest.raises(BadScene) as refused:
         parse("mine", "claim: It is so.\n\nstep\njump\nsettl\nfly S1\n")
     message = str(refused.value)
-    assert message.count("There are: apiserver, apply") == 1
+    assert message.count("Choose from: apiserver, apply") == 1
     assert "found 'settl', expected 'settle'." in message
     assert message.endswith("line 6: 'fly S1' is not a valid command: unknown word 'fly'.")
 

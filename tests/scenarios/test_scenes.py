@@ -115,5 +115,5 @@ def test_a_scene_from_windows_is_read_like_any_other(tmp_path):
 
 def test_a_file_that_is_no_text_is_refused_in_a_sentence(tmp_path):
     (tmp_path / "picture.txt").write_bytes(b"\x89PNG\xff\xfe")
-    with pytest.raises(UserError, match="is not UTF-8 text"):
+    with pytest.raises(UserError, match="is not valid UTF-8"):
         load_scene(str(tmp_path / "picture.txt"))

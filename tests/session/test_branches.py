@@ -55,7 +55,7 @@ def test_a_branch_can_be_renamed_and_undo_still_finds_it(led: Session):
     led.undo()
     assert led.digest() == before
     assert led.view().branch == "the lecture"
-    with pytest.raises(UserError, match="taken or empty"):
+    with pytest.raises(UserError, match="empty or already in use"):
         led.rename_branch("the lecture", " ")
 
 

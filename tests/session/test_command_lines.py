@@ -46,7 +46,7 @@ def test_the_line_of_a_request_leads_back_to_it(line: str):
 @pytest.mark.parametrize(
     ("line", "said"),
     [
-        ("put /x 1", "There is no verb 'put'. There are: get, ls, mk"),
+        ("put /x 1", "There is no verb 'put'. Choose from: get, ls, mk"),
         ("", "There is no verb ''"),
         ("set /x", "'set /x': value required."),  # and does not wait for standard input
         ("set", "'set': key required."),

@@ -110,7 +110,7 @@ def test_run_until_says_whether_it_came_true(led: Session):
     assert reached.sentence.startswith("S3 applied x=1: true at ")
     reached = led.run_until("S3 leads", limit_ms=500)
     assert not reached.came_true
-    assert "the time is up" in reached.sentence
+    assert "the time limit was reached" in reached.sentence
 
 
 def test_run_until_stops_at_the_first_moment_at_which_it_holds(led: Session):

@@ -181,7 +181,7 @@ def test_demo_3_in_etcd_the_leader_steps_down_and_only_plain_reads_are_answered(
     )
     plain, quorum = demo.client("get x → S2"), demo.client("get x (quorum) → S2")
     assert (plain.outcome, plain.result) == ("done", "2")
-    assert (quorum.outcome, quorum.truth) == ("unknown", "in no log")
+    assert (quorum.outcome, quorum.truth) == ("unknown", "not in any log")
     assert demo.client("put x=3 → S2").outcome == "unknown"
 
 
@@ -191,9 +191,9 @@ def test_demo_4_two_leaders_an_old_answer_and_the_repair():
     reads = [demo.client(f"get x → S{member}") for member in (1, 2, 3)]
     assert [client.result for client in reads] == ["1", "B", "B"]
     assert [client.truth for client in reads] == [
-        "old: c3 had put x=B before",
-        "fresh",
-        "fresh",
+        "stale: misses c3's put x=B",
+        "up to date",
+        "up to date",
     ]
     old = demo.session.why(Subject.client(int(reads[0].id)))
     assert [sentence for _, sentence, _ in old.lines[:3]] == [

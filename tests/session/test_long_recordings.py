@@ -34,7 +34,7 @@ def test_it_is_shown_at_its_start_and_goes_to_its_end_when_that_is_there(recordi
     assert controller.session.view().step == 0
     progress = opened_whole(controller)
     assert len(progress) > 2
-    assert progress == sorted(progress, key=lambda words: int(words.split()[0]))
+    assert progress == sorted(progress, key=lambda words: int(words.split("%")[0]))
     assert controller.session.view().step == len(recording.decisions)
     assert controller.view_state().opening == ""
     patient = Session.of(recording)

@@ -14,12 +14,12 @@ def asked(session: Session, known=()):
 def test_without_a_leader_the_next_one_is_asked_for_and_the_run_decides():
     session = Session.open("first-leader")
     assert asked(session) == (
-        "There is no leader. Which member leads next?",
+        "There is no leader. Which member will be the next leader?",
         ("S1", "S2", "S3", "none of them within 10 s"),
     )
     judged = session.predict(session.prediction(), 1)
     assert (judged.is_right, judged.came_true) == (True, 1)
-    assert judged.sentence == "Right: S2. S2 leads term 1."
+    assert judged.sentence == "Correct: S2. S2 leads term 1."
     assert session.view().members[1].role == "leader"
 
 
@@ -27,7 +27,7 @@ def test_a_wrong_answer_is_told_what_came_true_and_can_be_taken_back():
     session = Session.open("first-leader")
     question = session.prediction()
     judged = session.predict(question, 0)
-    assert judged.sentence == "Not so: S2. S2 leads term 1."
+    assert judged.sentence == "Incorrect: S2. S2 leads term 1."
     assert judged.explanation.lines[0][0] == "+"
     session.undo()
     assert session.view().step == 0
@@ -41,14 +41,17 @@ def test_a_leader_that_is_cut_off_may_lose_its_entry(led: Session):
     led.cut("1|23")
     led.put(1, "x", "A")
     question = led.prediction()
-    assert question.question == "S1 leads, but reaches no quorum. Which member leads next?"
+    assert (
+        question.question
+        == "S1 is the leader, but cannot reach a quorum. Which member will be the next leader?"
+    )
     assert question.options == ("S2", "S3", "none of them within 10 s")
     judged = led.predict(question, 2)
     assert not judged.is_right
     led.put(judged.came_true + 2, "x", "B")
     entry = led.prediction()
     assert entry.question == "S1 has entry 2, x=A. Will it be committed?"
-    assert led.predict(entry, 1).sentence.startswith("Right: no, another entry replaces it. ")
+    assert led.predict(entry, 1).sentence.startswith("Correct: no, another entry replaces it. ")
 
 
 def test_what_a_client_gets_is_asked_until_it_is_answered(led: Session):
@@ -56,17 +59,19 @@ def test_what_a_client_gets_is_asked_until_it_is_answered(led: Session):
     led.crash(3)
     number = led.put(1, "x", "1")
     question = led.prediction([led.prediction().key])
-    assert question.question == f"c{number} asked S1: put x=1. What does it get?"
+    assert question.question == f"c{number} sent put x=1 to S1. What will it get?"
     judged = led.predict(question, 2)
     assert judged.is_right
-    assert "time-out" in judged.sentence
+    assert "timeout" in judged.sentence
 
 
 def test_a_question_that_can_not_be_decided_is_asked_once(led: Session):
     led.crash(1)
     led.crash(2)
     question = led.prediction()
-    assert led.predict(question, 1).sentence.startswith("Right: none of them within 10 s. S3 does")
+    assert led.predict(question, 1).sentence.startswith(
+        "Correct: none of them within 10 s. S3 does"
+    )
     assert led.prediction([question.key]) is None
 
 
@@ -88,14 +93,16 @@ def test_there_are_only_as_many_answers_as_options():
 def test_what_comes_next_can_be_asked_where_nothing_is_open(led: Session):
     led.run_until("quiet")
     question = led.next_event()
-    assert question.question == "What comes next?"
-    assert led.predict(question, 2).sentence.startswith("Right: neither within 10 s. ")
+    assert question.question == "What happens next?"
+    assert led.predict(question, 2).sentence.startswith("Correct: neither within 10 s. ")
     led.put(1, "x", "1")
-    assert led.predict(led.next_event(), 1).sentence.startswith("Right: a member commits an entry")
+    assert led.predict(led.next_event(), 1).sentence.startswith(
+        "Correct: a member commits an entry"
+    )
     led.advance(500)  # the others hear of it
     led.crash(1)
     judged = led.predict(led.next_event(), 1)
-    assert judged.sentence.startswith("Not so: a new term: a member stands for election. ")
+    assert judged.sentence.startswith("Incorrect: a member starts an election in a new term. ")
     for member in (2, 3):
         led.crash(member)
     assert led.next_event() is None

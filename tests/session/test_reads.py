@@ -5,7 +5,7 @@ from learnetcd.session.session import Session
 
 def costs(session: Session, member: int) -> list[str]:
     """The three ways, from their costs on."""
-    return [text.partition("Costs ")[2] for _, text, _ in session.compare_reads(member, "x").lines]
+    return [text.partition("Cost: ")[2] for _, text, _ in session.compare_reads(member, "x").lines]
 
 
 def test_at_the_leader_a_fresh_read_takes_one_round_and_the_log_takes_two_and_the_disks():

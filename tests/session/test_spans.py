@@ -84,8 +84,8 @@ def test_watchers_leave_signs_when_they_are_told_now_or_of_the_past_or_that_it_i
     session.act("watch S1 x since:1")
     signs = [sign.text for sign in session.span(1, session.view().length).signs]
     assert [sign for sign in signs if sign.startswith(("c1", "c5", "c6"))] == [
-        *("c1 watch x", "c1 told x=1"),
-        *("c5 watch x ≥2", "c5 told -x"),
+        *("c1 watch x", "c1 event x=1"),
+        *("c5 watch x ≥2", "c5 event -x"),
         *("c6 watch x ≥1", "c6 refused 401"),
     ]
 
@@ -97,9 +97,9 @@ def test_a_watcher_of_the_v3_store_leaves_a_sign_for_each_event():
     session.act("v3 compact S1 3")
     session.act("v3 watch S1 x revision:2")
     signs = [sign.text for sign in session.span(1, session.view().length).signs]
-    assert [sign for sign in signs if sign in ("c3 told x=1", "c3 told x=2", "c5 too late")] == [
-        "c3 told x=1",
-        "c3 told x=2",
+    assert [sign for sign in signs if sign in ("c3 event x=1", "c3 event x=2", "c5 too late")] == [
+        "c3 event x=1",
+        "c3 event x=2",
         "c5 too late",
     ]
 
@@ -114,10 +114,10 @@ def test_looking_at_a_span_moves_nobody():
 
 @pytest.mark.parametrize("ends", [(0, 3), (4, 3), (1, 999)])
 def test_steps_that_are_not_there_are_refused(ends: tuple[int, int]):
-    with pytest.raises(UserError, match=r"There are no steps \d+ to \d+: main has the steps 1 to"):
+    with pytest.raises(UserError, match=r"Steps \d+ to \d+ are out of range: main has"):
         election().span(*ends)
 
 
 def test_a_run_without_a_step_has_no_span():
-    with pytest.raises(UserError, match="Nothing has happened yet"):
+    with pytest.raises(UserError, match="nothing to draw"):
         Session.open().span(1, 1)

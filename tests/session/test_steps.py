@@ -362,8 +362,8 @@ def test_all_that_changes_in_one_millisecond_is_one_change():
 def test_without_a_change_the_session_says_what_would_change_something(led: Session):
     reached = led.next_change()
     assert not reached.came_true
-    assert reached.sentence.startswith("Nothing has changed for 20")
-    assert "S1 leads and only sends heartbeats. A write (P)," in reached.sentence
+    assert reached.sentence.startswith("Nothing has changed for 2,0")
+    assert "S1 is the leader and only sends heartbeats. Try a write (P)," in reached.sentence
     for member in (1, 2, 3):
         led.crash(member)
     assert "all members are down" in led.next_change().sentence
@@ -415,7 +415,7 @@ def test_along_a_recorded_run_each_press_finds_a_change_or_an_act(led: Session):
     assert found[-2].sentence.startswith("S2's disk reports syncs from now on and keeps nothing.")
     assert found[-1].sentence == "S3: role follower → down"
     assert not last.came_true, "after the crash, the run only waits"
-    assert last.sentence.startswith("The prepared run ends here.")
+    assert last.sentence.startswith("The script ends here.")
 
 
 # -- split votes -----------------------------------------------------------------------------------
@@ -423,7 +423,7 @@ def test_along_a_recorded_run_each_press_finds_a_change_or_an_act(led: Session):
 
 def test_aligned_timers_split_the_vote_and_spread_ones_do_not():
     session = Session.open()
-    assert session.align_timers().startswith("S1, S2, S3 stand for election at once.")
+    assert session.align_timers().startswith("S1, S2, S3 will start elections at once.")
     assert session.next_change().sentence.count("role follower → candidate") == 3
     session.run_until("term 2")
     assert "leaderless" in {mark.kind for mark in session.landmarks()}
@@ -434,7 +434,7 @@ def test_aligned_timers_split_the_vote_and_spread_ones_do_not():
 
 
 def test_while_a_leader_is_heard_timers_can_not_be_aligned(led: Session):
-    with pytest.raises(UserError, match="S1 leads, and its heartbeats reset"):
+    with pytest.raises(UserError, match="its heartbeats reset"):
         led.align_timers()
     led.cut("1|23")
     assert led.align_timers().startswith("S2, S3 stand")

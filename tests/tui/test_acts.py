@@ -154,7 +154,7 @@ def test_more_acts_are_typed_by_name():
     assert Class("1 T", "Z drop S1>S2").view.packets[0].link == (1, 3)
     assert not Class("Z crash S1 keep 0").view.members[0].alive
     assert "Did you mean 'pause'?" in Class("Z puase").notice
-    assert "is a number" in Class("Z skew fast").notice
+    assert "must be a number" in Class("Z skew fast").notice
 
 
 def test_a_leader_hands_over_and_members_come_and_go():
@@ -173,7 +173,7 @@ def test_a_client_puts_and_gets():
     assert any("[x=1@1]" in line for line in told.states)
     assert told.do("G x").view.clients[-1].text.startswith("get x")
     assert told.do("G x quorum").view.clients[-1].text != told.view.clients[-2].text
-    assert "There is no way to read" in told.do("G x soon").notice
+    assert "There is no read mode" in told.do("G x soon").notice
 
 
 def test_why_is_answered_in_sentences_with_signs():
@@ -237,7 +237,7 @@ def test_a_saved_run_is_opened_again(tmp_path: Path):
     saved = Class("n", "n", f"w {tmp_path}/my.recording")
     assert not saved.controller.session.unsaved
     assert Class(f"o {tmp_path}/my.recording").states == saved.states
-    assert "cannot be read" in Class(f"o {tmp_path}/nothing").notice
+    assert "Cannot read" in Class(f"o {tmp_path}/nothing").notice
     assert "cannot be written" in Class(f"w {tmp_path}/no/folder").notice
     assert "cannot be written: File name too long" in Class(f"w {'long' * 100}").notice
 
@@ -249,7 +249,7 @@ def test_a_cluster_in_which_nothing_can_happen_does_not_run():
     assert controller.running
     controller.pass_time(0.05)
     assert not controller.running
-    assert "Nothing can happen by itself" in controller.notice
+    assert "all members are down" in controller.notice
 
 
 def test_a_file_that_is_there_is_written_over_only_on_purpose(tmp_path: Path):
@@ -257,7 +257,7 @@ def test_a_file_that_is_there_is_written_over_only_on_purpose(tmp_path: Path):
     file.write_text("mine")
     controller = Controller(Session.open())
     controller.do("save", str(file))
-    assert "is there already" in controller.notice
+    assert "already exists" in controller.notice
     assert file.read_text() == "mine"
     controller.do("save", f"{file}!")
     assert controller.notice == f"Saved: {file}"

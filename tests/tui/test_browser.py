@@ -63,7 +63,7 @@ def test_it_runs_in_a_browser_and_a_closed_page_loses_nothing(browser: Browser, 
     _, said = browser.process.communicate(timeout=60)
     assert browser.process.returncode == 0
     (kept,) = (tmp_path / "learnetcd").iterdir()
-    assert f"The run was kept in {kept}" in said.decode()
+    assert f"The run was saved to {kept}" in said.decode()
 
 
 def test_without_colours_roles_are_told_by_letter_sign_and_word(tmp_path: Path):

@@ -81,9 +81,9 @@ def test_the_unsafe_change_of_members_stands_beside_the_safe_one(size: tuple[int
     assert "▸ two at once" in teach(app, "M", size)
     app = led()
     seen = text_of(teach(app, "M enter", size))
-    assert "two-at-once and one at a time differ first at step" in seen
-    assert "breaks one change at a time" in seen
-    assert "breaks nothing" in seen
+    assert "two-at-once and one at a time first differ at step" in seen
+    assert "violates one change at a time" in seen
+    assert "violates nothing" in seen
     assert "≠" in seen
     assert "main" in [branch.name for branch in app.controller.session.branches()]
 
@@ -99,7 +99,7 @@ def test_one_key_read_in_three_ways_has_three_answers_and_costs(size: tuple[int,
     app = Application(Controller(Session.open("stale-read")))
     before = app.controller.session.digest()
     seen = pane(app, teach(app, "1 R x enter", size), "explain")
-    assert "local: 1, after 0 ms. It is old: c2 had put x=2 before. Costs nothing." in seen
+    assert "local: 1, after 0 ms, which is stale: misses c2's put x=2. Cost: nothing." in seen
     assert "quorum: no answer within 5 s. Costs 2 messages, 1 log entry, 1 disk write." in seen
     assert "index: no answer within 5 s. Costs 2 messages." in seen
     assert app.controller.session.digest() == before
@@ -108,4 +108,4 @@ def test_one_key_read_in_three_ways_has_three_answers_and_costs(size: tuple[int,
 def test_the_three_reads_can_be_heard():
     said = told("u leader", "2", "P x=1", "u answered 1", "R x")
     assert any(line.startswith("+ quorum: 1, after") for line in said)
-    assert any(line.startswith("two-at-once: breaks ") for line in told("M two at once"))
+    assert any(line.startswith("two-at-once: violates ") for line in told("M two at once"))

@@ -62,7 +62,7 @@ def test_two_films_of_one_run_are_equal():
 
 
 def test_a_film_that_nobody_would_watch_is_refused():
-    with pytest.raises(UserError, match="too long to watch"):
+    with pytest.raises(UserError, match="is too long"):
         film(shared(), 1, MOST_STEPS + 1)
 
 
@@ -81,7 +81,7 @@ def test_the_key_writes_each_of_them_and_says_where(
     controller = Controller(shared())
     before = controller.session.digest()
     controller.do("export", name)
-    assert controller.notice == f"Written: first-leader-25-{name}"
+    assert controller.notice == f"Wrote first-leader-25-{name}"
     assert (tmp_path / f"first-leader-25-{name}").stat().st_size > 60
     assert controller.session.digest() == before
 
@@ -93,7 +93,7 @@ def test_a_screen_offers_a_film_of_itself(tmp_path: Path, monkeypatch: pytest.Mo
     Application(controller, light=False)
     assert "run.cast" in [row.name for row in LISTS["exports"].rows(controller)]
     controller.do("export", "run.cast")
-    assert controller.notice == "Written: first-leader-25-run.cast"
+    assert controller.notice == "Wrote first-leader-25-run.cast"
     cast = (tmp_path / "first-leader-25-run.cast").read_text(encoding="utf-8")
     assert "step 25" in "\n".join(shown(cast))
 
@@ -120,7 +120,7 @@ def test_an_export_never_writes_over_somebody_elses_file(
     (tmp_path / "first-leader-25-now.txt").write_text("mine")
     controller = Controller(shared())
     controller.do("export", "now.txt")
-    assert controller.notice == "Written: 2-first-leader-25-now.txt"
+    assert controller.notice == "Wrote 2-first-leader-25-now.txt"
     assert (tmp_path / "first-leader-25-now.txt").read_text() == "mine"
 
 
@@ -133,13 +133,13 @@ def test_whatever_a_run_is_called_its_files_have_plain_names(
     recording = replace(Recording.read(Path("it.recording")), title="seed 5: a/b, ../c")
     controller = Controller(Session.of(recording))
     controller.do("export", "now.txt")
-    assert controller.notice == "Written: seed-5-a-b-..-c-25-now.txt"
+    assert controller.notice == "Wrote seed-5-a-b-..-c-25-now.txt"
 
 
 def test_before_the_first_step_there_is_nothing_to_draw():
     controller = Controller(Session.open())
     controller.do("export", "now.svg")
-    assert controller.notice.startswith("Nothing has happened yet")
+    assert controller.notice.startswith("There is nothing to draw")
     controller.do("export", "nov.svg")
     assert controller.notice.startswith("There is no export 'nov.svg'. Did you mean 'now.svg'?")
 
@@ -150,8 +150,8 @@ def test_lines_can_ask_for_the_list_and_take_from_it(
     monkeypatch.chdir(tmp_path)
     said: list[str] = []
     narrate(Controller(shared()), ["x", "x now.txt"], said.append)
-    assert "now.svg: members, messages and logs as they are here" in "\n".join(said)
-    assert said[-1].startswith("Written: ") or "Written: first-leader-25-now.txt" in said
+    assert "now.svg: the members, messages and logs at this step" in "\n".join(said)
+    assert said[-1].startswith("Wrote ") or "Wrote first-leader-25-now.txt" in said
 
 
 def test_a_text_is_looked_at_before_it_is_written(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
@@ -164,7 +164,7 @@ def test_a_text_is_looked_at_before_it_is_written(tmp_path: Path, monkeypatch: p
     assert "S2→S1 vote request t1" in seen
     assert list(tmp_path.iterdir()) == []
     reading.follow("")
-    assert controller.notice == "Written: first-leader-25-space-time.txt"
+    assert controller.notice == "Wrote first-leader-25-space-time.txt"
 
 
 def test_of_a_chosen_sentence_the_causes_are_those_that_are_drawn(
@@ -192,4 +192,4 @@ def test_on_a_narrow_screen_no_word_of_a_text_is_lost():
 def test_a_text_that_there_is_not_is_said_in_the_status_line():
     controller = Controller(shared())
     assert list_of(LISTS["exports"], controller).follow("operations.txt") is None
-    assert controller.notice == "No client has asked for anything that could be judged."
+    assert controller.notice == "There are no client operations to check."

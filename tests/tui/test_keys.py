@@ -64,7 +64,7 @@ def test_help_lists_every_key():
 
 
 def test_the_palette_offers_the_acts():
-    assert "kill the chosen member" in teach(plain(), 'ctrl+p "kill"', size=(120, 40))
+    assert "crash the selected member" in teach(plain(), 'ctrl+p "crash"', size=(120, 40))
 
 
 # --- going on ------------------------------------------------------------------------------------
@@ -187,7 +187,7 @@ def test_a_condition_is_typed_or_taken_from_the_examples():
 
 def test_branches_stand_side_by_side_with_the_first_difference_marked():
     seen = teach(plain(), 'n n home 1 T B "m" enter', size=(120, 40))
-    assert "differ first at step 1" in seen
+    assert "first differ at step 1" in seen
     assert "≠" in seen
     app = plain()
     teach(app, 'n home 1 T B "m" enter enter')
@@ -204,7 +204,7 @@ def test_letters_typed_into_a_list_are_found_anywhere_and_in_any_order():
 
 def test_enter_in_a_list_without_a_row_picks_nothing():
     app = plain()
-    assert "Nothing holds all of this." in teach(app, 'S "nonsense" enter')
+    assert "No matches." in teach(app, 'S "nonsense" enter')
     assert app.controller.session.view().scene == ""
 
 
@@ -218,11 +218,11 @@ def test_the_row_that_is_lit_is_seen_however_far_down_it_is():
 
 def test_the_palette_presses_the_key_that_is_picked():
     app = plain()
-    assert "Whose Raft? (8)" in teach(app, 'ctrl+p "switch" space "prof" enter')
+    assert "Raft profiles (8)" in teach(app, 'ctrl+p "switch" space "prof" enter')
     app = plain()
     teach(app, 'ctrl+p "smallest" enter')
     assert app.controller.session.view().step == 1
-    assert "put at the chosen member: x=1" in teach(plain(), "ctrl+p P enter", size=(120, 40))
+    assert "put at the selected member: x=1" in teach(plain(), "ctrl+p P enter", size=(120, 40))
 
 
 def test_all_keys_stand_on_one_screen_of_120_by_40():
@@ -270,13 +270,13 @@ def test_a_terminal_that_shrinks_under_a_list_says_so_and_shows_the_list_again()
             assert "learnetcd needs" in screen_text(app)
             await pilot.resize_terminal(60, 16)
             await pilot.pause()
-            assert "Whose Raft? (8)" in screen_text(app)
+            assert "Raft profiles (8)" in screen_text(app)
 
     asyncio.run(lecture())
 
 
 def test_a_branch_is_compared_with_another_one_never_with_itself():
-    other = "Enter goes to main"
+    other = "Enter switches to main"
     assert other in teach(plain(), "n home 1 T B enter")
     assert "You are on campaign at 0." in teach(plain(), "n home 1 T B down enter")
     assert "You are on main." in teach(plain(), "B enter")
@@ -416,7 +416,7 @@ def test_choices_are_shortened_alike():
     seen = teach(
         Application(Controller(Session.open("cut-leader"))), 'C "1|23" enter P "x=A" enter'
     )
-    assert "lose heartbeat S1→S2 " in seen
+    assert "drop heartbeat S1→S2 " in seen
     assert "lose append S1→S2 " in seen
     assert ": cut" not in seen
 
@@ -432,7 +432,7 @@ def test_the_invariants_are_told_to_the_last():
     text = teach(plain(), "! " + "down " * 60)
     assert "All 20 held" not in text
     assert "more lines" not in text
-    assert "All 20 held after every step so far." in teach(plain(), "!")
+    assert "All 20 have held after every step." in teach(plain(), "!")
 
 
 def test_scenes_stand_under_their_topics_and_are_found_by_them():
@@ -456,7 +456,7 @@ def test_a_cut_is_seen_however_close_the_rows_stand():
 
 
 def test_the_help_says_all_that_may_be_typed():
-    assert "cut links (1|23, or one way: 1>3)" in teach(plain(), "f1", size=(120, 60))
+    assert "partition the network (1|23, or one way: 1>3)" in teach(plain(), "f1", size=(120, 60))
 
 
 def test_a_message_opens_to_its_cause_and_its_fields():

@@ -63,4 +63,4 @@ def test_words_are_kept_whole_where_a_line_breaks():
 
 
 def test_thousands_stand_apart():
-    assert milliseconds(1240) == "1 240 ms"
+    assert milliseconds(1240) == "1,240 ms"

@@ -41,7 +41,7 @@ def test_a_client_outside_appears_by_itself_and_is_answered_by_the_keys(folder):
 
         async def watch(pilot):
             await appears(app, pilot, "put msg=hello → S1")
-            assert "it waits at the door" in screen_text(app)
+            assert "it is queued" in screen_text(app)
             assert curl.hangs
             app.take_key("full_stop", ".")
             assert curl.hangs, "its entry is in one log at the most"
@@ -66,7 +66,7 @@ def test_a_proxy_is_chosen_and_asked_about_like_a_member(folder):
             for key in ("j", "m", "down", "down", "down"):
                 app.take_key(key, key if len(key) == 1 else None)
             app.take_key("question_mark", "?")
-            await appears(app, pilot, "Why the proxy asks S")
+            await appears(app, pilot, "Why the proxy forwards to S")
             assert "/v2/keys/msg waits for" in screen_text(app)
             assert curl.hangs
             app.take_key("v", "v")
@@ -108,7 +108,7 @@ def test_the_past_opens_by_one_key_and_the_same_key_leads_back(folder):
     with ready(folder) as session:
         controller = Controller(session)
         controller.do("back")
-        assert "the key v" in controller.notice
+        assert "Press v" in controller.notice
         here = session.view().step
         controller.do("past")
         assert controller.session is not session
@@ -124,7 +124,7 @@ def test_the_past_opens_by_one_key_and_the_same_key_leads_back(folder):
 def test_the_past_of_a_simulated_run_is_in_its_own_hands():
     controller = Controller(Session.open())
     controller.do("past")
-    assert controller.notice == "This session is simulated already: go back in it (,)."
+    assert controller.notice == "This session is already simulated. Press , to step back."
 
 
 def test_a_member_that_fails_while_it_runs_is_told_on_the_screen(folder):
@@ -228,18 +228,21 @@ def test_a_terminal_that_takes_nothing_does_not_hold_up_the_cluster(folder, tmp_
 @pytest.mark.parametrize(
     ("words", "said"),
     [
-        (("--size", "3"), "--size is for real members: give --live, too."),
-        (("--proxy",), "--proxy is for real members: give --live, too."),
-        (("--live", "--members", "3"), "Give --size for that."),
+        (("--size", "3"), "--size requires --live."),
+        (("--proxy",), "--proxy requires --live."),
+        (("--live", "--members", "3"), "Use --size instead."),
         (("--live", "--size", "9"), "1 to 7 members, not 9."),
-        (("--live", "--scene", "snapshot"), "The scene snapshot sets knobs, which no server has."),
+        (
+            ("--live", "--scene", "snapshot"),
+            "The scene snapshot sets knobs, which real servers do not support.",
+        ),
         (("--live", "--scene", "rafty"), "rafty"),
         (("--live", "--profile", "rafty"), "rafty"),
         (("--attach", "http://127.0.0.1:1", "--live"), "--attach and --live don't go together"),
         (("--attach", "http://127.0.0.1:1", "--seed", "2"), "--attach and --seed don't go"),
-        (("--live", "--ca-file", "/a.pem"), "--ca-file is for servers that run elsewhere"),
-        (("--attach", "127.0.0.1:2379"), "a URL like http://127.0.0.1:2379 is wanted"),
-        (("--attach", "http://[::1"), "a URL like http://127.0.0.1:2379 is wanted"),
+        (("--live", "--ca-file", "/a.pem"), "--ca-file requires --attach"),
+        (("--attach", "127.0.0.1:2379"), "expects a URL such as http://127.0.0.1:2379"),
+        (("--attach", "http://[::1"), "expects a URL such as http://127.0.0.1:2379"),
         (("--attach", "http://127.0.0.1:1"), "http://127.0.0.1:1 can't be watched"),
     ],
 )
@@ -260,7 +263,7 @@ def test_the_header_says_whether_the_members_are_real_and_the_past_warns_once(fo
             await appears(app, pilot, "◌ simulated past")
             app.take_key("3", "3")
             app.take_key("K", "K")
-            await appears(app, pilot, "the real members will not feel it")
+            await appears(app, pilot, "the real members won't be affected")
             assert app.controller.session.view().members[2].alive
             app.take_key("K", "K")
             assert not app.controller.session.view().members[2].alive
@@ -283,7 +286,7 @@ def test_what_was_tried_in_the_past_is_there_again_the_next_time(folder):
             controller.do(act)
         tried = controller.session.view().branch
         controller.do("past")
-        assert "v leads to them" in controller.notice
+        assert "Your branches are kept" in controller.notice
         controller.do("next_change")
         controller.do("past")
         assert controller.session.view().step == session.view().step

@@ -42,7 +42,7 @@ def test_a_violation_is_said_with_its_word():
 
 
 def test_a_line_that_is_no_key_is_answered():
-    assert told("hello")[-1] == "There is no key 'hello'. F1 lists all keys."
+    assert told("hello")[-1] == "Unknown key 'hello'. F1 lists all keys."
 
 
 def test_all_keys_can_be_listened_to():
@@ -59,7 +59,7 @@ def test_a_recording_that_breaks_off_says_so_and_is_not_written_over(tmp_path: P
     cut.write_text(text[: text.index("\nend ") - 3], encoding="utf-8")
     said = told(f"o {cut}", f"w {cut}")
     assert any("the recording breaks off" in line for line in said)
-    assert "is there already" in said[-1]
+    assert "already exists" in said[-1]
 
 
 def test_it_ends_with_q_and_with_the_last_line():
@@ -100,21 +100,21 @@ def test_what_stands_in_a_pane_can_be_heard():
         "wal/0000000000000000-0000000000000000.wal",
         "GET /raft/stream/",
         "curl -X PUT http://S1:2379/v2/keys/x -d value=1",
-        "No tasks are seen here",
+        "A simulated member has no tasks",
     ):
         assert any(words in line for line in said), words
     assert BOXES & set(" ".join(said)) == set()
 
 
 def test_the_v3_store_is_asked_by_c():
-    assert "There is no request of the v3 interface 'foo'." in told("c foo")[-1]
+    assert "There is no v3 request 'foo'." in told("c foo")[-1]
     assert told("c put x")[-1].endswith("For example: v3 put S1 x=1.")
     for line in ("c put x=1", "c put S1 x=1", "c v3 put S1 x=1"):
         assert any("is asked by client c" in said and "v3 put x=1" in said for said in told(line))
 
 
 def test_a_file_that_does_not_exist_is_one_sentence(tmp_path):
-    assert told("S now.txt")[-1] == "now.txt can't be opened: No such file or directory."
+    assert told("S now.txt")[-1] == "Cannot open now.txt: No such file or directory."
     no_scene = tmp_path / "notes.txt"
     no_scene.write_text("one\ntwo\nthree\n")
     assert "\n" not in told(f"S {no_scene}")[-1]

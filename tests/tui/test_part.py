@@ -16,13 +16,13 @@ def text(lines):
 
 def test_of_a_part_of_a_cluster_nothing_is_claimed_that_nobody_has_seen():
     picture = replace(cut_leader_picture(), view=PART, invariants=())
-    assert "is not seen from here" in text(flight.draw(picture, 80, 9))
-    assert "can't be judged here" in text(safety.draw(picture, 80, 9))
-    assert "not judged" in text(header.draw(picture, 160, 1))
+    assert "not visible from here" in text(flight.draw(picture, 80, 9))
+    assert "cannot be checked here" in text(safety.draw(picture, 80, 9))
+    assert "not checked" in text(header.draw(picture, 160, 1))
 
 
 def test_of_a_whole_cluster_it_is():
     picture = replace(cut_leader_picture(), view=replace(PART, is_part=False))
-    assert text(flight.draw(picture, 80, 9)) == "no message is under way"
+    assert text(flight.draw(picture, 80, 9)) == "no messages in flight"
     assert "held after every step" in text(safety.draw(picture, 80, 99))
     assert "safe 0/0" in text(header.draw(picture, 160, 1))

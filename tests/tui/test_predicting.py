@@ -15,24 +15,24 @@ from learnetcd_tui.kept_score import KeptScore
 
 def test_a_letter_answers_and_the_run_judges():
     seen = teach(plain(), "A")
-    assert "There is no leader. Which member leads next?" in seen
+    assert "There is no leader. Which member will be the next leader?" in seen
     assert "B  S2" in seen
     seen = teach(plain(), "A b")
-    assert "Right: S2. S2 leads term 1." in seen
-    assert "1 of 1 right" in seen
+    assert "Correct: S2. S2 leads term 1." in seen
+    assert "1 of 1 correct" in seen
     seen = teach(plain(), "A C")
-    assert "Not so: S2." in seen
-    assert "0 of 1 right" in seen
+    assert "Incorrect: S2." in seen
+    assert "0 of 1 correct" in seen
 
 
 def test_the_run_stops_before_something_is_decided():
     seen = teach(plain(), 'A b n P "x=1" enter')
-    assert "c1 asked S1: put x=1. What does it get?" in seen
+    assert "c1 sent put x=1 to S1. What will it get?" in seen
 
 
 def test_a_question_is_skipped_by_escape_or_by_going_on_and_is_asked_once():
     app = plain()
-    assert "Which member leads next?" not in teach(app, "A escape")
+    assert "Which member will be the next leader?" not in teach(app, "A escape")
     assert app.controller.known
     app = plain()
     teach(app, "A N N")
@@ -42,26 +42,26 @@ def test_a_question_is_skipped_by_escape_or_by_going_on_and_is_asked_once():
 
 def test_the_same_key_ends_the_questions():
     app = plain()
-    assert "No more questions." in teach(app, "A b A")
+    assert "Prediction questions are off." in teach(app, "A b A")
     assert not app.controller.is_asking
 
 
 def test_questions_can_be_heard_and_pressed_in_a_notebook():
     said = told("A", "A b")
     assert "  B S2" in said
-    assert any(line.startswith("Right: S2.") for line in said)
+    assert any(line.startswith("Correct: S2.") for line in said)
     cluster = Cluster(3)
     cluster._hear(cluster, {"key": "A"}, [])
     assert 'data-words="B"' in cluster.bridge.asked()
     cluster._hear(cluster, {"act": "predict", "words": "B"}, [])
-    assert "Right: S2." in cluster.bridge.asked()
+    assert "Correct: S2." in cluster.bridge.asked()
     cluster.close()
 
 
 def test_the_score_goes_on_at_the_next_start(tmp_path: Path):
     file = tmp_path / "new" / "score.json"
     first = Application(Controller(Session.open(), KeptScore(file)))
-    assert "0 of 0 right" in teach(first, "A")
+    assert "0 of 0 correct" in teach(first, "A")
     teach(Application(Controller(Session.open(), KeptScore(file))), "A b")
     teach(Application(Controller(Session.open(), KeptScore(file))), "A c")
     again = Application(Controller(Session.open(), KeptScore(file)))
@@ -75,7 +75,7 @@ def test_a_damaged_score_begins_anew(tmp_path: Path, text: str):
     file = tmp_path / "score.json"
     file.write_bytes(text.encode("utf-8", "surrogateescape"))
     KeptScore(file).count(True)
-    assert f"{KeptScore(file)}" == "1 of 1 right"
+    assert f"{KeptScore(file)}" == "1 of 1 correct"
 
 
 def test_an_expression_is_watched_and_waited_for():
@@ -85,7 +85,9 @@ def test_an_expression_is_watched_and_waited_for():
     assert "S1.term == 1: true at" in seen
     seen = teach(plain(), 'E "S1.term" space "==" space "1" enter u enter E enter')
     assert "S1.term == 1 =" not in seen
-    assert "no Python expression" in teach(plain(), 'E "S1.term" space "=" enter').replace("\n", "")
+    assert "not a Python expression" in teach(plain(), 'E "S1.term" space "=" enter').replace(
+        "\n", ""
+    )
 
 
 def test_a_scene_can_say_what_is_watched(tmp_path: Path):
@@ -114,4 +116,4 @@ def test_timers_are_aligned_for_a_split_vote_and_spread_against_it():
 def test_n_says_what_would_change_something_where_nothing_changes():
     seen = teach(plain(), "n " * 12, size=(120, 40))
     assert "only sends heartbeats" in seen
-    assert "would change something" in seen.replace("\n", " ")
+    assert "Try a write" in seen.replace("\n", " ")

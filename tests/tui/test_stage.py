@@ -136,7 +136,7 @@ def test_damaged_preferences_are_ignored(content: str, tmp_path: Path):
 
 def test_help_starts_with_the_essential_keys():
     text = press(on_stage(), "f1")
-    assert text.index("Essential keys") < text.index("quit") < text.index("Go on")
+    assert text.index("Essential keys") < text.index("quit") < text.index("Step and rewind")
 
 
 def test_s_opens_a_scene_with_its_script():
@@ -155,7 +155,7 @@ def test_the_mouse_acts_on_members_messages_and_links():
 
 def test_a_question_shows_the_cluster_and_hides_the_future():
     text = press(on_stage(Stage.open("split").session), "right A")
-    assert "Which member leads next?" in text
+    assert "Which member will be the next leader?" in text
     assert text.count("candidate") == 3
     assert "S3 leads" not in text
     assert "split" not in text

@@ -105,7 +105,7 @@ def test_ctrl_z_leads_to_the_shell_and_fg_back(tmp_path: Path, wrapper: str):
         terminal.press("fg", "Enter")
         terminal.wait_for("F1 all keys")
         terminal.press("т")
-        terminal.wait_for("There is no key 'т'")
+        terminal.wait_for("'т' does nothing here")
     finally:
         terminal.kill()
 
@@ -135,7 +135,7 @@ def test_a_lecture_in_a_terminal(terminal: Tmux):
     terminal.press("C", "1|23", "Enter")
     terminal.wait_for("cut 1|23")
     terminal.press("F1")
-    terminal.wait_for("Go on, go back")
+    terminal.wait_for("Step and rewind")
     terminal.press("Escape")
     terminal.wait_for("F1 all keys")
     terminal.resize(50, 14)

@@ -82,7 +82,7 @@ def test_a_tilde_is_the_home_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPa
     (tmp_path / "mine.txt").write_text("claim: It is so.\n\nelect S3\n", "utf-8")
     said = narrated("n", "w ~/a.recording", "o ~/a.recording", "S ~/mine.txt")
     assert "cannot be" not in said
-    assert "is there already" in narrated("w ~/a.recording")
+    assert "already exists" in narrated("w ~/a.recording")
     assert Session.load("~/a.recording").view().step > 0
     assert entry_point.main(["simulate", "~/mine.txt", "--record=~/b.recording"]) == 0
     assert (tmp_path / "b.recording").is_file()

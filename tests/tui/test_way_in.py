@@ -51,7 +51,7 @@ def test_each_difference_between_the_profiles_leads_to_its_scene():
     app = plain()
     teach(app, 'F "pre-vote" enter')
     assert app.controller.session.view().scene == "pre-vote"
-    assert "Its run lies ahead" in app.controller.notice
+    assert "to step through it" in app.controller.notice
 
 
 def test_keys_act_on_the_cluster_from_the_first_screen_on():
@@ -62,7 +62,7 @@ def test_keys_act_on_the_cluster_from_the_first_screen_on():
 def test_enter_opens_a_scene_with_its_run_ahead_and_s_leads_to_the_next_one():
     app = newcomer()
     seen = teach(app, "down enter")
-    assert "Its run lies ahead" in seen.replace("\n", "")
+    assert "to step through it" in seen.replace("\n", "")
     assert app.controller.session.view().scene == "one-write"
     assert "▸ split" in teach(newcomer(), "down enter n s")
 
@@ -119,7 +119,7 @@ def test_all_words_are_listed_whatever_is_on_the_screen():
 
 
 def test_the_space_time_picture_goes_on_with_the_run():
-    assert "No message was sent yet." in teach(plain(), "p")
+    assert "No messages yet." in teach(plain(), "p")
     seen = teach(plain(), "n p")
     assert "sends vote request to S1, S3" in seen
     assert "▸SPACE" in teach(plain(), "n p n")

@@ -67,8 +67,8 @@ def test_a_prediction_has_a_button_for_each_answer_and_the_run_judges_it(c: Clus
     answers = [one.get("data-words") for one in buttons if one.get("data-act") == "predict"]
     assert answers == ["A", "B", "C", "D"]
     tell(c, act="predict", words="B")
-    assert "Right: S2." in words(c, "ask")
-    assert "1 of 1 right" in words(c, "ask")
+    assert "Correct: S2." in words(c, "ask")
+    assert "1 of 1 correct" in words(c, "ask")
     tell(c, key="Escape")
     assert words(c, "ask") == ""
 
@@ -77,9 +77,9 @@ def test_while_a_question_is_open_its_letters_answer_it_as_in_the_terminal(c: Cl
     tell(c, key="A")
     assert "a" in c.shown["keys"]
     tell(c, key="b")
-    assert "Right: S2." in words(c, "ask")
+    assert "Correct: S2." in words(c, "ask")
     tell(c, key="B")
-    assert "Compare with a branch" in words(c, "ask")
+    assert "Compare or switch branches" in words(c, "ask")
 
 
 def test_the_v3_store_is_asked_seen_and_explained_as_in_the_terminal():
@@ -258,7 +258,7 @@ def test_lists_are_picked_from(c: Cluster):
     tell(c, act="scene", words="cut-leader")
     assert c.view().scene == "cut-leader"
     tell(c, key="F1")
-    assert "one step: a message arrives, or a timer fires" in words(c, "ask")
+    assert "step: deliver one message or fire one timer" in words(c, "ask")
 
 
 def test_what_is_pressed_in_a_picture_is_explained(c: Cluster):
@@ -267,7 +267,7 @@ def test_what_is_pressed_in_a_picture_is_explained(c: Cluster):
     tell(c, target="entry 2 1")
     assert "x=1 is not committed." in words(c, "why")
     tell(c, target="member 3")
-    assert "Keys act on S3 now." in words(c, "head")
+    assert "Actions now apply to S3." in words(c, "head")
     tell(c, target="member 3")
     assert words(c, "why").startswith("S3")
     with pytest.raises(UserError):

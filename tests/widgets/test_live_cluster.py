@@ -25,7 +25,7 @@ def test_a_request_waits_at_the_door_until_somebody_steps(tmp_path):
     wait_for(lambda: live.bridge.pulse())
     live.show()
     assert curl.status is None
-    assert "it waits at the door of S1" in str(live.shown)
+    assert "it is queued at S1" in str(live.shown)
     go_until(live, lambda: curl.status is not None, "message")
     assert curl.status == 201
     urls = live.urls

@@ -70,7 +70,9 @@ class Application(StageCommands):
                 os.killpg(os.getpgrp(), signal.SIGTSTP)
                 signal.signal(signal.SIGTSTP, handler)
         except SuspendNotSupported:
-            self.controller.notice = "Ctrl+Z needs a terminal with a shell. To undo, press z."
+            self.controller.notice = (
+                "Ctrl+Z can only suspend the TUI in a terminal with a shell. To undo, press z."
+            )
         self.draw()
 
     def take_key(self, pressed: str, character: str | None) -> None:
@@ -96,7 +98,7 @@ class Application(StageCommands):
             self.turn_page(GUIDE_KEYS[pressed])
         elif self.is_on_stage and pressed not in LEAVES:
             self.take_on_stage(pressed)
-        elif pressed == "I":
+        elif pressed == "I" or (pressed == "escape" and self.has_nothing_to_close):
             self.switch_view()
         elif key := KEYS_BY_NAME.get(pressed):
             if key.act:
@@ -104,10 +106,16 @@ class Application(StageCommands):
             else:
                 self.move(pressed)
         elif character and character.isprintable():
-            self.controller.notice = f"There is no key {character!r}. F1 lists all keys."
+            self.controller.notice = f"{character!r} does nothing here. F1 lists all keys."
         if self.guide is not None:
             self.guide.look(self.controller.session.full())
         self.draw()
+
+    @property
+    def has_nothing_to_close(self) -> bool:
+        """Whether Inspect shows no question or opened pane, so that Esc leaves it."""
+        is_home = self.gaze.focus in ("next", "guide")
+        return is_home and self.controller.card is None and not self.is_peeking
 
     def is_answer(self, pressed: str) -> bool:
         """Whether a key answers the open question, whose letters override other keys."""

@@ -58,7 +58,7 @@ def rows_of(pieces: Sequence[PieceView]) -> Iterator[tuple[bytes, str, str, bool
             continue
         names = ", ".join(one.name.rpartition(".")[2] for one in group)
         data = b"".join(one.data for one in group)
-        yield data, f"{indented(group[0].name)} ...", f"0, no or empty: {names}", True
+        yield data, f"{indented(group[0].name)} ...", f"zero, false or empty: {names}", True
 
 
 def indented(name: str) -> str:

@@ -28,7 +28,7 @@ def run(args: argparse.Namespace) -> int:
     if wish.form not in (*FORMS, CAST, *STAGES):
         raise unknown_name("format", wish.form, (*FORMS, CAST, *STAGES))
     if args.output is not None and Path(args.output).exists():
-        raise UserError(f"{args.output} is there already. Give another name, or remove it first.")
+        raise UserError(f"{args.output} already exists. Choose another name, or remove it first.")
     session = Session.load(args.recording)
     if session.missing:
         print(session.missing, file=sys.stderr)
@@ -37,7 +37,7 @@ def run(args: argparse.Namespace) -> int:
         show(made, wish.form)
         return 0
     Path(args.output).write_text(made, encoding="utf-8")
-    print(f"written: {args.output} ({wish.form})")
+    print(f"wrote {args.output} ({wish.form})")
     return 0
 
 
@@ -62,5 +62,5 @@ def made_of(session: Session, wish: Wish, *, light: bool = False) -> str:
     from learnetcd_tui.film import film  # importing the TUI takes 0.2 seconds
 
     if wish.picture:
-        raise UserError("A cast is a film of the screen: it takes no --picture.")
+        raise UserError("--picture does not apply to a cast, which is a recording of the TUI.")
     return film(session, *span_of(session, wish), light=light)

@@ -44,7 +44,7 @@ def film(session: Session, first: int, last: int, *, light: bool = False) -> str
     """Record steps `first` through `last` of a session, leaving it at `last`."""
     if last - first >= MOST_STEPS:
         raise UserError(
-            f"A film of {last - first + 1} steps is too long to watch: choose {MOST_STEPS} at most."
+            f"A screencast of {last - first + 1} steps is too long; choose at most {MOST_STEPS}."
         )
     title = session.view().scene or "A run"
     width, height = SIZE

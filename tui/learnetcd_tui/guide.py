@@ -20,15 +20,15 @@ Answered = tuple[str, Session | None]
 """The verdict on an answer, and the run that shows why, if there is one."""
 
 AFTER = Key(
-    "right_parenthesis",
+    "pagedown,right_parenthesis",
     ")",
     "page_after",
     "open",
-    "the rest of the page, then the next page",
+    "scroll down, then go to the next page",
 )
-BEFORE = Key("left_parenthesis", "(", "page_before", "open", "the page before")
-ANSWER = Key("a", "a", "answer", "open", "answer the question of this page", "", "your answer: A")
-GUIDE_KEYS = {key.keys: key for key in (AFTER, BEFORE, ANSWER)}
+BEFORE = Key("pageup,left_parenthesis", "(", "page_before", "open", "go to the previous page")
+ANSWER = Key("a", "a", "answer", "open", "answer this page's question", "", "your answer: A")
+GUIDE_KEYS = {name: key for key in (AFTER, BEFORE, ANSWER) for name in key.keys.split(",")}
 """The keys that a lesson adds, which its last line lists."""
 
 

@@ -35,8 +35,8 @@ if TYPE_CHECKING:
     from learnetcd_tui.guide import Guide, Lesson
 
 NO_TERMINAL = (
-    "learnetcd tui draws a screen, and this is no terminal."
-    " Try `learnetcd tui --narrate`: keys in, sentences out."
+    "learnetcd tui needs a terminal. Use `learnetcd tui --narrate` to read keys from standard "
+    "input and print text instead."
 )
 
 LARGE = 2_000_000
@@ -100,7 +100,7 @@ def open_session(args: argparse.Namespace) -> ReadableSession:
         try:
             session = Session.load(args.recording, own, own_at, is_patient=args.narrate)
         except OSError as error:
-            raise UserError(f"{args.recording} cannot be read: {error.strerror}.") from error
+            raise UserError(f"Cannot read {args.recording}: {error.strerror}.") from error
         if args.step is not None:
             session.seek(args.step)
         return session
@@ -130,7 +130,7 @@ def members_named(words: str | None) -> list[int]:
     """Parse a list of members such as `S1,S3`."""
     found = [re.fullmatch(r"[Ss]?([1-7])", word) for word in (words or "").split(",") if word]
     if not all(found):
-        raise UserError(f"--own-at names members, such as S1 or S1,S3; {words!r} does not.")
+        raise UserError(f"--own-at expects members such as S1 or S1,S3, not {words!r}.")
     return [int(one[1]) for one in found if one]
 
 
@@ -139,23 +139,25 @@ def refuse_what_does_not_go_together(args: argparse.Namespace) -> None:
     others = ["scene", "recording", "live", "members", "profile", "seed", "size", "data", "step"]
     others += ["own", "proxy"]
     if args.attach and (wrong := [name for name in others if getattr(args, name)]):
-        raise UserError(f"--attach and --{wrong[0]} don't go together: those servers run already.")
+        raise UserError(
+            f"--{wrong[0]} cannot be used with --attach, because those servers are already running."
+        )
     if args.live:
         names = ("recording", "members", "own")
         wrong = [name for name in names if getattr(args, name)]
         if wrong:
-            hint = "Give --size for that." if wrong == ["members"] else "Give one of them."
+            hint = "Use --size instead." if wrong == ["members"] else "Use one or the other."
             if wrong == ["own"]:
-                hint = "Real members run our own code alone."
-            raise UserError(f"--live and --{wrong[0]} don't go together. {hint}")
+                hint = "Real members run only the reference implementation."
+            raise UserError(f"--{wrong[0]} cannot be used with --live. {hint}")
     elif args.proxy or args.size is not None or args.data is not None:
         name = "proxy" if args.proxy else "size" if args.size is not None else "data"
-        raise UserError(f"--{name} is for real members: give --live, too.")
+        raise UserError(f"--{name} requires --live.")
     if not args.attach and (wrong := [name for name in credentials.FLAGS if getattr(args, name)]):
         name = wrong[0].replace("_", "-")
-        raise UserError(f"--{name} is for servers that run elsewhere: give --attach, too.")
+        raise UserError(f"--{name} requires --attach.")
     if args.own_at and not args.own:
-        raise UserError("--own-at says where --own FILE is to run: give that, too.")
+        raise UserError("--own-at requires --own FILE.")
 
 
 def open_live(args: argparse.Namespace) -> Session:
@@ -196,7 +198,7 @@ def open_attached(urls: list[str], typed: dict[str, str]) -> ReadableSession:
 
     for url in urls:
         if not is_address_of_a_server(url):
-            raise UserError(f"--attach: a URL like http://127.0.0.1:2379 is wanted, not {url!r}.")
+            raise UserError(f"--attach expects a URL such as http://127.0.0.1:2379, not {url!r}.")
     return AttachedSession(urls, credentials_in(credentials.variables(typed, os.environ)))
 
 
@@ -299,7 +301,7 @@ def run_application(application: Application) -> int:
         code = 70 if application.return_code else 0
     with contextlib.suppress(OSError):  # the terminal may be gone
         if application.kept is not None:
-            print(f"The run was kept in {application.kept}", file=sys.stderr)
+            print(f"The run was saved to {application.kept}", file=sys.stderr)
     return code
 
 

@@ -77,12 +77,12 @@ def figures() -> Sequence[Time]:
     most_cpu = max(wait.cpu_milliseconds for wait in waits)
     where = f"{SIZE[0]}x{SIZE[1]}, five members, {ENTRIES:,} entries"
     return (
-        Time("First picture, at the second start", first_picture(), "three members", 1_000),
-        Time("A key is drawn within, at the median", middle, f"{where}; {len(waits)} keys", 50),
-        Time("... at the most", longest.milliseconds, f"the key {longest.key}", 50),
-        Time("A key costs, at the median", middle_cpu, "CPU time", 50),
-        Time("... at the most", most_cpu, "CPU time", 50),
-        Time("A scene of 300 steps is played and drawn within", played.milliseconds, "r", 1_000),
+        Time("Time to first frame, warm start", first_picture(), "three members", 1_000),
+        Time("Key press to frame, median", middle, f"{where}; {len(waits)} keys", 50),
+        Time("... maximum", longest.milliseconds, f"the key {longest.key}", 50),
+        Time("Cost of a key press, median", middle_cpu, "CPU time", 50),
+        Time("... maximum", most_cpu, "CPU time", 50),
+        Time("Playing and drawing a 300-step scene", played.milliseconds, "r", 1_000),
     )
 
 

@@ -26,7 +26,7 @@ from learnetcd.session.controller.view_state import Card, ViewState
 from learnetcd.session.symbols import cited, proxy_words
 from learnetcd.session.views import ClusterView
 
-HINT = "Type a key and Enter: n goes on until something changes, . is one step, F1 lists all keys."
+HINT = "Type a key and press Enter: n runs to the next change, . takes one step, F1 lists all keys."
 LEAVES = ("q", "quit")
 PANE = (100, 60)
 """The size, in columns and lines, at which panes are printed."""
@@ -66,7 +66,7 @@ def keys_in(line: str) -> Iterator[tuple[Key, str]]:
         label, _, rest = line.partition(" ")
         key, rest = key_of_label(label), rest.strip()
         if key is None:
-            raise UserError(f"There is no key {label!r}. F1 lists all keys.")
+            raise UserError(f"Unknown key {label!r}. F1 lists all keys.")
         is_answer = key.act == "predict" and len(rest) == 1
         if key.asks or key.act in LISTS or is_answer:
             yield key, rest
@@ -97,7 +97,7 @@ def tell(controller: Controller, key: Key, words: str, say: Callable[[str], None
     elif key.act in ACTS:
         controller.do(key.act, key.words or words)
     else:
-        say(f"{key.label} is for the screen: {key.help}.")
+        say(f"{key.label} ({key.help}) is not available with --narrate.")
         return
     tell_changes(controller, before, say)
     if key.act in ("why", "compare_reads") and controller.answer is not None:
@@ -131,7 +131,7 @@ def tell_card(card: Card, say: Callable[[str], None]) -> None:
     say(card.question)
     for letter, option in zip(ascii_uppercase, card.options, strict=False):
         say(f"  {letter} {option}")
-    say("Answer with A and the letter: A b.")
+    say("To answer, type A and a letter, as in: A b.")
 
 
 def tell_state(controller: Controller, say: Callable[[str], None]) -> None:

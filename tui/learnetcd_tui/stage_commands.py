@@ -10,14 +10,13 @@ from learnetcd.session.controller.lists import Row
 from learnetcd.session.session import Session
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.commands import Commands
-from learnetcd_tui.guide import AFTER, BEFORE
 from learnetcd_tui.overlays.picking import Picking
 from learnetcd_tui.panes import start
 from learnetcd_tui.stage import tour
 from learnetcd_tui.stage.keys import footer_keys, selection_keys
 
 TOUR = "tour"
-BACK_TO_STAGE = "I returns to the stage."
+BACK_TO_STAGE = "Esc or I returns to the stage."
 
 
 class StageCommands(Commands):
@@ -50,9 +49,7 @@ class StageCommands(Commands):
             "s": self._offer_scenes,
             "I": self.switch_view,
         }
-        if self.guide is not None and pressed in ("pagedown", "pageup"):
-            self.turn_page(AFTER if pressed == "pagedown" else BEFORE)
-        elif pressed in moves:
+        if pressed in moves:
             moves[pressed]()
         elif pressed in ("question_mark", "escape") and (is_explaining or player.shows_why):
             player.shows_why = False
@@ -66,7 +63,7 @@ class StageCommands(Commands):
             if key.act == "choose_member" and not self.controller.was_refused:
                 player.select(Target("member", member=self.controller.member))
         elif len(pressed) == 1:
-            self.controller.notice = f"There is no key {pressed!r}. F1 lists all keys."
+            self.controller.notice = f"{pressed!r} does nothing here. F1 lists all keys."
 
     def click_on_stage(self, target: Target) -> None:
         """Act on the thing that was clicked."""

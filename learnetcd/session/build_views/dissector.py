@@ -88,13 +88,13 @@ def pieces_of_record(data: bytes) -> tuple[PieceView, ...]:
     assert found is not None, "a record has a length"
     body = found.record.encode()
     padding = data[LENGTH_BYTES + len(body) :]
-    words = f"{len(body)} bytes" + (f", and {len(padding)} of padding" if padding else "")
+    words = f"{len(body)} bytes" + (f", plus {len(padding)} of padding" if padding else "")
     pieces = [PieceView(data[:LENGTH_BYTES], "length", words)]
     for span in spans(walpb.Record, body):
         pieces += _opened(span, body, DATA_OF_A_RECORD.get(found.type))
     pieces[1] = replace(pieces[1], text=found.type.name.lower())
     if padding:
-        pieces.append(PieceView(padding, "padding", "to a multiple of eight"))
+        pieces.append(PieceView(padding, "padding", "to a multiple of 8 bytes"))
     return tuple(pieces)
 
 
@@ -106,8 +106,8 @@ def wire_view(message: Message) -> WireView:
     sender, receiver = message.sender, message.receiver
     if isinstance(message, InstallSnapshot):
         return WireView(
-            f"POST /raft/snapshot, from {member_name(sender)} to {member_name(receiver)}: "
-            "the message, and behind it the whole database. It is as long as the store.",
+            f"POST /raft/snapshot, from {member_name(sender)} to {member_name(receiver)}: the "
+            "message, followed by the whole database.",
             (),
         )
     body = messages.encode(message)
@@ -118,11 +118,11 @@ def wire_view(message: Message) -> WireView:
     head = frame[: len(frame) - len(body)]
     pieces = [PieceView(head[-LENGTH_BYTES:], "length", f"{len(body)} bytes follow")]
     if kind is StreamKind.APPEND:
-        pieces.insert(0, PieceView(head[:1], "frame", "an append, in full"))
+        pieces.insert(0, PieceView(head[:1], "frame", "an AppendEntries in its full encoding"))
     for span in spans(raftpb.Message, body):
         pieces += _opened(span, body)
     path = f"GET /raft/stream/{kind.value}/{name_of(receiver)}"
-    way = f"on the stream that {member_name(receiver)} has opened at {member_name(sender)}: {path}"
+    way = f"on the stream that {member_name(receiver)} opened to {member_name(sender)}: {path}"
     return WireView(way, tuple(pieces))
 
 
@@ -200,7 +200,7 @@ def _text(span: Span) -> str:
         case Enum():
             return value.name
         case int() if last == "crc":
-            return f"{value:08x}, of all records so far"
+            return f"{value:08x}, over all records so far"
         case int() if last in MEMBERS:
             return member_name(value) if value != NO_MEMBER else "0: no member"
         case int():

@@ -38,33 +38,33 @@ from learnetcd.simulator.words import answer_text, notices_text, request_text
 END = b"\r\n"
 
 HEADERS = {
-    "content-type": "the type of the body",
-    "content-length": "the length of the body in bytes",
-    "transfer-encoding": "the body comes in chunks, one for each event",
-    "host": "the name under which the client asks the member",
-    "user-agent": "the user and the password",
+    "content-type": "the body's media type",
+    "content-length": "the body's length in bytes",
+    "transfer-encoding": "the body is sent in chunks, one per event",
+    "host": "the host that the client connected to",
+    "user-agent": "the user name and password",
     "x-forwarded-for": "the client behind a proxy",
     "accept": "the types that the client accepts",
     "connection": "whether the connection stays open",
-    "date": "the wall clock of the member",
-    "x-etcd-cluster-id": "the id of the cluster",
+    "date": "the member's wall-clock time",
+    "x-etcd-cluster-id": "the cluster ID",
     "x-etcd-index": "the index of the last change in this member's store",
-    "x-raft-index": "the last log entry that it has applied",
-    "x-raft-term": "its term",
+    "x-raft-index": "the last log entry that it applied",
+    "x-raft-term": "its current term",
 }
 
-HEARD = "the watch is accepted: an event follows when there is one"
+HEARD = "the watch is registered; the body follows when there is an event"
 
 STATUS = {
     200: "done",
-    201: "done, and the key is new",
-    400: "the request is not valid",
-    401: "a user name and its password are needed",
-    403: "this can't be done with this key",
-    404: "there is no such key",
-    412: "the comparison failed: nothing was changed",
-    500: "unknown: it may have happened, or may happen yet",
-    503: "there is no leader now",
+    201: "success: a new key was created",
+    400: "the request is invalid",
+    401: "a user name and password are required",
+    403: "the operation is not allowed on this key",
+    404: "the key does not exist",
+    412: "the comparison failed, so nothing changed",
+    500: "the outcome is unknown: the request may have taken effect, or still may",
+    503: "there is currently no leader",
 }
 
 
@@ -103,7 +103,7 @@ def view_of(
     answer = what_came_of_it(record) if record is not None and done else ""
     return ExchangeView(
         *lines_of(request, url, flags),
-        asked=tuple(pieces(asked, request_text(request), "what is written, as a form")),
+        asked=tuple(pieces(asked, request_text(request), "the form-encoded data")),
         told=tuple(
             pieces(answer_bytes, HEARD if isinstance(request, WatchRequest) else "", answer)
         ),
@@ -141,7 +141,7 @@ def answer_bytes(record: ClientRecord) -> bytes:
 
 def what_came_of_it(record: ClientRecord) -> str:
     """Describe the response in words."""
-    assert record.answer is not None, "it was answered"
+    assert record.answer is not None, "the response was sent"
     if record.answer.outcome is Outcome.WAITING:
         return notices_text(record.notices)
     return answer_text(record.request, record.answer)
@@ -149,12 +149,12 @@ def what_came_of_it(record: ClientRecord) -> str:
 
 def silence(record: ClientRecord | None) -> str:
     """Explain why a request ended without a response."""
-    assert record is not None, "it was asked"
+    assert record is not None, "the request was sent"
     who = member_name(record.member)
     if record.answer is not None and record.answer.outcome is Outcome.REFUSED:
-        return f"nothing: {who} is down, and refuses the connection"
-    ended = f"the connection to {who} broke, or the client gave up"
-    return f"nothing: {ended}. The write may have happened, or may yet"
+        return f"no response: {who} is down, so the connection is refused"
+    ended = f"the connection to {who} broke, or the client timed out"
+    return f"no response: {ended}. The write may have taken effect, or still may"
 
 
 # --- line by line -----------------------------------------------------------------------------
@@ -166,7 +166,7 @@ def pieces(data: bytes, first: str, body: str) -> Iterator[PieceView]:
     for number, line in enumerate(head.split(END) if head else ()):
         yield PieceView(line + END, "", meaning(line) if number else first or status_text(line))
     if blank:
-        yield PieceView(END, "", "the head ends here")
+        yield PieceView(END, "", "end of the headers")
     for number, line in enumerate(rest.splitlines(keepends=True)):
         yield PieceView(line, "", body if number == 0 else "")
 

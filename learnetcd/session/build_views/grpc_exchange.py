@@ -34,25 +34,25 @@ from learnetcd.session.views import ExchangeView, PieceView
 from learnetcd.simulator.clients import ClientRecord
 
 HEADERS = {
-    ":method": "each call is a POST",
+    ":method": "every call is a POST",
     ":scheme": "http: without TLS; https: with TLS",
-    ":authority": "the name under which the client asks the member",
-    "te": "the client can read what comes after the messages",
-    "user-agent": "the library of the client",
-    "grpc-timeout": "how long the client waits: a number and its unit",
-    "hasleader": "the client wants no answer without a leader",
-    ":status": "gRPC answers: the outcome stands at the end",
-    "content-type": "messages of Protocol Buffers follow",
-    "grpc-message": "what the client reads",
+    ":authority": "the host that the client connected to",
+    "te": "the client accepts trailers after the messages",
+    "user-agent": "the client library",
+    "grpc-timeout": "the client's deadline: a number and a unit",
+    "hasleader": "fail the call if the member has no leader",
+    ":status": "always 200 in gRPC; the outcome is in the trailers",
+    "content-type": "the body consists of Protocol Buffers messages",
+    "grpc-message": "what the client accepts",
 }
 
 STATUS = {
     Code.OK: "done",
-    Code.UNAVAILABLE: "unknown: it may have happened, or may happen yet",
+    Code.UNAVAILABLE: "the outcome is unknown: the request may have taken effect, or still may",
 }
 
 
-SECRET = ExchangeView("", "", (), (), silence="not shown: it may hold a password")
+SECRET = ExchangeView("", "", (), (), silence="hidden, because it may contain a password")
 
 
 def grpc_view(
@@ -120,7 +120,7 @@ def headers_in(headers: Mapping[str, str], path: str) -> Iterator[PieceView]:
         if name == ":path":
             text = path
         elif name == "grpc-status":
-            text = STATUS.get(Code(int(value)), f"refused: {Code(int(value)).name.lower()}")
+            text = STATUS.get(Code(int(value)), f"error: {Code(int(value)).name.lower()}")
         yield PieceView(f"{name}: {value}".encode("latin-1", "replace"), "", text)
 
 

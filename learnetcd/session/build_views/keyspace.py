@@ -67,7 +67,7 @@ def key_view(node: Node, wall_ns: int) -> KeyView:
 def watcher_text(watcher: Watcher) -> str:
     """A watcher in words: `c12 watches /jobs and below`."""
     path = namespace.outside(watcher.key) or "/"
-    return f"c{watcher.id} watches {path}" + (" and below" if watcher.recursive else "")
+    return f"c{watcher.id} watches {path}" + (" recursively" if watcher.recursive else "")
 
 
 def last_events(store: Store, count: int) -> list[str]:

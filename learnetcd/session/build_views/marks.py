@@ -152,7 +152,7 @@ def after_crash_of(disk: Disk, kept: int = 0) -> Callable[[], str]:
         try:
             return stored_text(disk.after_crash(kept))
         except DiskRefused as refused:
-            return f"nothing to start from: {refused}"
+            return f"cannot restart: {refused}"
 
     return text
 

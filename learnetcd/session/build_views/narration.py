@@ -248,7 +248,7 @@ def terms_without_leader(ballots: Iterable[Ballot]) -> Iterator[LandmarkView]:
     for term, later in pairwise(sorted(first)):
         if term not in led:
             step, at_ms, _, _ = first[later]
-            text = f"Term {term} had no leader: no candidate had enough votes."
+            text = f"Term {term} had no leader, because no candidate won a majority."
             yield LandmarkView(step, at_ms, "leaderless", text)
 
 
@@ -346,7 +346,7 @@ class Story:
                 step = timeline.same_until(other.name)
                 if step not in times:
                     times[step] = timeline.world_at(step).now
-                text = f"The branch {other.name!r} parts here."
+                text = f"The branch {other.name!r} forks here."
                 yield LandmarkView(step, times[step], "branch", text)
 
     def election(self, term: int) -> Election:

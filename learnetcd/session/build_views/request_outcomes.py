@@ -4,7 +4,7 @@
     unknown (timed out)     "committed at 4"               it took effect anyway
     unknown (timed out)     "overwritten"                  it will never take effect
     pending                 "stored on 1 of 3"             it may still take effect
-    done: 1                 "old: c3 had put x=B before"   a stale read
+    done: 1                 "stale: misses c3's put x=B"   a stale read
 
 A client sees one of three outcomes: done, refused or unknown. An unknown outcome can be resolved
 only by inspecting the members' logs, which is what this module does.
@@ -67,7 +67,7 @@ class RequestOutcomes:
         holders = self._holders.get(record.request_id, [])
         is_refused = record.answer is not None and record.answer.outcome is Outcome.REFUSED
         if is_refused and not (holders and is_done_all_the_same(record)):
-            return "refused: nothing was changed"
+            return "rejected: nothing changed"
         for index, holder in holders:
             if index <= world_queries.commit_index(self.world, holder):
                 return f"committed at {index}"
@@ -76,10 +76,10 @@ class RequestOutcomes:
         if holders:
             index, holder = holders[0]
             if self._is_replaced(index, holder):
-                return f"overwritten: entry {index} now holds something else"
+                return f"overwritten: another entry is now at index {index}"
             count = len(world_queries.members(self.world))
             return f"stored on {len(holders)} of {count}, not committed"
-        return "overwritten" if record.request_id in self._written else "in no log"
+        return "overwritten" if record.request_id in self._written else "not in any log"
 
     @cached_property
     def _written(self) -> set[int]:
@@ -107,8 +107,8 @@ class RequestOutcomes:
             node = told.event.node
             is_newer = write.method is not Method.GET and node.modified_index > answer.etcd_index
             if is_newer and _concerns(node.key, read.key) and other.answered_in < record.asked_in:
-                return f"old: c{other.request_id} had {request_text(write)} before"
-        return "fresh"
+                return f"stale: misses c{other.request_id}'s {request_text(write)}"
+        return "up to date"
 
     def _of_v3_read(self, record: ClientRecord) -> str:
         """A v3 read is stale if it misses a change at a revision that a client had already seen."""
@@ -127,8 +127,8 @@ class RequestOutcomes:
         for change in newest.changes(revision + 1, max(before, default=0)):
             if change.kv.key in keys:
                 told = event_in_words(event_of(change))
-                return f"old: {told} at revision {change.revision.main} was known before"
-        return "fresh"
+                return f"stale: misses {told} at revision {change.revision.main}"
+        return "up to date"
 
     def _is_replaced(self, index: int, holder: int) -> bool:
         """Whether a different entry is committed at the index of the holder's entry."""

@@ -105,7 +105,7 @@ def lease_view(member: Member, lease: Lease) -> LeaseView:
 def accounts_in_words(accounts: Accounts) -> Iterator[str]:
     """Describe the users and roles: `user ann: clerk`, `role clerk: write x, read a to c`."""
     if accounts.enabled:
-        yield "authentication is on"
+        yield "authentication is enabled"
     for name, user in accounts.users:
         yield f"user {shown(name)}: {printable(', '.join(user.roles)) or 'no role'}"
     for name, role in accounts.roles:

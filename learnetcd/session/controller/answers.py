@@ -39,17 +39,17 @@ def about_proxy(proxy: ProxyView | None) -> WhyAnswer:
     if proxy is None:
         raise UserError("There is no proxy in this run.")
     if proxy.endpoints:
-        title = f"Why the proxy asks {proxy.endpoints[0]}"
-        order = "It found the members by asking one of them, and asks them in a random order."
-        lines = [("+", f"{order} Now: {', '.join(proxy.endpoints)}.", DIRECTOR)]
+        title = f"Why the proxy forwards to {proxy.endpoints[0]}"
+        order = "It got the member list from one of the members, and tries them in random order."
+        lines = [("+", f"{order} Current order: {', '.join(proxy.endpoints)}.", DIRECTOR)]
     else:
-        title = "Why the proxy asks no member"
-        lines = [("-", "No member has told it where clients find the members.", DIRECTOR)]
+        title = "Why the proxy has no endpoint"
+        lines = [("-", "No member has given it the cluster's client URLs.", DIRECTOR)]
     lines += [
-        ("-", f"{name} failed ({why}), so it is avoided for some seconds.", DIRECTOR)
+        ("-", f"{name} failed ({why}), so the proxy skips it for a few seconds.", DIRECTOR)
         for name, why in proxy.avoided
     ]
-    lines += [(" ", f"{words} waits for {name}.", "") for words, name in proxy.under_way]
+    lines += [(" ", f"{words} is waiting for {name}.", "") for words, name in proxy.under_way]
     return WhyAnswer(title, tuple(lines))
 
 

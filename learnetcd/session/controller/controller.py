@@ -32,6 +32,7 @@ from learnetcd.session.predictions import Prediction
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.views import ClusterView, Narration, PacketView
+from learnetcd.text import count
 
 ACTS = (
     stepping.ACTS
@@ -46,6 +47,8 @@ ACTS = (
 
 FELT = {*faults.ACTS, *changing_members.ACTS, "put", "get", "ask_v3", "rule"}
 """The actions that would affect real members."""
+
+NEW_BRANCH = "This starts a new branch. z undoes it, and B compares it with the original."
 
 UNBOUND_MS = 10_000
 """The cluster time that passes per frame at the highest speed."""
@@ -142,24 +145,31 @@ class Controller:
         if self.warns(act):
             return
         session, before = self.session, self.session.view()
+        branches = len(session.branches())
         try:
             ACTS[act](self, words)
         except UserError as error:
             first, *others = str(error).splitlines()
-            more = f" There are {len(others)} more such lines." if others else ""
+            more = f" ({count(len(others), 'more line')} not shown.)" if others else ""
             self.notice, self.was_refused = first + more, True
             return
         except OSError as error:
-            self.notice = f"{error.filename or words} can't be opened: {error.strerror}."
+            self.notice = f"Cannot open {error.filename or words}: {error.strerror}."
             self.was_refused = True
             return
         if self.session is session:
             self.look_back(before)
+            self._report_new_branch(branches)
         if self.is_asking and self.session.view() != before and act != "predict":
             predicting.ask_next(self)
         if all(member.id != self.member for member in self.session.view().members):
             self.member = self.session.view().members[0].id  # this branch has different members
         self.ask_again()
+
+    def _report_new_branch(self, count_before: int) -> None:
+        """Say so if the action started a branch, since the old future seems to have vanished."""
+        if not self.notice and len(self.session.branches()) > count_before:
+            self.notice = NEW_BRANCH
 
     def ask(self, target: Target) -> None:
         """Explain why `target` is in its current state."""
@@ -234,7 +244,7 @@ class Controller:
         try:
             value = self.session.full().evaluate(self.expression)
         except UserError:
-            value = "no value here"
+            value = "undefined"
         return f"{self.expression} = {value}"
 
     def told(self, first_step: int, last_step: int) -> tuple[Narration, ...]:
@@ -259,8 +269,8 @@ class Controller:
             return False
         self.was_warned = True
         self.notice = (
-            "This is a simulated past: the real members will not feel it. The same key again does "
-            "it here; v leads back to them."
+            "This is a simulation of the past, so the real members won't be affected. Press the "
+            "key again to continue, or v to return to them."
         )
         return True
 
@@ -299,7 +309,7 @@ class Controller:
             predicting.ask_next(self)
         if not self.session.choices():
             self.stand_still()
-            self.notice = "Nothing can happen by itself: no member is running."
+            self.notice = "Nothing can happen, because all members are down."
 
     @property
     def is_opening(self) -> bool:
@@ -308,11 +318,11 @@ class Controller:
 
     @property
     def opening(self) -> str:
-        """How much of a long recording has loaded: `12 % open`."""
+        """How much of a long recording has loaded: `12% loaded`."""
         if not self.is_opening:
             return ""
         session = self.session.full()
-        return f"{100 * session.played_to // max(1, session.view().length)} % open"
+        return f"{100 * session.played_to // max(1, session.view().length)}% loaded"
 
     def play_on(self) -> None:
         """Load more of a long recording, and seek to the requested step once it is available."""

@@ -22,20 +22,21 @@ class Difference:
 DIFFERENCES = {
     "empty-entry": Difference(
         "fig8-etcd",
-        "etcd: a new leader writes an empty entry; older ones commit with it (chapter 8)",
+        "etcd: a new leader appends a no-op entry, which commits older entries (chapter 8)",
     ),
     "check-quorum": Difference(
-        "check-quorum", "etcd: a leader that hears no majority steps down (chapter 3)"
+        "check-quorum", "etcd: a leader steps down if it loses contact with a majority (chapter 3)"
     ),
     "remember-commit-index": Difference(
         "commit-remembered",
-        "etcd: the commit index is on the disk, and outlasts a crash (chapter 6)",
+        "etcd: the commit index is saved to disk and survives a crash (chapter 6)",
     ),
     "answer-old-terms": Difference(
-        "old-candidate", "paper: a candidate of an old term is refused aloud, not in silence"
+        "old-candidate", "paper: a candidate with a stale term gets a rejection; etcd ignores it"
     ),
     "pre-vote": Difference(
-        "pre-vote", "etcd-3.5: a member asks whether it could win before it stands (chapter 3)"
+        "pre-vote",
+        "etcd-3.5: a member checks that it could win before it starts an election (chapter 3)",
     ),
 }
 """Listed in the order in which a learner encounters them."""

@@ -73,13 +73,13 @@ def profile_rows(controller: Controller) -> list[Row]:
     """The profiles, with the current one marked, and their differences, each with a scene."""
     ours = controller.session.view().profile
     profiles = {
-        "paper": "the extended paper, to the letter",
-        "etcd-3.3": "as etcd 3.3 and 3.4 do it",
-        "etcd-3.5": "the same with pre-vote, as etcd does it since 3.5",
+        "paper": "exactly as in the extended Raft paper",
+        "etcd-3.3": "as in etcd 3.3 and 3.4",
+        "etcd-3.5": "the same with PreVote, as in etcd 3.5 and later",
     }
     return [
         *(Row(name, here(name == ours), text, "profiles") for name, text in profiles.items()),
-        *(Row(name, "", one.sentence, "see what differs") for name, one in DIFFERENCES.items()),
+        *(Row(name, "", one.sentence, "differences") for name, one in DIFFERENCES.items()),
     ]
 
 
@@ -89,7 +89,7 @@ def rule_rows(controller: Controller) -> list[Row]:
         Row(
             rule.name,
             "on" if rule.on else "OFF",
-            f"when off: {rule.sentence} Breaks: {rule.breaks_title}",
+            f"when off: {rule.sentence} Violates: {rule.breaks_title}",
         )
         for rule in controller.session.rules()
     ]
@@ -98,7 +98,7 @@ def rule_rows(controller: Controller) -> list[Row]:
 def condition_rows(controller: Controller) -> list[Row]:
     """The conditions that a run can wait for."""
     own = controller.expression
-    rows = [Row(own, "", "the expression that you watch is true")] if own else []
+    rows = [Row(own, "", "the watched expression is true")] if own else []
     return rows + [Row(example, "", meaning) for example, meaning in Session.conditions()]
 
 
@@ -106,7 +106,7 @@ def branch_rows(controller: Controller) -> list[Row]:
     """The branches, with the current one last because the user compares it with the others."""
     rows = []
     for branch in sorted(controller.session.branches(), key=lambda branch: branch.current):
-        origin = f", parts from {branch.parent} after step {branch.parts_at}"
+        origin = f", forked from {branch.parent} after step {branch.parts_at}"
         text = "1 step" if branch.length == 1 else f"{branch.length} steps"
         text += origin if branch.parent else ""
         rows.append(Row(branch.name, here(branch.current), text))
@@ -125,7 +125,7 @@ def more_rows(controller: Controller) -> list[Row]:
 
 def member_rows(controller: Controller) -> list[Row]:
     """The membership changes, preceded by a demonstration of the unsafe one."""
-    unsafe = "look at what two changes at the same time break, beside the safe way"
+    unsafe = "see how two simultaneous changes break safety, next to the safe way"
     return [Row(changing_members.AT_ONCE, "", unsafe), *rows_of(words.MEMBERS)]
 
 
@@ -157,17 +157,17 @@ def here(is_ours: bool) -> str:
 
 
 LISTS = {
-    "start": Choosable("Start here: five scenes, each with its run ahead", "play", start_rows),
+    "start": Choosable("Start here: five scenes to step through", "play", start_rows),
     "glossary": Choosable("Glossary", "glossary", glossary_rows),
     "scenes": Choosable("Scenes", "scene", scene_rows),
-    "profiles": Choosable("Whose Raft?", "profile", profile_rows),
-    "rules": Choosable("Safety rules: Enter switches one off, or on again", "rule", rule_rows),
+    "profiles": Choosable("Raft profiles", "profile", profile_rows),
+    "rules": Choosable("Safety rules: Enter disables or enables one", "rule", rule_rows),
     "conditions": Choosable("Run until", "until", condition_rows, is_free=True),
-    "more": Choosable("More, at the chosen member", "more", more_rows, is_free=True),
-    "v3": Choosable("Ask the v3 store, at the chosen member", "ask_v3", v3_rows, is_free=True),
-    "next_lost": Choosable("Lose the next messages", "lose_next", lost_rows, is_free=True),
-    "disk_faults": Choosable("Let the disk of the chosen member fail", "fail_disk", disk_rows),
-    "members": Choosable("Change the members", "change_members", member_rows, is_free=True),
-    "exports": Choosable("Write to a file", "export", export_rows),
-    "branches": Choosable("Compare with a branch, or go there", "branch", branch_rows),
+    "more": Choosable("More actions on the selected member", "more", more_rows, is_free=True),
+    "v3": Choosable("Send a v3 request to the selected member", "ask_v3", v3_rows, is_free=True),
+    "next_lost": Choosable("Drop the next messages", "lose_next", lost_rows, is_free=True),
+    "disk_faults": Choosable("Disk faults for the selected member", "fail_disk", disk_rows),
+    "members": Choosable("Membership changes", "change_members", member_rows, is_free=True),
+    "exports": Choosable("Export to a file", "export", export_rows),
+    "branches": Choosable("Compare or switch branches", "branch", branch_rows),
 }

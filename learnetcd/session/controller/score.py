@@ -26,4 +26,4 @@ class Score:
 
     def __str__(self) -> str:
         """Format the score: `2 of 3 right`."""
-        return f"{self.right} of {self.answered} right"
+        return f"{self.right} of {self.answered} correct"

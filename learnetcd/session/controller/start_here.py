@@ -9,10 +9,10 @@ other scenes by topic.
 from __future__ import annotations
 
 START_HERE = {
-    "first-leader": "A timer runs out, and two of three votes make a leader.",
-    "one-write": "A client writes a key. It is done when two disks have it.",
-    "split": "All three ask for votes at once, and the term has no leader.",
-    "cut-leader": "A leader is cut off, and goes on believing that it leads.",
-    "fig8": "An entry is on two of three disks, and is lost all the same.",
+    "first-leader": "A timer expires, and two of three votes elect a leader.",
+    "one-write": "A client writes a key, which commits once it is on two disks.",
+    "split": "All three request votes at once, so the term has no leader.",
+    "cut-leader": "A leader is cut off, but still believes that it is the leader.",
+    "fig8": "An entry is on two of three disks, and is still overwritten.",
 }
 """Maps each scene to a summary of what it shows."""

@@ -13,52 +13,58 @@ from learnetcd.simulator.language.free_text import OPTION, read_value, without_c
 
 READS = ("local", "quorum", "index", "watch", "stream")
 PROCESS, GATES, CLOCKS, MEMBERS = "process", "gates", "clocks", "members"
-MESSAGES, DISKS, OTHERS = "messages", "disks", "leader, keys"
+MESSAGES, DISKS, OTHERS = "messages", "disks", "leadership and keys"
 SIDE_ACTS_SHOWN = (
-    ("pause", "stop its process: it hears and says nothing, and its clock goes on", PROCESS),
-    ("resume", "let its process go on", PROCESS),
-    ("hold synced", "let its finished disk writes wait; also: due, received, delivered, committed",
+    ("pause", "suspend its process: it sends and receives nothing, but time passes", PROCESS),
+    ("resume", "resume its process", PROCESS),
+    ("hold synced", "hold its completed disk writes; also: due, received, delivered, committed",
      GATES),
-    ("open synced", "let in what waits there", GATES),
-    ("skew 900", "let its clock run slow (900 per mille) or fast (1100)", CLOCKS),
-    ("timer 12", "let its election timer fire in 12 ticks", CLOCKS),
-    ("drop S1>S2 append", "lose the next message of a kind on a link; drop all S1>S2: all on it",
+    ("open synced", "release the inputs held there", GATES),
+    ("skew 900", "make its clock run slow (900 = 0.9x) or fast (1100 = 1.1x)", CLOCKS),
+    ("timer 12", "fire its election timer in 12 ticks", CLOCKS),
+    ("drop S1>S2 append", (
+"drop the next message of a type on a link; drop all S1>S2 drops them all"
+),
      MESSAGES),
-    ("delay S1>S2 50 80", "let messages on a link take 50 to 80 ms", MESSAGES),
-    ("weather 100 0 50", "of 1,000 messages, lose 100, double 0, let 50 overtake others", MESSAGES),
-    ("crash S1 keep 1", "kill S1; one of its unsynced records reaches the disk", DISKS),
-    ("crash S1 torn 3", "kill S1 while it writes: its last record is torn", DISKS),
-    ("add 4", "start a new member S4 and ask the leader to make it a voter", MEMBERS),
-    ("learner 4", "the same, as a learner: it gets the log and has no vote", MEMBERS),
-    ("remove 3", "ask the leader to remove S3 from the cluster", MEMBERS),
-    ("transfer 2", "ask it to hand leadership to S2", OTHERS),
+    ("delay S1>S2 50 80", "delay messages on a link by 50 to 80 ms", MESSAGES),
+    ("weather 100 0 50", "of every 1,000 messages, drop 100, duplicate 0 and reorder 50", MESSAGES),
+    ("crash S1 keep 1", "crash S1; one of its unsynced records reaches the disk", DISKS),
+    ("crash S1 torn 3", "crash S1 in mid-write, which tears its last record", DISKS),
+    ("add 4", "start a new member S4 and add it as a voter", MEMBERS),
+    ("learner 4", "add S4 as a learner, which receives the log but does not vote", MEMBERS),
+    ("remove 3", "remove S3 from the cluster", MEMBERS),
+    ("transfer 2", "transfer leadership to S2", OTHERS),
     ("delete x", "delete the key x, as a client", OTHERS),
-    ("ctl mk /x 1", "ask what etcdctl asks for this line, as a client", OTHERS),
+    ("ctl mk /x 1", "send the request that this etcdctl command would send", OTHERS),
 )  # fmt: skip
 """The actions offered by `Z`, each with an example, a description and a group."""
 
 NEXT_LOST = (
-    ("3 votes", "an election fails, and the next term follows"),
-    ("2 appends", "entries reach a follower later"),
-    ("2 append replies", "the leader commits later, though the entry is on the disks"),
-    ("5 heartbeats S1>S3", "S3 alone hears nothing of its leader"),
+    ("3 votes", "an election fails, and another follows in the next term"),
+    ("2 appends", "entries reach a follower late"),
+    ("2 append replies", "the entry is on the followers' disks, but the leader commits it late"),
+    ("5 heartbeats S1>S3", "only S3 stops hearing from the leader"),
     ("1 S2>S1", "whatever S2 sends to S1 next"),
 )
 """Example arguments for `l`: a count, an optional message kind and an optional link."""
 
 V3_REQUESTS = (
-    ("put x=1", "set a key; put x=1 lease:7 lets it end with a lease"),
-    ("get x", "read a key; get x revision:3 reads the past"),
-    ("get x serializable", "read what this member has, which may be old"),
-    ("delete x", "delete a key; delete a prefix: all keys that begin with a"),
+    ("put x=1", "set a key; put x=1 lease:7 attaches it to a lease"),
+    ("get x", "read a key; get x revision:3 reads an earlier revision"),
+    ("get x serializable", "read from this member's own store, which may be stale"),
+    ("delete x", "delete a key; delete a prefix deletes all keys that start with a"),
     ("txn if version(x)=0 then put x=1",
-     "a transaction; after else: what to do if not. `and` joins comparisons, a comma operations"),
-    ("lease grant 30 id:7", "make a lease of 30 s; also: lease keep-alive 7, lease revoke 7"),
-    ("watch x", "hear of a key from now on; watch x revision:3: from revision 3 on"),
-    ("compact 5", "forget the past before revision 5"),
-    ("user add alice", "make a user; user grant-role alice clerk: with the rights of a role"),
-    ("role add clerk", "make a role; role grant-permission clerk write a to c: it opens keys"),
-    ("auth enable", "clients must say who they are: put x=1 as:alice. First root needs its role"),
+     "a transaction, with an optional else; join comparisons with `and`, operations with commas"),
+    ("lease grant 30 id:7", "grant a 30 s lease; also: lease keep-alive 7, lease revoke 7"),
+    ("watch x", "watch a key; watch x revision:3 starts at revision 3"),
+    ("compact 5", "discard the history before revision 5"),
+    ("user add alice", "add a user; user grant-role alice clerk gives the user a role"),
+    ("role add clerk", (
+"add a role; role grant-permission clerk write a to c grants it a key range"
+)),
+    ("auth enable", (
+"require authentication (put x=1 as:alice); root must have the root role first"
+)),
 )  # fmt: skip
 """The v3 requests offered by `c`, each with an example and a description."""
 
@@ -99,7 +105,7 @@ def key_and_read(words: str, last_key: str) -> tuple[str, str]:
     parts = without_comment(words).split() or [last_key]
     read = parts[1] if len(parts) > 1 else "local"
     if read not in READS:
-        raise unknown_name("way to read", read, READS)
+        raise unknown_name("read mode", read, READS)
     if parts[2:]:
         raise UserError(f"Unexpected {' '.join(parts[2:])!r} after {read!r}.")
     return parts[0], read
@@ -145,7 +151,7 @@ def number(words: str, what: str) -> int:
     try:
         return int(words.strip().lstrip("Ss"))
     except ValueError:
-        raise UserError(f"{what} is a number; {words.strip()!r} is none.") from None
+        raise UserError(f"{what} must be a number, not {words.strip()!r}.") from None
 
 
 def delivers(decision: object, packet: PacketView) -> bool:

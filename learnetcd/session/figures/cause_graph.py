@@ -27,7 +27,7 @@ MOST_LINES = 5
 def cause_graph(causes: Sequence[CauseView]) -> Figure:
     """Draw what led to the last of these steps."""
     if not causes:
-        raise UserError("Nothing has happened yet, so nothing was caused.")
+        raise UserError("There is nothing to draw yet. Take a step first.")
     steps = {cause.step for cause in causes}
     arrows = [
         Arrow(str(cause.follows), str(cause.step), cause.how)
@@ -50,7 +50,7 @@ def cause_graph(causes: Sequence[CauseView]) -> Figure:
 
 
 def _box(cause: CauseView, is_last: bool) -> Box:
-    where = member_name(cause.member) if cause.member else "the world"
+    where = member_name(cause.member) if cause.member else "the environment"
     lines = [line for sentence in cause.sentences for line in folded(sentence)]
     if len(lines) > MOST_LINES:
         lines = [*lines[: MOST_LINES - 1], lines[MOST_LINES - 1] + " …"]

@@ -113,7 +113,7 @@ def corners(view: ClusterView) -> Markup:
 def safety(view: ClusterView) -> str:
     """Report how many invariants hold, or the most recent violation."""
     if not view.violated:
-        return "not judged" if view.is_part else f"safe {view.safe}/{view.invariants}"
+        return "not checked" if view.is_part else f"safe {view.safe}/{view.invariants}"
     others = len(view.violated) - 1
     return f"VIOLATED: {view.violated_titles[-1]}" + (f" and {others} more" if others else "")
 
@@ -124,13 +124,13 @@ def safety(view: ClusterView) -> str:
 def in_words(view: ClusterView) -> list[str]:
     """Describe the figure in text, one line per element."""
     lines = [f"{title_of(view)}, branch {view.branch}, {safety(view)}."]
-    lines += [f"Off: {', '.join(view.broken_rules)}."] if view.broken_rules else []
+    lines += [f"Disabled rules: {', '.join(view.broken_rules)}."] if view.broken_rules else []
     lines += members_in_words(view)
     lines += [log_in_words(one) for one in view.members]
     lines += messages_in_words(view)
     return lines + [
         f"c{one.id} {one.text}: {client_answer(one)}"
-        + (f" (truth: {one.truth})." if one.truth else ".")
+        + (f" (actually: {one.truth})." if one.truth else ".")
         for one in view.clients
     ]
 
@@ -150,7 +150,7 @@ def cut_in_words(view: ClusterView) -> str:
 
 def member_in_words(view: MemberView) -> str:
     """For example: S1 ◆ leader, term 2, voted for S1; match S2:3; heartbeat fires in 40 ms."""
-    vote = f"voted for {member_name(view.vote)}" if view.vote else "voted for nobody"
+    vote = f"voted for {member_name(view.vote)}" if view.vote else "has not voted"
     known = [one for one in (knowledge(view), timer_words(view)) if one]
     who = f"{view.name} {ROLES[view.role][1]} {role_word(view)}, term {view.term}, {vote}"
     return f"{'; '.join([who, *known])}."
@@ -166,7 +166,7 @@ def log_in_words(view: MemberView) -> str:
     ]
     if view.first_index > 1:
         entries.insert(0, f"a snapshot up to {view.first_index - 1}")
-    return f"log of {view.name}: {', '.join(entries) or 'no entries'}."
+    return f"{view.name}'s log: {', '.join(entries) or 'no entries'}."
 
 
 def messages_in_words(view: ClusterView) -> list[str]:

@@ -102,7 +102,7 @@ def changes(before: KeyspaceView, after: KeyspaceView) -> Iterator[str]:
     for key in after.keys:
         if key != there.get(key.path):
             yield node_text(key)
-    yield from (f"{shortened(path)} is gone" for path in there if path not in left)
+    yield from (f"{shortened(path)} is deleted" for path in there if path not in left)
 
 
 def node_text(key: KeyView) -> str:
@@ -110,7 +110,7 @@ def node_text(key: KeyView) -> str:
     path = shortened(key.path)
     what = f"{path}/" if key.is_dir else f"{path} = {key.value}"
     made = f"{key.created_index}→" if key.created_index != key.modified_index else ""
-    lives = "" if key.seconds_left is None else f", {key.seconds_left} s to live"
+    lives = "" if key.seconds_left is None else f", TTL {key.seconds_left} s"
     return f"{what} [{made}{key.modified_index}]{lives}"
 
 
@@ -148,7 +148,7 @@ def drawn(rows: list[Row]) -> str:
             ]
         y += LINE * max(map(len, cells)) + 4
     said = " ".join(text_lines(rows))
-    return picture(edges[-1], y + 8, "Command lines, and what they did", said, *parts)
+    return picture(edges[-1], y + 8, "Commands and their effects", said, *parts)
 
 
 def cells_of(one: Row) -> tuple[tuple[str, ...], ...]:

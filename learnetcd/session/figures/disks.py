@@ -29,8 +29,8 @@ ROW, TOP = 78, 46
 RECORDS = 6
 """How many records are shown per member."""
 
-TITLE = "What is on the disks, and what a crash would leave"
-FSYNC = "left of the line: synced · right of it, dashed: a crash may take it"
+TITLE = "What is on each disk, and what would survive a crash"
+FSYNC = "left of the line: synced · right of it, dashed: may be lost in a crash"
 
 
 def disks(view: ClusterView) -> Figure:
@@ -55,7 +55,9 @@ def _records(member: MemberView) -> tuple[list[RecordView], list[RecordView]]:
 
 
 def _left(member: MemberView) -> str:
-    return f"{'a crash now leaves' if member.alive else 'there is'} {member.after_crash()}"
+    return (
+        f"{'a crash now would leave' if member.alive else 'its disk holds'} {member.after_crash()}"
+    )
 
 
 def _line(member: MemberView) -> str:

@@ -29,13 +29,13 @@ from learnetcd.simulator.histories.history import Judged
 
 PICTURES = {
     "space-time": "all messages between the members, step by step",
-    "now": "members, messages and logs at the last of the steps",
-    "disks": "the records on each disk, and what a crash would leave of them",
-    "causes": "what led to one thing that happened",
-    "path": "which part of which member worked for a request, in order",
-    "operations": "the operations of clients on a key, and whether they are linearizable",
-    "roles": "follower, candidate, leader: what makes one of them another",
-    "quorums": "the members that each two majorities share",
+    "now": "the members, messages and logs at the last step",
+    "disks": "the records on each disk, and which would survive a crash",
+    "causes": "the causes of one event",
+    "path": "the components that handled a request, in order",
+    "operations": "the clients' operations on a key, and whether they are linearizable",
+    "roles": "the transitions between follower, candidate and leader",
+    "quorums": "the members that any two majorities share",
 }
 """The available figures, with their descriptions."""
 
@@ -70,7 +70,9 @@ def export(session: ReadableSession, wish: Wish) -> str:
         raise unknown_name("format", wish.form, FORMS)
     if not FORMS[wish.form]:
         if wish.picture:
-            raise UserError(f"{wish.form} is a log of all events: it takes no --picture.")
+            raise UserError(
+                f"{wish.form} exports a log of all events, so --picture does not apply."
+            )
         return shiviz(session.full().span(*span_of(session, wish)))
     figure = figure_of(session, wish)
     match wish.form:
@@ -78,7 +80,7 @@ def export(session: ReadableSession, wish: Wish) -> str:
             return figure.text.rstrip("\n") + "\n"
         case "dot" if not figure.dot:
             raise UserError(
-                f"The picture {wish.picture} is not made by dot. These are: causes, roles."
+                f"The picture {wish.picture} has no dot format. Only causes and roles do."
             )
         case "dot":
             return figure.dot
@@ -129,7 +131,7 @@ def span_of(session: ReadableSession, wish: Wish) -> tuple[int, int]:
     last = length if wish.last is None else wish.last
     if length and not 1 <= first <= last <= length:
         raise UserError(
-            f"There are no steps {first} to {last}: this run has the steps 1 to {length}."
+            f"Steps {first} to {last} are out of range: this run has steps 1 to {length}."
         )
     return first, last
 
@@ -139,9 +141,9 @@ def history_of(session: ReadableSession, wish: Wish) -> Judged:
     histories = session.full().histories(span_of(session, wish)[1])
     found = [one for one in histories if not wish.of or one.key.strip("/") == wish.of.strip("/")]
     if not histories:
-        raise UserError("No client has asked for anything that could be judged.")
+        raise UserError("There are no client operations to check.")
     if not found:
-        raise unknown_name("history of the key", wish.of, [one.key for one in histories])
+        raise unknown_name("history for the key", wish.of, [one.key for one in histories])
     return found[0]
 
 
@@ -149,7 +151,7 @@ def request_of(session: ReadableSession, wish: Wish, last: int) -> int:
     """Return the ID of the request to draw."""
     known = [f"c{client.id}" for client in view_of(session, last).clients]
     if not known:
-        raise UserError("No client has asked for anything up to here.")
+        raise UserError("No client has sent a request yet.")
     if wish.of and wish.of not in known:
         raise unknown_name("request", wish.of, known)
     return int((wish.of or known[-1]).removeprefix("c"))
@@ -159,7 +161,7 @@ def event_of(session: ReadableSession, wish: Wish) -> Narration:
     """Return the sentence whose causes are to be drawn."""
     told = session.narration(*span_of(session, wish))
     if not told:
-        raise UserError("Nothing has happened yet, so nothing was caused.")
+        raise UserError("There is nothing to draw yet. Take a step first.")
     if wish.of.isdigit():
         found = [one for one in told if one.step == int(wish.of)]
     elif wish.of:
@@ -168,7 +170,7 @@ def event_of(session: ReadableSession, wish: Wish) -> Narration:
         found = [one for one in told if one.landmark and one.member] or list(told)
     if not found:
         raise UserError(
-            f"Nothing that was told in these steps is called {wish.of!r}: give the number of a "
-            "step, or words of a sentence that `learnetcd replay --narrate` prints."
+            f"No event in these steps matches {wish.of!r}. Give a step number, or part of a "
+            "sentence that `learnetcd replay --narrate` prints."
         )
     return found[-1]

@@ -30,7 +30,7 @@ LETTERS = 6
 """The minimum column width in the text form, which must fit next to a cluster in the TUI."""
 MOST = 7
 """The maximum number of events that remains readable."""
-LEGEND = ("━ has the lock · ╌ only believes it", "● writes · ✕ is refused")
+LEGEND = ("━ holds the lock · ╌ only believes it does", "● writes · ✕ is rejected")
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ def holders(runs: Mapping[str, Session], lock: str) -> Figure:
     width = LEFT + COLUMN * max(map(len, found.values())) + 12
     parts.append(words(12, top - ROW / 4, " · ".join(LEGEND), "dim", size=SMALL))
     text = "\n".join([*lines, *LEGEND]) + "\n"
-    title = f"Who has the lock {lock}, and who believes it?"
+    title = f"Who holds the lock {lock}, and who believes they do?"
     return Figure(picture(width, top + ROW / 4, title, text, *parts), text)
 
 
@@ -82,8 +82,8 @@ def moments_of(run: Session, lock: str) -> list[Moment]:
                         found.append(Moment(view.now_ms, holder, name, key, is_done))
     if not programs(found) or len(found) > MOST:
         raise UserError(
-            f"The lock {lock} has {len(found)} moments in this run, and {len(programs(found))} "
-            f"holders: up to {MOST} moments can be drawn, with one holder at least."
+            f"The lock {lock} has {len(found)} events and {len(programs(found))} holders in this "
+            f"run. The figure needs at least one holder and at most {MOST} events."
         )
     return found
 

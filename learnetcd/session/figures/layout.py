@@ -38,8 +38,8 @@ TIMEOUT_S = 20
 def way_out() -> UserError:
     """Return the error to raise when Graphviz isn't installed."""
     return UserError(
-        "This picture needs graphviz, which is not there. Install graphviz, or type "
-        f"`{how_to_add('lab')}`. The forms text and dot work without it."
+        "This picture needs Graphviz, which is not installed. Install it, or run "
+        f"`{how_to_add('lab')}`. The text and dot formats work without it."
     )
 
 

@@ -64,7 +64,7 @@ def operations(
 ) -> Figure:
     """Draw the history of one key, with the verdict of the linearizability check."""
     if not history:
-        raise UserError("No client has asked for anything that could be judged.")
+        raise UserError("There are no client operations to check.")
     chart = Chart(key, history, verdict)
     return Figure(svg=chart.svg(), text="\n".join(map(printable, chart.text_lines())) + "\n")
 
@@ -101,7 +101,7 @@ class Chart:
         value: Value = None
         for one in self.verdict.order:
             left = after(value, one)
-            assert not isinstance(left, Impossible), "the order explains its answers"
+            assert not isinstance(left, Impossible), "the order explains its responses"
             value = left
             yield id(one), value
 
@@ -213,26 +213,33 @@ class Chart:
     def before(self) -> str:
         """Summarize the operations that are not shown."""
         if not self.hidden:
-            return "calls and returns in their order, from left to right"
+            return "requests and responses in time order, from left to right"
         first = next((one for one in self.verdict.order if id(one) in self.numbers), None)
         place = self.verdict.order.index(first) if first is not None else 0
         held = self.values[id(self.verdict.order[place - 1])] if place else None
-        return f"{self.hidden} more are not shown; before these the key {holds(held)}"
+        return f"{self.hidden} earlier operations are not shown; after them the key {holds(held)}"
 
     def verdict_lines(self) -> tuple[str, ...]:
         """The conclusion in words."""
         match self.verdict.finding:
             case Linearizable.LINEARIZABLE:
-                return ("Read along the numbers, and every answer is right.",)
+                return ("In the numbered order, every response is correct.",)
             case Linearizable.UNKNOWN:
-                return ("The search gave up: it is unknown whether all answers fit together.",)
+                return (
+                    (
+                        "The search reached its limit, so it is unknown whether the history is "
+                        "linearizable."
+                    ),
+                )
             case Linearizable.NOT_LINEARIZABLE:
                 stuck = self.verdict.stuck
                 assert stuck is not None, "a search that failed says where"
                 held = self.values[id(self.verdict.order[-1])] if self.verdict.order else None
                 return (
-                    f"✕ {operation_in_words(stuck)}: it can't be placed. After the others the key "
-                    f"{holds(held)}, and no other order explains more of the answers.",
+                    (
+                        f"✕ {operation_in_words(stuck)} fits nowhere. After the others the key "
+                        f"{holds(held)}, and no other order explains more of the responses."
+                    ),
                 )
 
     def text_lines(self) -> Iterable[str]:
@@ -245,7 +252,7 @@ class Chart:
             yield f"  {self.numbers[id(one)]:>3}  {what}; then it {left}"
         for one in self.shown:
             if one is self.verdict.stuck:
-                yield f"    ✕  {operation_in_words(one)}, {times_of(one)}: it can't be placed"
+                yield f"    ✕  {operation_in_words(one)}, {times_of(one)}: fits nowhere"
             elif id(one) not in self.numbers:
                 yield f"    -  {operation_in_words(one)}, {times_of(one)}: not placed"
         yield from self.verdict_lines()
@@ -277,22 +284,24 @@ def operation_in_words(one: Operation) -> str:
     """Describe an operation, including its client and response."""
     said = f"{one.client} {request_text(one.asked)}"
     if one.told is None:
-        return said if one.client == "expiry" or one.returned is not None else f"{said}: no answer"
+        return (
+            said if one.client == "expiry" or one.returned is not None else (f"{said}: no response")
+        )
     if one.asked.method is Method.GET:
         return f"{said}: {found_text(one.told.found)}"
-    return said if one.told.done else f"{said}: refused"
+    return said if one.told.done else f"{said}: rejected"
 
 
 def found_text(found: object) -> str:
     """Describe the value in a response."""
     if found is SOME_VALUE:
         return "some value"
-    return "nothing there" if found is None else str(found)
+    return "not found" if found is None else str(found)
 
 
 def holds(value: Value) -> str:
     """Describe a key's value."""
-    return "is not there" if value is None else f"holds {value}"
+    return "does not exist" if value is None else f"holds {value}"
 
 
 def times_of(one: Operation) -> str:

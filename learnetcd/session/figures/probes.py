@@ -39,11 +39,13 @@ def probes(runs: Mapping[str, Session], leader: int, follower: int) -> Figure:
     logs = {member: terms_of(first, member) for member in (leader, follower)}
     columns = max(map(len, logs.values()))
     if columns > MOST_COLUMNS:
-        raise UserError(f"A log of {columns} entries is too long: {MOST_COLUMNS} can be drawn.")
+        raise UserError(
+            f"A log of {columns} entries is too long to draw; the limit is {MOST_COLUMNS}."
+        )
     names = " and ".join(map(member_name, logs))
     told = [sentence(title, found, follower) for title, found in guesses.items()]
     return Figure(
-        drawn(logs, guesses, columns, f"Where do the logs of {names} agree?", "\n".join(told)),
+        drawn(logs, guesses, columns, f"Where do the logs of {names} match?", "\n".join(told)),
         "\n".join([*text_lines(logs, guesses, columns), *told]) + "\n",
     )
 
@@ -63,8 +65,8 @@ def guesses_of(run: Session, leader: int, follower: int) -> tuple[int, ...]:
         elif not found or peers[follower].next_index - 1 != found[-1]:
             found.append(peers[follower].next_index - 1)
     raise UserError(
-        f"In this run {member_name(leader)} does not find out where the log of "
-        f"{member_name(follower)} agrees with its own."
+        f"In this run, {member_name(leader)} never finds where {member_name(follower)}'s log "
+        "matches its own."
     )
 
 
@@ -78,10 +80,12 @@ def sentence(title: str, guesses: Sequence[int], follower: int) -> str:
     """Describe the guesses in one run."""
     *refused, agreed = guesses
     name = member_name(follower)
-    taken = f"{name} takes the entries after {agreed}"
+    taken = f"{name} accepts the entries after {agreed}"
     if not refused:
-        return f"{title}: {taken} at once."
-    return f"{title}: {name} refuses after {', '.join(map(str, refused))}. Then {taken}."
+        return f"{title}: {taken} on the first attempt."
+    return (
+        f"{title}: {name} rejects the entries after {', '.join(map(str, refused))}. Then {taken}."
+    )
 
 
 def text_lines(

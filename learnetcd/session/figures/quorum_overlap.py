@@ -39,19 +39,19 @@ def quorum_overlap(voters: Iterable[int], needed: int | None = None) -> Figure:
     sets = list(combinations(members, needed))
     if not len(members) >= 2 or len(sets) > MOST_SETS:
         raise UserError(
-            f"{len(sets)} sets of {needed} out of {len(members)} members make no table that "
-            f"can be read: take 2 to 5 members."
+            f"{len(sets)} sets of {needed} out of {len(members)} members do not make a readable "
+            "table. Use 2 to 5 members."
         )
     title = (
-        f"Each two sets of {needed} out of {len(members)} members, and the members that they share"
+        f"Every pair of sets of {needed} out of {len(members)} members, and the members they share"
     )
     pairs = list(combinations(sets, 2))
     lonely = sum(not shared(one, other) for one, other in pairs)
     verdict = (
-        f"In {lonely} of {len(pairs)} pairs they share no member: "
-        "two halves can decide differently."
+        f"{lonely} of {len(pairs)} pairs share no member, so two groups could make conflicting "
+        "decisions."
         if lonely
-        else "Each two of them share a member, which carries what the first decided to the second."
+        else "Every pair shares a member, which carries the first group's decision to the second."
     )
     return Figure(
         svg=_drawn(sets, title, verdict),

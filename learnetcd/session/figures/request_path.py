@@ -42,16 +42,16 @@ HTTP, STORE, RAFT, WAL = PARTS = ("HTTP", "Store", "Raft", "WAL")
 """A member's components, from the client side down to the disk."""
 
 AT_ONCE: dict[type[TraceEvent], str] = {
-    ProposalForwarded: "passes it on",
+    ProposalForwarded: "forwards it",
     ReadForwarded: "asks the leader",
-    ReadWaits: "asks the others",
+    ReadWaits: "confirms leadership",
 }
 """What the receiving member's Raft layer does when it doesn't append an entry itself."""
 
 WITH_ENTRY: dict[type[TraceEvent], tuple[str, str]] = {
     LeaderAppended: (RAFT, "appends it"),
     EntriesAccepted: (RAFT, "stores it"),
-    EntriesDurable: (WAL, "is synced"),
+    EntriesDurable: (WAL, "syncs it"),
     EntryCommitted: (RAFT, "commits it"),
 }
 """The events that process a request's entry; each covers a range of entries."""
@@ -108,11 +108,11 @@ def _done_by(event: TraceEvent, request: int, index: int) -> Iterator[tuple[str,
     """Yield the work that an event reports for a request, as (component, action, entry)."""
     match event:
         case RequestReceived(request_id=number) if number == request:
-            yield HTTP, "is asked", 0
+            yield HTTP, "receives it", 0
         case RequestAnswered(request_id=number) if number == request:
             if isinstance(event, LocalReadAnswered) or not index:
-                yield STORE, "is read", 0
-            yield HTTP, "answers", 0
+                yield STORE, "reads the key", 0
+            yield HTTP, "responds", 0
         case EntryApplied(index=number) if number == index:
             yield STORE, "applies it", index
         case LeaderAppended() | EntriesAccepted() | EntriesDurable() | EntryCommitted():
@@ -130,7 +130,7 @@ def request_path(session: Session, request: int, last: int) -> Figure:
     view = session.view_at(last)
     asked = next((one for one in view.clients if one.id == request), None)
     if asked is None:
-        raise UserError(f"No client has sent a request c{request} up to here.")
+        raise UserError(f"There is no request c{request} at this point in the run.")
     title = f"The path of c{request}: {asked.text}"
     found = stations(session, request, last)
     members = [member.id for member in view.members]
@@ -145,7 +145,7 @@ def request_path(session: Session, request: int, last: int) -> Figure:
         for part in PARTS
         if not any((one.member, one.part) == (member, part) for one in found)
     ]
-    lines.append(f"Not needed: {', '.join(idle) or 'no part'}.")
+    lines.append(f"Not involved: {', '.join(idle) or 'none'}.")
     text = "\n".join(lines) + "\n"
     return Figure(_drawn(title, text, members, found), text)
 

@@ -28,7 +28,7 @@ def role_diagram(cluster: ClusterView | None = None, *, pre_vote: bool = False) 
         if {before, after} <= set(roles)
     ]
     return Graph(
-        title="The roles of a member",
+        title="A member's roles",
         description=" ".join(
             f"From {arrow.tail} to {arrow.head} when {arrow.said}." for arrow in arrows
         ),

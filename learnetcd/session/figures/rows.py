@@ -60,7 +60,7 @@ class Rows:
             told = "; ".join(self._sentences(step.step))
             yield f"{step.step:>6} {step.at_ms:>7}  {self._cells(step.step)}  {told}"
         for message in self.ended[0]:
-            yield f"{'':>16}on its way: {ways(message)} {message.text}"
+            yield f"{'':>16}in flight: {ways(message)} {message.text}"
 
     def _sentences(self, step: int) -> Iterable[str]:
         for message in self.ended[step]:

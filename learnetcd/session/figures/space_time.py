@@ -65,8 +65,8 @@ def space_time(span: SpanView, axis: str = "logical") -> Figure:
     rows = Rows(span)
     if len(rows.steps) > MOST_ROWS:
         raise UserError(
-            f"{len(rows.steps)} rows can't be read in one picture: choose fewer steps than "
-            f"{span.first} to {span.last}, so that there are {MOST_ROWS} rows at most."
+            f"{len(rows.steps)} rows are too many for one diagram; the limit is {MOST_ROWS}. "
+            f"Choose a shorter range than steps {span.first} to {span.last}."
         )
     return Figure(
         svg=Diagram(rows, axis).svg(), text="\n".join(map(printable, rows.text_lines())) + "\n"
@@ -132,7 +132,7 @@ class Diagram:
     def description(self) -> str:
         """Summarize the span in a few sentences."""
         told = [one.text for one in self.span.sentences if one.landmark]
-        return " ".join(told[:12]) or f"{len(self.span.messages)} messages, and no change of roles."
+        return " ".join(told[:12]) or f"{len(self.span.messages)} messages, and no role changes."
 
     def _axis(self) -> Iterable[Markup]:
         yield words(AXIS, self.top - ROW / 2, "ms", "dim", at="end", size=SMALL)

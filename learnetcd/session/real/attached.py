@@ -56,8 +56,8 @@ class AttachedSession(ReadOnlySession):
 
     is_live = True
     why_read_only = (
-        "These servers run by themselves: watch them, or hold them at a gate (Z hold synced) if "
-        "they allow it. v opens their last events."
+        "These servers run on their own. You can observe them, or hold their inputs (Z hold "
+        "synced) if they allow it. v replays their recent events."
     )
 
     def __init__(self, urls: Sequence[str], shown: Credentials | None = None) -> None:
@@ -81,7 +81,7 @@ class AttachedSession(ReadOnlySession):
         if all(place.trouble for place in self._attachment.places):
             self.close()
             first = self._attachment.places[0]
-            raise UserError(f"{first.url} can't be watched: {first.trouble}.")
+            raise UserError(f"Cannot attach to {first.url}: {first.trouble}.")
 
     # -- beginning and ending -------------------------------------------------------------------
 
@@ -93,7 +93,7 @@ class AttachedSession(ReadOnlySession):
     def greeting(self) -> str:
         """A message that lists the attached servers."""
         places = ", ".join(place.url for place in self._attachment.places)
-        return f"Attached to {places}. They run by themselves; the story tells what they do."
+        return f"Attached to {places}. The servers run on their own, and their events appear here."
 
     @locked
     def past(self) -> AttachedReplay:
@@ -120,7 +120,9 @@ class AttachedSession(ReadOnlySession):
             self._report_trouble(place, view)
         for number, place, line in [one for one in list(attachment.events) if one[0] > self._heard]:
             if number > self._heard + 1:
-                self._events.say(f"{number - self._heard - 1} events came too fast for us.", 0)
+                self._events.say(
+                    f"Missed {number - self._heard - 1} events, which arrived too fast.", 0
+                )
             self._heard = number
             known = self._last.get(place.url)
             name, member = (known.name, known.id) if known else (place.url, 0)
@@ -128,7 +130,7 @@ class AttachedSession(ReadOnlySession):
                 said = etcd_status.line_of(line, name) if place.is_etcd else line
                 self._events.take(said, name, member)
             except (LookupError, TypeError, ValueError, AttributeError):
-                place.trouble = "it says what this learnetcd can't read"
+                place.trouble = "this version of learnetcd cannot parse its response"
         if self._looks and self._looks[-1].step == self._events.length:
             self._looks.pop()  # keep only the latest status report for each event
         self._looks.append(self._now())
@@ -142,11 +144,11 @@ class AttachedSession(ReadOnlySession):
             return
         self._troubles[place.url] = place.trouble
         if place.trouble:
-            said = f"{view.name} can't be watched at {place.url}: {place.trouble}."
+            said = f"Cannot observe {view.name} at {place.url}: {place.trouble}."
         elif place.is_etcd:
-            said = f"{view.name} is watched at {place.url}: an etcd, which reports few events."
+            said = f"Observing {view.name} at {place.url}. It is an etcd, so it reports few events."
         else:
-            said = f"{view.name} is watched at {place.url}: it reports all its events."
+            said = f"Observing {view.name} at {place.url}. It reports all its events."
         self._events.say(said, view.id)
 
     # -- inspecting -------------------------------------------------------------------------------
@@ -182,7 +184,7 @@ class AttachedSession(ReadOnlySession):
         """List the inputs waiting at held gates, followed by a line for each running server."""
         seen = [(place, view.name) for place, view in self._members if not place.trouble]
         waiting = [choice for place, name in seen for choice in held_at(place, name)]
-        return (*waiting, *(Choice(f"{name} runs by itself", None, 0) for _, name in seen))
+        return (*waiting, *(Choice(f"{name} runs on its own", None, 0) for _, name in seen))
 
     # -- stepping ---------------------------------------------------------------------------------
 
@@ -236,11 +238,11 @@ class AttachedSession(ReadOnlySession):
         for place, view in self._members:
             if view.id == member:
                 return place
-        raise UserError(f"No server is called {member_name(member)}.")
+        raise UserError(f"There is no server {member_name(member)}.")
 
     def _at_gate(self, place: Place, gate: str, do: str) -> None:
         if place.is_etcd or not place.watcher:
-            raise UserError(f"{place.url} can't be held: it is no learnetcd that is watched.")
+            raise UserError(f"Cannot hold {place.url}: it is not an observable learnetcd server.")
         if gate not in gates_of(place):
             raise unknown_name("gate", gate, gates_of(place))
         self._thread.do(self._attachment.gate, place, gate, do)
@@ -259,7 +261,7 @@ def status_at(place: Place) -> Json | None:
         )
         view_of(status, {}).keyspace(0)  # check that it can be rendered
     except (LookupError, TypeError, ValueError, AttributeError):
-        place.trouble = "it says what this learnetcd can't read"
+        place.trouble = "this version of learnetcd cannot parse its response"
         return None
     return status
 
@@ -269,7 +271,7 @@ def held_at(place: Place, name: str) -> Iterator[Choice]:
     for gate, state in gates_of(place).items():
         if state.get("held"):
             count = state["waiting"]
-            what = f"{count} wait, first {state['first']}" if count else "nothing waits yet"
+            what = f"{count} waiting, first {state['first']}" if count else "nothing is waiting yet"
             yield Choice(f"held: {name} {gate}: {what}", Waiting(place, gate), 0)
 
 

@@ -35,12 +35,12 @@ class AttachedReplay(ReadOnlySession):
     """Steps through the events of an attached session."""
 
     greeting = (
-        "The last events of these servers: step back (,) and forward (.). It can't answer why. "
-        "v leads to the present."
+        "These are the servers' recent events. Step back (,) and forward (.); explanations are "
+        "not available. v returns to the present."
     )
     why_read_only = (
-        "This replay holds only events and status reports: you can step through it, and no more. "
-        "To ask why, start the server with `serve --record FILE` and open that file."
+        "This replay has only events and status reports, so you can only step through it. For "
+        "explanations, start the server with `serve --record FILE` and open that file."
     )
 
     def __init__(self, events: RemoteEvents, looks: Sequence[Look]) -> None:
@@ -54,7 +54,7 @@ class AttachedReplay(ReadOnlySession):
 
     def past(self) -> NoReturn:
         """Raise `UserError`: this session is already a replay."""
-        raise UserError("This is the past already: step back with (,).")
+        raise UserError("You are already viewing the past. Press , to step back.")
 
     # -- inspecting -------------------------------------------------------------------------------
 
@@ -75,7 +75,7 @@ class AttachedReplay(ReadOnlySession):
     @locked
     def choices(self) -> tuple[Choice, ...]:
         """Return the only choice, which is to continue."""
-        text = THE_NEXT if self._step < self._last else "the last event: v leads to the present"
+        text = THE_NEXT if self._step < self._last else "the last event: v returns to the present"
         return (Choice(text, THE_NEXT, 0),)
 
     # -- stepping ---------------------------------------------------------------------------------

@@ -118,7 +118,7 @@ def line_of(event: Json, name: str) -> dict[str, Any]:
     told, index = f"{event['action']} {node['key']}{value}", int(node["modifiedIndex"])
     return {
         "kind": "WatcherTold",
-        "sentence": f"{name} tells who watches: {clipped(told)} at etcd index {index}.",
+        "sentence": f"{name} notified its watchers: {clipped(told)} at etcd index {index}.",
         "citation": "etcd v2: wait=true, recursive, stream",
         "source": "",
         "landmark": True,

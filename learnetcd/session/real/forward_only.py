@@ -22,8 +22,8 @@ from learnetcd.simulator.decisions import (
 from learnetcd.simulator.grains import Grain
 
 NO_WAY_BACK = (
-    "Real members can't go back. Their past can be opened as a simulated run, in which you can "
-    "step back, branch and ask why: that is the key v."
+    "Real members cannot be rewound. Press v to open their past as a simulation, where you can "
+    "step back, branch and ask why."
 )
 
 
@@ -72,20 +72,20 @@ def refuse_what_no_server_does(decision: Decision) -> None:
     match decision:
         case SetRule():
             raise UserError(
-                "No server runs with a broken rule. Open the past of this run (the key v), and "
-                "switch rules off there."
+                "Real members cannot disable a safety rule. Press v to open their past as a "
+                "simulation, and disable it there."
             )
         case SetProfile():
-            raise UserError("Real members keep the profile with which they were started.")
+            raise UserError("Real members keep the profile that they were started with.")
         case FailDisk():
             raise UserError(
-                "The disks of real members can't be made to fail. Open the past of this run (the "
-                "key v), and try it there."
+                "Disk faults cannot be injected into real members. Press v to open their past as "
+                "a simulation, and try it there."
             )
         case StartMember():
             raise UserError(
-                "A live session can't start a new machine. Choose the number of members at the "
-                "start: --live --size 5."
+                "A live session cannot start a new member. Set the cluster size at startup: "
+                "--live --size 5."
             )
         case _:
             pass

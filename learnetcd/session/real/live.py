@@ -169,8 +169,9 @@ class LiveSession(LiveStepping):
         if self.proxy_url:
             ports += f", and a proxy in front of them at :{self.proxy_url.rpartition(':')[2]}"
         return (
-            f"Real members, at {first}{ports}. Press h for how to ask them. They stand still: a "
-            "client's request waits until you step (.) or let them run (space). v opens their past."
+            f"Real members at {first}{ports}. Press h for example requests. The members are "
+            "paused, so a request blocks until you step (.) or run them (space). v opens their "
+            "past."
         )
 
     @property

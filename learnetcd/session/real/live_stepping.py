@@ -202,8 +202,8 @@ class LiveStepping(ForwardOnlySession):
         noted = self._lockstep.notes()
         if told and not noted and not isinstance(decision, Crash | Restart | Drop):
             raise UserError(
-                f"{member_name(told[0][0])} was not told {decision.text()!r}: "
-                "its machine does not answer."
+                f"Cannot send {decision.text()!r} to {member_name(told[0][0])}: it is not "
+                "responding."
             )
         if wanted != decision and trial.now > self._world.now:
             self._take_in(PassTime(trial.now), verb)  # a lost message took its time, too
@@ -241,4 +241,4 @@ def taking(member: int, request: RequestSubmitted) -> Choice:
     """Return the choice that admits a waiting request to a member."""
     who, number = member_name(member), request.request_id
     taken = Submit(member, number, request.request)
-    return Choice(f"{who} takes c{number}: {request_text(request.request)}", taken, 0)
+    return Choice(f"{who} receives c{number}: {request_text(request.request)}", taken, 0)

@@ -125,7 +125,7 @@ class LiveDetails:
             f"{request_text(asked.request)} → {member_name(member)}",
             outcome="pending",
             result="",
-            truth=f"it waits at the door of {member_name(member)}",
+            truth=f"it is queued at {member_name(member)}",
             exchange=partial(self._heard, member, asked.request_id, asked.request),
         )
 
@@ -156,7 +156,7 @@ class LiveDetails:
             return ()
         folder = self._cluster.places[member].settings.data_dir
         log = [FileView(f"wal/{one}", "full") for one in segments[:-1]]
-        log += [FileView(f"wal/{one}", f"{end} bytes are written") for one in segments[-1:]]
+        log += [FileView(f"wal/{one}", f"{end} bytes written") for one in segments[-1:]]
         snap = [marks.snapshot_file(one.term, one.index) for one in snapshots]
         return FileView(f"{folder}/member/", ""), *log, *snap
 
@@ -215,7 +215,7 @@ def record_text(placed: Placed) -> str:
             return f"snapshot {marker.index}@{marker.term}"
         case RecordType.METADATA:
             owner = etcdserverpb.Metadata.decode(placed.data)
-            return f"the log of {member_name(owner.node_id)}, cluster {owner.cluster_id:x}"
+            return f"{member_name(owner.node_id)}'s log, cluster {owner.cluster_id:x}"
         case RecordType.CRC:
             return f"checksum so far: {placed.at.record.crc:08x}"
 
@@ -228,14 +228,14 @@ def about_text(about: object) -> str:
         case RequestSubmitted(request_id=number, request=request):
             return f"c{number} {request_text(request)}"
         case RequestCancelled(request_id=number):
-            return f"c{number} has gone"
+            return f"c{number} disconnected"
         case WalSynced(batch=batch):
-            return f"the disk has batch {batch}"
+            return f"batch {batch} is on disk"
         case Apply(through=index):
             return f"entries up to {index} are committed"
         case PeerUnreachable(member=member):
-            return f"{member_name(member)} could not be reached"
+            return f"{member_name(member)} was unreachable"
         case SnapshotReported(member=member):
-            return f"what became of the snapshot for {member_name(member)}"
+            return f"the result of sending a snapshot to {member_name(member)}"
         case _:
-            return "its timer has run out"
+            return "its timer expired"

@@ -144,8 +144,8 @@ class Lockstep:
             ours, theirs = seen_of(world.member(member)), seen_of(server.driver.member)
             if ours != theirs:
                 raise UserError(
-                    f"The picture of {member_name(member)} is wrong from here on, by a mistake of "
-                    f"learnetcd: it shows {ours}, and the member is at {theirs}."
+                    f"The view of {member_name(member)} is wrong from here on because of a bug in "
+                    f"learnetcd: it shows {ours}, but the member is at {theirs}."
                 )
 
 
@@ -174,7 +174,7 @@ def kept_by(disk: Disk, left: Stored) -> int:
             continue
         if (found.hard_state, found.entries) == (left.hard_state, left.entries):
             return kept
-    raise UserError(f"The disk holds {left.hard_state}, and the picture of it does not.")
+    raise UserError(f"The disk holds {left.hard_state}, but the view of it does not.")
 
 
 def seen_of(member: Member) -> tuple[object, ...]:

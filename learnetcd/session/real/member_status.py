@@ -216,7 +216,7 @@ def view_of(seen: Mapping[str, Any], leader_terms: Mapping[int, int]) -> MemberV
         own_parts=(),
         entries=lambda first, last: tuple(one for one in entries if first <= one.index <= last),
         records=lambda count: tuple(record_view(seen, one) for one in entries[-count:]),
-        after_crash=lambda: f"its log up to entry {seen['durable_index']}, at least",
+        after_crash=lambda: f"its log up to at least entry {seen['durable_index']}",
         keyspace=lambda count: keyspace_view(seen["keyspace"], count),
         v3_store=lambda count: v3_store_view(seen.get("v3_store", {}), count),
     )

@@ -31,6 +31,7 @@ def real_scene(name: str) -> Scene:
         if not is_usual and one.name not in CAN_BE_REAL:
             what = one.name.replace("_", " ")
             raise UserError(
-                f"The scene {name} sets {what}, which no server has. Leave --live out to step it."
+                f"The scene {name} sets {what}, which real servers do not support. Run it without "
+                "--live."
             )
     return scene

@@ -80,7 +80,7 @@ class RemoteEvents:
     def take(self, line: Line, name: str, member: int) -> None:
         """Add a member's event as a step; raise `LookupError` or similar if it is malformed."""
         if "missed" in line:
-            said = f"{name} was faster than its event stream: {line['missed']} events are missing."
+            said = f"{name}'s event stream fell behind: {line['missed']} events are missing."
             self.say(said, member)
         elif line["kind"] not in QUIET:
             self._note_client(line, name)
@@ -126,7 +126,7 @@ class RemoteEvents:
             case "RequestAnswered" | "LocalReadAnswered":
                 self._note_outcome(number, "done", str(fields["answer"]))
             case "RequestTimedOut":
-                self._note_outcome(number, "unknown", "timed out: it may have happened")
+                self._note_outcome(number, "unknown", "timed out: outcome unknown")
             case "WatchBegan":
                 self._note_outcome(number, "watching", "")
             case "WatcherTold":

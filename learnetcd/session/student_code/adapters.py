@@ -101,7 +101,7 @@ def with_student_code(setup: Setup, own: StudentCode, members: Collection[int] =
 
 def answered_rule(rule: Rule[Facts], name: str, holds: Callable[[Facts], bool]) -> Rule[Facts]:
     """Return a copy of `rule` whose clauses are replaced by your function's result."""
-    yes, no = f"your {name} says yes", f"your {name} says no"
+    yes, no = f"your {name} returned True", f"your {name} returned False"
     clause = Clause(f"your {name}", holds, lambda _: yes, lambda _: no)
     return Rule(rule.name, rule.source, rule.citation, (clause,))
 
@@ -169,9 +169,9 @@ def take(
     """Update the log from `answer` and reply to the leader; `before` entries were hidden."""
     log, leader = raft.log, message.sender
     for place, entry in enumerate(answer.log, 1):
-        assert entry.index == place, f"your append_entries put entry {entry} at place {place}"
+        assert entry.index == place, f"your append_entries put entry {entry} at position {place}"
     assert answer.commit_index >= follower.commit_index, (
-        f"your append_entries put the commit index back, from {follower.commit_index} to "
+        f"your append_entries decreased the commit index from {follower.commit_index} to "
         f"{answer.commit_index}"
     )
     pairs = zip(follower.log, answer.log, strict=False)
@@ -214,7 +214,7 @@ def leader_part(ask: Ask) -> Callable[[Raft], bool]:
         leader = Leader(raft.term, entries, committed - before, held)
         index = before + ask("advance_commit", leader)
         assert index >= committed, (
-            f"your advance_commit put the commit index back, from {committed} to {index}"
+            f"your advance_commit decreased the commit index from {committed} to {index}"
         )
         rule = answered_rule(COMMIT, "advance_commit", lambda facts: facts.index <= index)
         if index > committed:
@@ -279,9 +279,11 @@ def compact_part(ask: Ask) -> Callable[[RaftLog, int], None]:
         answer = ask("compact", ShortLog(log.snapshot_index, log.snapshot_term, entries), index)
         forgotten = answer.snapshot_index - log.snapshot_index
         assert 0 <= forgotten <= max(0, index - log.snapshot_index), (
-            f"your compact says that the log begins behind {answer.snapshot_index}"
+            f"your compact returned a log that starts after index {answer.snapshot_index}"
         )
-        assert answer.entries == entries[forgotten:], "your compact lost entries that are needed"
+        assert answer.entries == entries[forgotten:], (
+            "your compact discarded entries that are still needed"
+        )
         log.compact(answer.snapshot_index)
         log.snapshot_term = answer.snapshot_term
 

@@ -1,7 +1,7 @@
 """Answers: validate a function's result, describe it, and explain why the reference differs.
 
     is_append_answer(answer)           whether every field has the right type
-    append_in_words(answer, other)     "made the log 1@1 2@1"
+    append_in_words(answer, other)     "returned the log 1@1 2@1"
     why_append(question, yours, ours)  the clause of the rule that determined the result
 
 The table in `parts` assigns these helpers to the functions that a student can replace.
@@ -55,7 +55,7 @@ def why_vote(question: Question, yours: bool, ours: bool) -> str:
     request: VoteRequest
     voter, request = question
     if request.term < voter.current_term:
-        return f"term {request.term} is older than the voter's, {voter.current_term}"
+        return f"term {request.term} is older than the voter's term {voter.current_term}"
     return GRANT_VOTE.verdict(vote_facts(voter, request)).because()
 
 
@@ -104,12 +104,12 @@ def is_number(answer: object) -> bool:
 def append_in_words(answer: AppendAnswer, other: AppendAnswer) -> str:
     """Describe the first field in which `answer` differs from `other`."""
     if answer.success != other.success:
-        return "accepted" if answer.success else "refused"
+        return "accepted" if answer.success else "rejected"
     if answer.log != other.log:
-        return f"made the log {log_text(answer.log)}"
+        return f"returned the log {log_text(answer.log)}"
     if answer.commit_index != other.commit_index:
-        return f"put the commit index to {answer.commit_index}"
-    return f"told the leader that the logs agree up to {answer.match_index}"
+        return f"set the commit index to {answer.commit_index}"
+    return f"reported a match index of {answer.match_index}"
 
 
 def log_text(log: tuple[Entry, ...]) -> str:
@@ -130,16 +130,16 @@ def why_append(question: Question, yours: AppendAnswer, ours: AppendAnswer) -> s
     last_new = request.previous_index + len(request.entries)
     if yours.commit_index != ours.commit_index:
         return (
-            f"the leader's commit index is {request.commit_index}, this message reaches to "
-            f"{last_new}, and {follower.commit_index} was known"
+            f"the leader's commit index is {request.commit_index}, this request covers entries up "
+            f"to {last_new}, and the follower's commit index was {follower.commit_index}"
         )
-    return f"this message shows it up to {last_new}, and what is behind may differ"
+    return f"this request proves a match only up to {last_new}, and later entries may differ"
 
 
 def why_accepted(follower: Follower, request: AppendRequest) -> str:
     """Explain the result using the clauses of the log consistency check."""
     if request.term < follower.current_term:
-        return f"term {request.term} is older than the follower's, {follower.current_term}"
+        return f"term {request.term} is older than the follower's term {follower.current_term}"
     index, log = request.previous_index, follower.log
     there = log[index - 1].term if 0 < index <= len(log) else 0 if index == 0 else None
     facts = AppendFacts(index, request.previous_term, len(log), there)
@@ -152,12 +152,15 @@ def why_log(follower: Follower, request: AppendRequest, yours: AppendAnswer) -> 
     for entry in request.entries:
         if entry.index in old and old[entry.index].term != entry.term:
             here, there = old[entry.index].term, entry.term
-            return f"entry {entry.index} is of term {here} here, of term {there} at the leader"
+            return (
+                f"entry {entry.index} has term {here} on the follower but term {there} on the "
+                "leader"
+            )
     if len(yours.log) < max(len(follower.log), request.previous_index + len(request.entries)):
         if yours.log == follower.log:
-            return "the new entries are not there yet"
-        return "no entry conflicts with a new one, so none may go"
-    return "new entries follow those that are there already, and nothing else changes"
+            return "the log does not contain the new entries yet"
+        return "no existing entry conflicts with a new one, so none may be deleted"
+    return "new entries are appended after the existing ones, and nothing else changes"
 
 
 def why_commit(question: Question, yours: int, ours: int) -> str:
@@ -167,7 +170,7 @@ def why_commit(question: Question, yours: int, ours: int) -> str:
     if index > len(leader.log):
         return f"the log ends at {len(leader.log)}"
     if index <= leader.commit_index:
-        return f"{leader.commit_index} is committed already, and that stays so"
+        return f"{leader.commit_index} is already committed, and the commit index never decreases"
     return COMMIT.verdict(reference.commit_facts(leader, index)).because()
 
 
@@ -178,14 +181,14 @@ def why_quorum(question: Question, yours: int, ours: int) -> str:
     """Explain why your quorum is too large or too small."""
     size: int = question[0]
     if yours > ours:
-        return f"{ours} of {size} are more than half already"
-    return f"{size - yours} others are left, and could decide something else"
+        return f"{ours} of {size} is already a majority"
+    return f"the other {size - yours} could make a conflicting decision"
 
 
 def why_tolerance(question: Question, yours: int, ours: int) -> str:
     """Explain how many members remain after that many failures."""
     size: int = question[0]
-    return f"{size - max(yours, ours)} of {size} are left then, and {majority(size)} are a quorum"
+    return f"that leaves {size - max(yours, ours)} of {size}, and a quorum is {majority(size)}"
 
 
 def why_commit_index(question: Question, yours: int, ours: int) -> str:
@@ -195,8 +198,8 @@ def why_commit_index(question: Question, yours: int, ours: int) -> str:
     holders = [member_name(member) for member, held in match_index.items() if held >= index]
     names = f" ({', '.join(holders)})" if holders else ""
     return (
-        f"entry {index} is held by {len(holders)} of {len(match_index)}{names}, "
-        f"and {majority(len(match_index))} are needed"
+        f"entry {index} is stored on {len(holders)} of {len(match_index)}{names}, and a quorum is "
+        f"{majority(len(match_index))}"
     )
 
 
@@ -216,7 +219,7 @@ def why_change(question: Question, yours: bool, ours: bool) -> str:
 def short_log_in_words(answer: ShortLog, other: ShortLog) -> str:
     """Describe the first field in which `answer` differs from `other`."""
     if answer.snapshot_index != other.snapshot_index:
-        return f"forgot all up to {answer.snapshot_index}"
+        return f"discarded the entries up to {answer.snapshot_index}"
     if answer.snapshot_term != other.snapshot_term:
         return f"kept term {answer.snapshot_term} for entry {answer.snapshot_index}"
     return f"kept {entries_text(answer.entries)}"
@@ -226,8 +229,8 @@ def why_short_log(question: Question, yours: ShortLog, ours: ShortLog) -> str:
     """Describe the original log and the index up to which it was to be compacted."""
     log: ShortLog
     log, index = question
-    behind = f" behind {log.snapshot_index}@{log.snapshot_term}" if log.snapshot_index else ""
-    return f"the log had {entries_text(log.entries)}{behind}, and was to forget all up to {index}"
+    behind = f" after {log.snapshot_index}@{log.snapshot_term}" if log.snapshot_index else ""
+    return f"the log had {entries_text(log.entries)}{behind}, and was to be compacted up to {index}"
 
 
 def entries_text(log: tuple[Entry, ...]) -> str:
@@ -263,9 +266,9 @@ def outcome_in_words(answer: Write | Remove | Refuse, other: object) -> str:
         case Write(value):
             return f"wrote {value!r}"
         case Remove():
-            return "removed the key"
+            return "deleted the key"
         case Refuse(code):
-            return f"refused with {code} ({MESSAGES.get(code, 'no such code')})"
+            return f"returned error {code} ({MESSAGES.get(code, 'no such code')})"
 
 
 def why_outcome(question: Question, yours: Answer, ours: Answer) -> str:
@@ -274,10 +277,10 @@ def why_outcome(question: Question, yours: Answer, ours: Answer) -> str:
     command: Command
     there, command = question
     if there is None:
-        return f"{command.key} is not there, and the command is {command_text(command)}"
+        return f"{command.key} does not exist, and the command is {command_text(command)}"
     return (
-        f"{command.key} is {there.value!r} since {there.modified_index}, "
-        f"and the command is {command_text(command)}"
+        f"{command.key} is {there.value!r} with modified index {there.modified_index}, and the "
+        f"command is {command_text(command)}"
     )
 
 
@@ -309,11 +312,13 @@ def why_bytes(question: Question, yours: bytes, ours: bytes) -> str:
     """Explain which part of the record differs."""
     at = first_difference(yours, ours)
     if at < 8:
-        return "these are the eight bytes of the length, the lowest first, the padding on top"
+        return (
+            "the first eight bytes are the length, little-endian, with the padding in the last byte"
+        )
     size = int.from_bytes(ours[:7], "little")
     if at >= 8 + size:
-        return f"the body has {size} bytes, and zeros follow up to a multiple of eight"
-    return "this is the body: the type, the checksum of all data so far, the data"
+        return f"the body has {size} bytes, and is padded with zeros to a multiple of eight"
+    return "the body consists of the type, the checksum of all data so far, and the data"
 
 
 def why_sync(question: Question, yours: bool, ours: bool) -> str:
@@ -322,30 +327,37 @@ def why_sync(question: Question, yours: bool, ours: bool) -> str:
     after: HardState
     before, after, entries = question
     if entries:
-        return f"the batch holds {log_text(entries)}, and an entry is acknowledged"
+        return (
+            f"the batch contains {log_text(entries)}, and entries must be durable before they are "
+            "acknowledged"
+        )
     if after.term != before.term:
-        return f"the term rose from {before.term} to {after.term}"
+        return f"the term increased from {before.term} to {after.term}"
     if after.vote != before.vote:
-        return f"in term {after.term} it votes for {member_name(after.vote)}"
-    return "only the commit index moved, and that can be learned again"
+        return f"it votes for {member_name(after.vote)} in term {after.term}"
+    return "only the commit index changed, and a member can relearn that from the leader"
 
 
 def log_in_words(answer: ReadLog, other: ReadLog) -> str:
     """Describe the result of `read_log`."""
     found = f"found {len(answer.records)} records up to byte {answer.end}"
-    return f"{found}, and then something broken" if answer.broken else f"{found}, and then the end"
+    return (
+        f"{found}, followed by a corrupt one"
+        if answer.broken
+        else (f"{found}, followed by the end")
+    )
 
 
 def why_read(question: Question, yours: ReadLog, ours: ReadLog) -> str:
     """Explain the result in terms of the bytes after the last intact record."""
     if len(yours.records) == len(ours.records) and yours.records != ours.records:
-        return "the types or the data of some records differ"
+        return "some records have the wrong type or data"
     log: bytes = question[0]
     rest = log[ours.end : ours.end + 16]
     if not any(rest):
-        return f"a length of 0 at byte {ours.end} says that nothing follows"
-    whole = "no whole record" if ours.broken else "nothing"
-    return f"at byte {ours.end}, {rest.hex(' ')} ... begins {whole}"
+        return f"a length of 0 at byte {ours.end} marks the end of the log"
+    whole = "a corrupt record" if ours.broken else "not a record"
+    return f"the bytes at {ours.end} ({rest.hex(' ')} ...) are {whole}"
 
 
 def is_read_log(answer: object) -> bool:

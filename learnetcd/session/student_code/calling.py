@@ -48,7 +48,7 @@ def call(
         except TooLong as error:
             raise OwnFault(fault(function, steps.last, str(error))) from None
         except RecursionError:
-            deep = "it calls itself too often, without an end"
+            deep = "infinite recursion"
             raise OwnFault(fault(function, steps.last, deep)) from None
         except KeyboardInterrupt:
             raise
@@ -93,7 +93,7 @@ class Steps:
         elif event == "opcode":
             self.count += 1
             if self.count > MOST_STEPS:
-                raise TooLong(f"it has not come to an end after {MOST_STEPS:,} steps")
+                raise TooLong(f"it did not finish within {MOST_STEPS:,} steps")
         return self.trace
 
 

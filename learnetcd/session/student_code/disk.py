@@ -95,7 +95,7 @@ class OwnDisk(Row):
                 written = self._ask("write_record", values.Record(kind, data), running)
             except OwnFault as fault:
                 raise DiskFailed(str(fault)) from None
-            assert isinstance(written, bytes), "checked where it was asked"
+            assert isinstance(written, bytes), "validated by the caller"
             if isinstance(record, Snapshot):
                 self._snapshots = {**self._snapshots, (record.index, record.term): record}
             self._unsafe += ((written, crc32c.extend(running, data)),)
@@ -156,7 +156,7 @@ class OwnDisk(Row):
         found, read = self._closed.fork(), ReadLog((), 0, broken=True)
         try:
             answer = self._ask("read_log", self._log, self._begin_running)
-            assert isinstance(answer, ReadLog), "checked where it was asked"
+            assert isinstance(answer, ReadLog), "validated by the caller"
             read = answer
             for record in read.records:
                 found.read(self._value_of(record))
@@ -173,7 +173,7 @@ class OwnDisk(Row):
     def _value_of(self, record: values.Record) -> Record:
         kind = TYPES.get(record.type)
         if kind not in (RecordType.ENTRY, RecordType.STATE, RecordType.SNAPSHOT):
-            raise NoRecord(f"read_log found a record of type {record.type}, and none was written")
+            raise NoRecord(f"read_log found a record of type {record.type}, but none was written")
         try:
             value = value_of(kind, record.data, self._snapshots.__getitem__)
             if isinstance(value, Entry) and isinstance(value.payload, bytes) and value.payload:
@@ -181,7 +181,7 @@ class OwnDisk(Row):
             return value
         except (Malformed, KeyError, ValueError, AssertionError):
             what = f"a record of type {record.type}"
-            raise NoRecord(f"read_log found {what} whose data make no sense") from None
+            raise NoRecord(f"read_log found {what} with invalid data") from None
 
     def after_crash(self, kept: int = 0) -> Stored:
         """Return what `recovered` would after a crash now, without changing the disk."""

@@ -102,21 +102,32 @@ class Divergence:
         timeline = Timeline(self.setup)
         for decision in self.decisions:
             timeline.decide(decision)
-        return Recording.of(timeline, f"your {self.function} and the reference part")
+        return Recording.of(timeline, f"where your {self.function} differs from the reference")
+
+
+LONGEST_CALL = 240
+"""Longer arguments, such as whole logs, are not shown; the explanation cites what matters."""
 
 
 class Parted(Exception):
     """Raised to end a run at the first disagreement."""
 
     def __init__(
-        self, function: str, told: str, *, is_fault: bool, results: tuple[str, ...] = ()
+        self,
+        function: str,
+        told: str,
+        *,
+        is_fault: bool,
+        results: tuple[str, ...] = (),
+        call: str = "",
     ) -> None:
-        """`told` describes it, as in "yours granted, the reference refused, because ..."."""
+        """`told` describes it, as in "yours granted the vote, but the reference ..."."""
         super().__init__(told)
         self.function = function
         self.told = told
         self.is_fault = is_fault
         self.results = results
+        self.call = call
 
 
 def first_divergence(
@@ -159,9 +170,10 @@ def ask_both(own: StudentCode, without: Collection[str] = ()) -> Callable[..., A
         if yours == ours:
             return ours
         results = function.told(yours, ours), function.told(ours, yours)
-        told = f"yours {results[0]}, the reference {results[1]}"
+        told = f"yours {results[0]}, but the reference {results[1]}"
         why = function.why(question, yours, ours)
-        raise Parted(name, f"{told}, because {why}.", is_fault=False, results=results)
+        call = f"{name}({', '.join(map(repr, question))})"
+        raise Parted(name, f"{told}, because {why}.", is_fault=False, results=results, call=call)
 
     return ask
 
@@ -178,7 +190,7 @@ def runs(scenes: Iterable[str | Scene], storms: int) -> Iterator[Run]:
         one = load_scene(scene) if isinstance(scene, str) else scene
         yield f"the scene {one.name}", one.setup, acting(one)
     for seed in range(1, storms + 1):
-        yield f"storm {seed}", random_workload.setup_of(seed), storming(seed)
+        yield f"random run {seed}", random_workload.setup_of(seed), storming(seed)
 
 
 def acting(scene: Scene) -> Callable[[World], Iterator[Decision]]:
@@ -221,6 +233,8 @@ def in_run(
             made.append(decision)
             mark = ": " if parted.is_fault else ", "
             sentence = f"{moment(title, under_way, made)}{mark}{parted.told}"
+            if 0 < len(parted.call) <= LONGEST_CALL:
+                sentence += f" The call was {parted.call}."
             return Divergence(
                 parted.function, sentence, parted.is_fault, setup, tuple(made), parted.results
             )
@@ -229,7 +243,7 @@ def in_run(
 
 
 def moment(title: str, before: World, made: Sequence[Decision]) -> str:
-    """Describe a point in a run: "After message 9 of storm 3 (RequestVote, S2 to S3)"."""
+    """Describe a point in a run: "After message 9 of random run 3 (RequestVote, S2 to S3)"."""
     decision = made[-1]
     if not isinstance(decision, Deliver):
         return f"At step {len(made)} of {title} ({decision.text()})"
@@ -252,8 +266,8 @@ def in_cases(own: StudentCode, ask: Callable[..., Answer]) -> Divergence | None:
             except Parted as parted:
                 asked = ", ".join(map(repr, question))
                 if parted.is_fault:
-                    sentence = f"{parted.told[:-1]}; it was asked {name}({asked})."
+                    sentence = f"{parted.told} The call was {name}({asked})."
                 else:
-                    sentence = f"Asked {name}({asked}), {parted.told}"
+                    sentence = f"For {name}({asked}), {parted.told}"
                 return Divergence(name, sentence, parted.is_fault)
     return None

@@ -52,7 +52,7 @@ def load(path: Path) -> StudentCode:
     try:
         text = read_text(path, "Python file")
     except OSError as error:
-        raise UserError(f"{path} can't be read: {error.strerror}.") from None
+        raise UserError(f"Cannot read {path}: {error.strerror}.") from None
     return loaded(path, text)
 
 
@@ -65,16 +65,16 @@ def loaded(path: Path, text: str) -> StudentCode:
         with counted(str(path), 1) as steps:
             exec(compile(text, str(path), "exec"), vars(module))
     except TooLong as error:
-        raise UserError(f"{path}, line {steps.last}: {error}, while the file was read.") from None
+        raise UserError(f"{path}, line {steps.last}: {error}, while loading the file.") from None
     except SyntaxError as error:
         where = f"{path}, line {error.lineno}" if error.lineno else str(path)
-        raise UserError(f"{where}: this is not Python: {error.msg}.") from None
+        raise UserError(f"{where}: syntax error: {error.msg}.") from None
     except KeyboardInterrupt:
         raise
     except BaseException as error:  # including SystemExit
         line = line_of(error.__traceback__, str(path))
         where = f"{path}, line {line}" if line else str(path)
-        raise UserError(f"{where}: {error_text(error)}, while the file was read.") from None
+        raise UserError(f"{where}: {error_text(error)}, while loading the file.") from None
     return StudentCode(path, _functions(path, vars(module)))
 
 
@@ -103,17 +103,19 @@ def _check_arguments(path: Path, yours: FunctionType, ours: Callable[..., object
     except TypeError:
         line = yours.__code__.co_firstlineno
         arguments = ", ".join(str(p).split(":")[0] for p in wanted.parameters.values())
-        raise UserError(f"{path}, line {line}: {yours.__name__} must take ({arguments}).") from None
+        raise UserError(
+            f"{path}, line {line}: {yours.__name__} must take the arguments ({arguments})."
+        ) from None
 
 
 def _check_whole(path: Path, found: Mapping[str, object]) -> None:
     """Check that the file replaces at least one part, and defines all of each part's functions."""
     if not found:
         names = ", ".join(FUNCTIONS)
-        raise UserError(f"{path} replaces nothing: it has no function called {names}.")
+        raise UserError(f"{path} does not define any of the functions {names}.")
     for part in PARTS.values():
         missing = [one.name for one in part.functions if one.name not in found]
         if missing and len(missing) < len(part.functions):
             *others, last = (one.name for one in part.functions)
             whole = f"{', '.join(others)} and {last}"
-            raise UserError(f"{path}: {part.name} needs {whole}; {missing[0]} is not there.")
+            raise UserError(f"{path}: {part.name} needs {whole}, but {missing[0]} is missing.")

@@ -44,7 +44,7 @@ class Function:
         """Describe why `answer` is malformed, or return "" if it is well formed."""
         if self.is_answer(answer):
             return ""
-        return f"it gave {shortly(answer)}, and {self.expected} was expected"
+        return f"expected {self.expected}, but it returned {shortly(answer)}"
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -62,7 +62,7 @@ def shortly(value: object) -> str:
     try:
         text = repr(value)
     except Exception:  # your `__repr__` may fail
-        text = f"something of type {type(value).__name__}"
+        text = f"an object of type {type(value).__name__}"
     return text if len(text) <= 80 else f"{text[:77]}..."
 
 
@@ -87,7 +87,7 @@ def number(
     return Function(
         reference.__name__,
         reference,
-        "a number",
+        "an integer",
         answers.is_number,
         lambda answer, _: f"{told} {answer}",
         why,
@@ -99,26 +99,26 @@ PARTS = {
     for part in (
         Part(
             "grant_vote",
-            "gives a vote, or does not",
-            (yes_or_no(reference.grant_vote, "granted", "refused", answers.why_vote),),
+            "decides whether to grant a vote",
+            (yes_or_no(reference.grant_vote, "granted the vote", "rejected it", answers.why_vote),),
         ),
         Part(
             "quorum",
-            "counts how many members must agree",
+            "computes how many members must agree",
             (
-                number(reference.quorum, "asked for", answers.why_quorum),
-                number(reference.tolerance, "let fail", answers.why_tolerance),
+                number(reference.quorum, "returned a quorum of", answers.why_quorum),
+                number(reference.tolerance, "returned a fault tolerance of", answers.why_tolerance),
                 number(reference.commit_index, "committed up to", answers.why_commit_index),
             ),
         ),
         Part(
             "append_entries",
-            "takes entries from the leader, or refuses them",
+            "accepts or rejects entries from the leader",
             (
                 Function(
                     "append_entries",
                     reference.append_entries,
-                    "an AppendAnswer (success, log as a tuple of entries, two numbers)",
+                    "an AppendAnswer (a bool, a tuple of entries and two integers)",
                     answers.is_append_answer,
                     answers.append_in_words,
                     answers.why_append,
@@ -127,17 +127,21 @@ PARTS = {
         ),
         Part(
             "advance_commit",
-            "says up to where the log is committed",
+            "advances the commit index",
             (number(reference.advance_commit, "committed up to", answers.why_commit),),
         ),
         Part(
             "serve_read",
-            "says when a read is fresh",
-            (yes_or_no(reference.serve_read, "answered", "waited", answers.why_read_may_go),),
+            "decides when a linearizable read may be served",
+            (
+                yes_or_no(
+                    reference.serve_read, "served the read", "waited", answers.why_read_may_go
+                ),
+            ),
         ),
         Part(
             "apply",
-            "does what a client asked, to one key",
+            "applies a client's command to one key",
             (
                 Function(
                     "apply",
@@ -151,12 +155,12 @@ PARTS = {
         ),
         Part(
             "compact",
-            "forgets entries whose effect a snapshot has",
+            "discards the entries that a snapshot covers",
             (
                 Function(
                     "compact",
                     reference.compact,
-                    "a ShortLog (two numbers, a tuple of entries)",
+                    "a ShortLog (two integers and a tuple of entries)",
                     answers.is_short_log,
                     answers.short_log_in_words,
                     answers.why_short_log,
@@ -165,12 +169,12 @@ PARTS = {
         ),
         Part(
             "start_change",
-            "lets a change of members begin, or refuses it",
-            (yes_or_no(reference.start_change, "let it begin", "refused", answers.why_change),),
+            "decides whether a membership change may start",
+            (yes_or_no(reference.start_change, "allowed it", "rejected it", answers.why_change),),
         ),
         Part(
             "wal",
-            "writes what must survive a crash, and finds it again",
+            "writes the write-ahead log, and reads it back after a crash",
             (
                 Function(
                     "write_record",
@@ -182,14 +186,14 @@ PARTS = {
                 ),
                 yes_or_no(
                     reference.must_sync,
-                    "waited for the sync",
-                    "did not wait for the sync",
+                    "waited for fsync",
+                    "did not wait for fsync",
                     answers.why_sync,
                 ),
                 Function(
                     "read_log",
                     reference.read_log,
-                    "a ReadLog (a tuple of records with data of bytes, a number, True or False)",
+                    "a ReadLog (a tuple of records whose data is bytes, an integer and a bool)",
                     answers.is_read_log,
                     answers.log_in_words,
                     answers.why_read,

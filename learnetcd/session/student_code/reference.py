@@ -59,13 +59,13 @@ ME, LEADER = 1001, 1002
 
 
 def grant_vote(voter: Voter, request: VoteRequest) -> bool:
-    """Say whether `voter` gives its vote to the candidate (Raft Figure 2, RequestVote).
+    """Return whether `voter` grants its vote to the candidate (Raft Figure 2, RequestVote).
 
-    It does not if the request is of an older term, if it voted for another member in this term, or
-    if the candidate's log is behind its own. Logs are compared by the term of their last entries,
-    and only if these are equal by their index (§5.4.1).
+    It rejects the request if the request's term is older than its own, if it has voted for another
+    member in this term, or if the candidate's log is less up to date than its own. Logs are
+    compared by the term of their last entries, and by length only if those are equal (§5.4.1).
 
-    A newer term has been taken over before you are asked, and the vote forgotten.
+    If the request has a newer term, the voter has already adopted it and cleared its vote.
     """
     begin = Snapshot(voter.last_index, voter.last_term, Configuration((request.candidate, ME)))
     core = _core(begin, HardState(voter.current_term, voter.voted_for))
@@ -75,19 +75,19 @@ def grant_vote(voter: Voter, request: VoteRequest) -> bool:
 
 
 def append_entries(follower: Follower, request: AppendRequest) -> AppendAnswer:
-    """Say what `follower` does with entries from the leader (Raft Figure 2, AppendEntries).
+    """Return `follower`'s new state and its response to an AppendEntries (Raft Figure 2).
 
-    1. It refuses a request of an older term.
-    2. It refuses if its log has no entry at previous_index with previous_term. Index 0 is always
-       there.
-    3. If one of its entries conflicts with a new one (same index, other term), it removes that
-       entry and all behind it; and only then: this may be an old message, and what stands behind
-       may be acknowledged already.
-    4. It appends the new entries that are not there yet.
-    5. If the leader's commit index is above its own, it moves its own there, but no further than
-       the last of the new entries (or previous_index, if there are none).
+    1. Reject a request whose term is older than the follower's.
+    2. Reject it if the log has no entry at previous_index with previous_term. Index 0 always
+       matches.
+    3. If an existing entry conflicts with a new one (same index, different term), delete it and
+       all that follow it. Delete nothing otherwise: this may be a delayed request, and the later
+       entries may already have been acknowledged.
+    4. Append the new entries that are not already in the log.
+    5. If the leader's commit index is higher than the follower's, advance to it, but not past the
+       last new entry (or previous_index, if there are no entries).
 
-    Entries up to the follower's commit index are never in question: previous_index is not below it.
+    Committed entries never conflict: previous_index is at least the follower's commit index.
     """
     log, commit_index = follower.log, follower.commit_index
     begin = Snapshot(0, 0, Configuration((ME, LEADER)))
@@ -104,10 +104,10 @@ def append_entries(follower: Follower, request: AppendRequest) -> AppendAnswer:
 
 
 def advance_commit(leader: Leader) -> int:
-    """Say up to which index the log is committed now (Raft Figure 2, rules for leaders).
+    """Return the leader's new commit index (Raft Figure 2, rules for leaders).
 
-    That is the highest index that a majority holds, if the entry there is of the leader's own term
-    (§5.4.2, Figure 8); else the commit index stays as it is. It never falls.
+    It is the highest index that a majority has stored, provided that the entry there is from the
+    leader's own term (§5.4.2, Figure 8). Otherwise it stays the same. It never decreases.
     """
     match_index = dict(leader.match_index)
     reached = committed_index(tuple(sorted(match_index)), match_index)
@@ -130,34 +130,34 @@ def commit_facts(leader: Leader, index: int) -> CommitFacts:
 
 
 def quorum(size: int) -> int:
-    """Say how many members of a cluster of `size` must agree, so that it can decide something.
+    """Return how many members of a cluster of `size` must agree on a decision.
 
-    Any two groups of that many members must share a member, so that no two groups decide different
-    things. And no smaller number may do. `size` is at least 1.
+    This is the smallest number such that any two groups of that many members overlap, so that two
+    groups can never make conflicting decisions. `size` is at least 1.
     """
     return majority(size)
 
 
 def tolerance(size: int) -> int:
-    """Say how many members of a cluster of `size` may fail while the others still can decide."""
+    """Return how many members of a cluster of `size` can fail while it remains available."""
     return counting.tolerance(size)
 
 
 def commit_index(match_index: dict[int, int]) -> int:
-    """Say up to which index a quorum holds the log.
+    """Return the highest index that a quorum has stored.
 
-    `match_index` has all voters, with the index up to which each holds the leader's log durably.
+    `match_index` maps each voter to the index up to which it has the leader's log on disk.
     """
     return committed_index(tuple(sorted(match_index)), match_index)
 
 
 def serve_read(leader: ReadingLeader) -> bool:
-    """Say whether `leader` may answer the read now, or must wait (Raft §8; Thesis §6.4).
+    """Return whether `leader` may serve the read now, rather than wait (Raft §8; Thesis §6.4).
 
-    A read must show every write that was answered before it. Two things may hide such a write from
-    a leader: another member may have been elected without its knowledge, and the leader before it
-    may have committed more than it knows. The first entry of its own term that is committed rules
-    out the second.
+    A linearizable read must reflect every write that was acknowledged before it began. A leader can
+    miss such a write in two ways: another member may have been elected without its knowledge, or
+    its predecessor may have committed entries that it does not know to be committed. Committing an
+    entry from its own term rules out the second.
     """
     return SERVE_READ.allows(read_facts(leader))
 
@@ -170,11 +170,11 @@ def read_facts(leader: ReadingLeader) -> ReadFacts:
 
 
 def start_change(leader: ChangingLeader) -> bool:
-    """Say whether the change of members may go into the log now (Thesis §4.1, §4.3).
+    """Return whether the leader may append this membership change now (Thesis §4.1, §4.3).
 
-    Two changes under way at once can make two majorities that share no member. A change is under
-    way until it is applied. While the cluster is between two sets of voters, the only change that
-    may begin is to leave that state, and else there is nothing to leave.
+    Two concurrent changes can produce two majorities that do not overlap. A change is in progress
+    until it is applied. In a joint configuration, the only change allowed is to leave it; outside
+    one, that change is not allowed.
     """
     return START_CHANGE.allows(change_facts(leader))
 
@@ -187,10 +187,10 @@ def change_facts(leader: ChangingLeader) -> ChangeFacts:
 
 
 def compact(log: ShortLog, index: int) -> ShortLog:
-    """Forget the entries up to `index` (Raft §7). A snapshot has their effect.
+    """Return the log without the entries up to and including `index`, which a snapshot covers.
 
-    The member must still be able to check whether new entries follow on its log. `index` is at most
-    the last index. If the entries up to it are already gone, the log does not change.
+    The member must still be able to check whether new entries match its log (Raft §7). `index` is
+    at most the last entry's index. If those entries are already gone, the log does not change.
     """
     begin = Snapshot(log.snapshot_index, log.snapshot_term, Configuration((ME,)))
     last = log.snapshot_index + len(log.entries)
@@ -202,14 +202,13 @@ def compact(log: ShortLog, index: int) -> ShortLog:
 
 
 def apply(there: Key | None, command: Command) -> Write | Remove | Refuse:
-    """Say what a committed command does to its key, which is `there`, or not (None).
+    """Return the effect of a committed command on its key; `there` is None if the key is missing.
 
-    set             writes, whatever is there
-    create          writes a key that is not there, else KEY_EXISTS
-    update          writes a key that is there, else KEY_NOT_FOUND
-    compareAndSwap  writes a key that is there (else KEY_NOT_FOUND) and is as the client expects:
-                    has prev_value, if that is not "", and was modified at prev_index, if that is
-                    not 0; else COMPARE_FAILED
+    set             always writes
+    create          writes if the key does not exist; otherwise KEY_EXISTS
+    update          writes if the key exists; otherwise KEY_NOT_FOUND
+    compareAndSwap  writes if the key exists (otherwise KEY_NOT_FOUND) and matches both prev_value
+                    (unless it is "") and prev_index (unless it is 0); otherwise COMPARE_FAILED
     delete, compareAndDelete    remove, under the same conditions as update and compareAndSwap
     """
     store = Store()
@@ -241,33 +240,33 @@ def _execute(store: Store, command: Command) -> None:
         case "compareAndDelete":
             store.compare_and_delete(command.key, prev_value=value, prev_index=index)
         case _:
-            raise AssertionError(f"the store knows no {command.action}")
+            raise AssertionError(f"unknown action {command.action}")
 
 
 def write_record(record: Record, running: int) -> bytes:
-    """Give the bytes of a record that follows on the checksum `running`, as etcd writes them.
+    """Encode a record as etcd does, given the `running` checksum of the records before it.
 
-        11 00 00 00 00 00 00 87             the length of the body, and how much padding follows
+        11 00 00 00 00 00 00 87             the body's length, and the amount of padding
         08 02  10 f8 be c2 e1 0a  1a 07 65 6e 74 72 79 20 31      the body: type, checksum, data
-        00 00 00 00 00 00 00                padding, to a multiple of eight bytes
+        00 00 00 00 00 00 00                padding to a multiple of eight bytes
 
-    That is `Record(2, b"entry 1")` after the checksum 0. The length is eight bytes, the lowest
-    first; if padding follows, the top byte is 0x80 + the bytes of padding. The body is
-    `walpb.Record(type, checksum, data).encode()`; the checksum is `crc32c.extend(running, data)`:
-    that of all data of all records so far.
+    This is `Record(2, b"entry 1")` with a running checksum of 0. The length takes eight bytes,
+    little-endian; if there is padding, the last byte is 0x80 plus the number of padding bytes. The
+    body is `walpb.Record(type, checksum, data).encode()`. The checksum is
+    `crc32c.extend(running, data)`, so it covers the data of all records so far.
     """
     return packed(sealed(RecordType(record.type), record.data, running))
 
 
 def must_sync(before: HardState, after: HardState, entries: tuple[Entry, ...]) -> bool:
-    """Say whether a batch of records must have reached the disk before the member goes on.
+    """Return whether a batch of records must be fsynced before the member continues.
 
-    The batch holds these entries, and a state record if `after` differs from `before`. If you say
-    True, the votes and acknowledgements that rest on it wait for the sync; if you say False, they
-    leave at once, and a power cut may take the batch.
+    The batch contains `entries`, and a state record if `after` differs from `before`. If you return
+    True, the votes and acknowledgments that depend on it wait for the fsync. If you return False,
+    they are sent immediately, and a power failure may lose the batch.
 
-    What a member must find again after a crash: its term, its vote and its log (Raft Figure 2,
-    persistent state). The commit index it can learn again.
+    A member's term, vote and log must survive a crash (Raft Figure 2, persistent state). It can
+    relearn the commit index from the leader.
     """
     return send_after_sync.must_sync(_numbers(before), _numbers(after), entries)
 
@@ -277,14 +276,14 @@ def _numbers(state: HardState) -> tuple[int, int, int]:
 
 
 def read_log(log: bytes, running: int = 0) -> ReadLog:
-    """Read records one after the other, up to the end or to the first that is not whole.
+    """Read records in order, up to the end of the log or the first corrupt record.
 
-    A length of 0, or the end of the bytes, is the end. A record is not whole if the bytes end
-    before it does, if its body can't be decoded (`walpb.Record.decode` raises `Malformed`), or if
-    its checksum is not that of all data so far. What is behind it is not looked at.
+    The log ends at a length of 0 or at the end of the bytes. A record is corrupt if it is
+    truncated, if its body cannot be decoded (`walpb.Record.decode` raises `Malformed`), or if its
+    checksum does not match the data so far. Ignore everything after it.
 
-    When a member starts, these records are what it knows, and the log goes on at the end that you
-    name: what is behind is cut off. `running` is the checksum that the file before ended with.
+    A restarting member recovers its state from these records, and truncates the log at the `end`
+    that you return. `running` is the final checksum of the previous file.
     """
     records: list[Record] = []
     at = 0

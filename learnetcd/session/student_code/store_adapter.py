@@ -100,5 +100,5 @@ def otherwise(
         case Write(value):
             return store.set(path, value)
         case Remove():
-            assert there is not None, f"your apply removes {path}, and it is not there"
+            assert there is not None, f"your apply deleted {path}, which does not exist"
             return store.delete(path)

@@ -25,7 +25,7 @@ def stub(part: Part) -> str:
     names += [name for name in named_in("\n".join(fields)) if name.isupper() and name not in names]
     given = [*wrapped(names), "", *(f"# {line}".rstrip() for line in fields), "", ""]
     opening = [
-        f'"""A part of a member, by me: it {part.sentence}."""',
+        f'"""My implementation of the part of a member that {part.sentence}."""',
         "",
         *(given if names else [""]),
     ]

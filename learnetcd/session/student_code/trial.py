@@ -104,10 +104,10 @@ def cut_short(path: Path, printed: str, seconds: float) -> Divergence:
     standing = re.search(rf'File "{re.escape(str(path))}", line (\d+) in (\S+)', printed)
     if "Timeout" in printed and standing is not None:
         line, name = standing.groups()
-        what = f"it has not come to an end after {seconds:.0f} s"
+        what = f"it did not finish within {seconds:.0f} s"
         return Divergence(name, f"{name}, line {line} of {path.name}: {what}.", is_fault=True)
-    last = (printed.strip().splitlines() or ["it said nothing"])[-1][:200]
-    raise UserError(f"{path} could not be tried: the process ended early ({last}).")
+    last = (printed.strip().splitlines() or ["no output"])[-1][:200]
+    raise UserError(f"Cannot test {path}: the process exited early ({last}).")
 
 
 def child() -> None:
@@ -140,8 +140,8 @@ def ask_once(own: StudentCode) -> None:
             own.ask(name, *next(CASES[name]()))
     if left := left_behind():
         raise UserError(
-            f"{own.path} leaves {left} running. A part answers, and is done: {left} would go on "
-            "when all else has ended."
+            f"{own.path} leaves {left} running. Your functions must return their result without "
+            "starting anything that outlives them."
         )
 
 

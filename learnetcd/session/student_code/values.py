@@ -14,7 +14,7 @@ denotes the position before the first entry.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass  # the standard one: what is yours to see is not yours to change
+from dataclasses import dataclass  # not fast_dataclass: these must really be frozen
 
 from learnetcd.core.raft.entry import NO_MEMBER, Entry, HardState
 from learnetcd.core.store.errors import COMPARE_FAILED, KEY_EXISTS, KEY_NOT_FOUND
@@ -57,10 +57,10 @@ class Voter:
     """A member that has received a vote request."""
 
     current_term: int
-    """The latest term that it has seen; never below the term of the request."""
+    """The latest term that it has seen; at least the request's term."""
 
     voted_for: int
-    """The member that it voted for in that term; NO_MEMBER (0) for none yet."""
+    """The member that it voted for in that term, or NO_MEMBER (0) if it has not voted."""
 
     last_index: int
     """The index of its last log entry; 0 if its log is empty."""
@@ -89,13 +89,13 @@ class Follower:
     """A member that has received a request from the leader."""
 
     current_term: int
-    """The latest term that it has seen; never below the term of the request."""
+    """The latest term that it has seen; at least the request's term."""
 
     log: tuple[Entry, ...]
-    """All its entries: `log[i - 1]` is the one with index i."""
+    """All its entries; the entry with index i is `log[i - 1]`."""
 
     commit_index: int
-    """Up to here it knows the log to be committed."""
+    """The highest index that it knows to be committed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,9 +108,9 @@ class AppendRequest:
     previous_term: int
     """The term of that entry in the leader's log."""
     entries: tuple[Entry, ...]
-    """In order, without gaps, the first at previous_index + 1. May be empty."""
+    """Consecutive entries starting at previous_index + 1. May be empty."""
     commit_index: int
-    """The leader's."""
+    """The leader's commit index."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,11 +119,11 @@ class AppendAnswer:
 
     success: bool
     log: tuple[Entry, ...]
-    """Its log from now on; after a refusal the same as before."""
+    """Its new log; unchanged if it rejects the request."""
     commit_index: int
-    """Its commit index from now on."""
+    """Its new commit index."""
     match_index: int = 0
-    """What it tells the leader: up to here both logs are known to agree. 0 after a refusal."""
+    """The index up to which its log is known to match the leader's; 0 if it rejects the request."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,12 +134,12 @@ class Leader:
     """The term that it leads."""
 
     log: tuple[Entry, ...]
-    """All its entries: `log[i - 1]` is the one with index i."""
+    """All its entries; the entry with index i is `log[i - 1]`."""
 
     commit_index: int
 
     match_index: Mapping[int, int]
-    """For each voter, itself included: up to here it holds the leader's log durably."""
+    """For each voter, including the leader: the index up to which it has this log on disk."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,14 +147,14 @@ class ShortLog:
     """A compacted log, whose first entries have been replaced by a snapshot."""
 
     snapshot_index: int
-    """The index of the last entry that is gone; 0 if none is."""
+    """The index of the last discarded entry; 0 if there is none."""
     snapshot_term: int
     """The term of that entry."""
     entries: tuple[Entry, ...]
-    """All that follow it, in order."""
+    """The remaining entries, in order."""
 
 
-# -- reads and changes of members ------------------------------------------------------------------
+# -- reads and membership changes ------------------------------------------------------------------
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,8 +170,8 @@ class ReadingLeader:
     voters: tuple[int, ...]
 
     answered: tuple[int, ...]
-    """The members that have answered the heartbeat; the leader itself is one of them. A member that
-    is no voter may be one, too."""
+    """The members that have responded to the heartbeat, including the leader itself. This may
+    include members that are not voters."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,16 +179,16 @@ class ChangingLeader:
     """A leader that has received a membership change request."""
 
     last_change: int
-    """The index of the last entry in its log that may be a change of members."""
+    """The index of the last entry in its log that may be a membership change."""
 
     applied_index: int
-    """Up to here it has applied its log; a change acts when it is applied."""
+    """The index of the last entry that it applied. A change takes effect when it is applied."""
 
     is_joint: bool
-    """Whether the cluster is between two sets of voters, and needs a majority of both."""
+    """Whether the cluster is in a joint configuration, which needs two majorities."""
 
     leaves_joint: bool
-    """Whether the change that it was asked for is to leave that state."""
+    """Whether the requested change is to leave the joint configuration."""
 
 
 # -- the store -----------------------------------------------------------------------------------
@@ -200,7 +200,7 @@ class Key:
 
     value: str
     modified_index: int
-    """The etcd index of the write that changed it last."""
+    """The etcd index of the last write to it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -212,9 +212,9 @@ class Command:
     key: str
     value: str = ""
     prev_value: str = ""
-    """The value that the key must have; "" if any will do."""
+    """The value that the key must have, or "" for no condition."""
     prev_index: int = 0
-    """The index at which the key must have been modified last; 0 if any will do."""
+    """The modified index that the key must have, or 0 for no condition."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,8 +254,8 @@ class ReadLog:
     """The records found in a log."""
 
     records: tuple[Record, ...]
-    """Those that are whole, up to the first that is not."""
+    """The intact records, up to the first corrupt one."""
     end: int
-    """The end of the last one: the next record will be written here."""
+    """The offset after the last intact record, where the next one will be written."""
     broken: bool
-    """Whether something is there behind it that is no whole record."""
+    """Whether a corrupt or truncated record follows."""

@@ -92,7 +92,7 @@ class FileView:
 
     name: str
     about: str
-    """`records 1 to 12`, `64 000 000 bytes, of which 1 240 are written`."""
+    """`records 1 to 12`, `64,000,000 bytes, of which 1,240 are written`."""
 
 
 @dataclass(frozen=True, slots=True)

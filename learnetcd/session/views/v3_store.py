@@ -104,9 +104,9 @@ class V3StoreView:
     def title(self) -> str:
         """`revision 4, kept from 3`."""
         if not self.revision:
-            return "its v3 store is not seen from here"
+            return "its v3 store is not visible from here"
         return f"revision {self.revision}" + (
-            f", kept from {self.compacted}" * bool(self.compacted)
+            f", compacted at {self.compacted}" * bool(self.compacted)
         )
 
     def changed_in(self, revision: int) -> tuple[V3KeyView, ...]:

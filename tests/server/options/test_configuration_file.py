@@ -143,5 +143,5 @@ def test_a_file_of_settings_from_windows_is_read_like_any_other(
     settings, _ = read_settings([f"{flag}={file}"], {}, serve.read_file)
     assert settings.name == "n1"
     file.write_bytes(text.encode("utf-16"))
-    with pytest.raises(UserError, match="is written in UTF-16"):
+    with pytest.raises(UserError, match="is encoded as UTF-16"):
         read_settings([f"{flag}={file}"], {}, serve.read_file)

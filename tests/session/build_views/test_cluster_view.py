@@ -187,7 +187,7 @@ def test_an_overwritten_write_stays_unknown_for_ever():
     session.put(leader, "x", "B")
     session.run_until(f"S{leader} committed 2")
     client = {one.id: one for one in session.view().clients}[lost]
-    assert client.truth == "overwritten: entry 2 now holds something else"
+    assert client.truth == "overwritten: another entry is now at index 2"
     session.heal()
     session.run_until("S1 applied x=B")
     session.run_until(f"answered c{lost}")
@@ -237,7 +237,7 @@ def test_a_disk_that_nobody_can_start_from_is_shown_all_the_same(led: Session):
     for _ in range(60):
         led.forward()
     told = led.view().members[1].after_crash()
-    assert told == "nothing to start from: a vote for 0 follows one for 1"
+    assert told == "cannot restart: a vote for 0 follows one for 1"
     led.crash(2)
     assert (led.view().members[1].role, led.view().members[1].term) == ("down", 1)
 
@@ -255,7 +255,7 @@ def test_the_keys_of_a_member_are_what_its_readers_see(led: Session):
         ("/lock", "me", False),
     ]
     assert [key.seconds_left for key in shown.keys] == [None, None, 5]
-    assert shown.watchers == (f"c{led.view().clients[0].id} watches /jobs and below",)
+    assert shown.watchers == (f"c{led.view().clients[0].id} watches /jobs recursively",)
     assert shown.events == (f"{shown.etcd_index} set lock=me ttl 5", "1 set jobs/1=a")
     assert shown.ring == (1, shown.etcd_index), "nothing is forgotten yet"
     assert shown.ring_size == 1000

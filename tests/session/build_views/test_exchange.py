@@ -33,7 +33,7 @@ def test_an_answer_says_how_far_the_member_was():
     told = exchange_of(session, number).told
     assert told[0].data == b"HTTP/1.1 200 OK\r\n"
     assert b"X-Etcd-Index: 2\r\n" in [piece.data for piece in told]
-    assert meanings(told)["X-Raft-Index"] == "the last log entry that it has applied"
+    assert meanings(told)["X-Raft-Index"] == "the last log entry that it applied"
     assert json.loads(told[-1].data)["node"]["modifiedIndex"] == 2
     assert told[-1].text == "done at etcd index 2"
 
@@ -46,12 +46,12 @@ def test_a_time_out_is_an_answer_and_a_broken_connection_is_none():
     assert told[0].data == b"HTTP/1.1 500 Internal Server Error\r\n"
     assert json.loads(told[-1].data)["errorCode"] == 300
     nobody = exchange_of(demo.session, demo.session.put(3, "x", "4"))
-    assert nobody.silence == "nothing: S3 is down, and refuses the connection"
+    assert nobody.silence == "no response: S3 is down, so the connection is refused"
     number = demo.session.put(2, "x", "5")
     demo.session.crash(2)
     broken = exchange_of(demo.session, number)
     assert broken.told == ()
-    assert broken.silence.startswith("nothing: the connection to S2 broke")
+    assert broken.silence.startswith("no response: the connection to S2 broke")
 
 
 def test_who_watches_is_told_that_it_is_heard_and_then_of_each_event():
@@ -61,7 +61,7 @@ def test_who_watches_is_told_that_it_is_heard_and_then_of_each_event():
     session.put(1, "x", "8")
     session.run_until("quiet")
     found = exchange_of(session, number)
-    assert found.told[0].text == "the watch is accepted: an event follows when there is one"
+    assert found.told[0].text == "the watch is registered; the body follows when there is an event"
     assert json.loads(found.told[-1].data)["node"]["value"] == "8"
     assert "watch --recursive --forever /x" in found.etcdctl
 
@@ -106,7 +106,7 @@ def test_a_refused_call_ends_with_its_status_and_no_message():
         b"grpc-status: 5",
         b"grpc-message: etcdserver: requested lease not found",
     ]
-    assert found.told[-2].text == "refused: not_found"
+    assert found.told[-2].text == "error: not_found"
     assert not any(one.name for one in found.told)
 
 
@@ -127,4 +127,4 @@ def test_a_call_whose_member_dies_has_no_answer():
     session.crash(1)
     broken = exchange_of(session, number)
     assert broken.told == ()
-    assert broken.silence.startswith("nothing: the connection to S1 broke")
+    assert broken.silence.startswith("no response: the connection to S1 broke")

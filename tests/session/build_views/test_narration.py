@@ -84,7 +84,9 @@ def test_a_term_without_a_leader_is_marked_where_the_next_one_begins():
     session = Session.open("split")
     session.run_until("leader")
     marks = [mark for mark in session.landmarks() if mark.kind == "leaderless"]
-    assert [mark.text for mark in marks] == ["Term 1 had no leader: no candidate had enough votes."]
+    assert [mark.text for mark in marks] == [
+        "Term 1 had no leader, because no candidate won a majority."
+    ]
     told = session.narration(marks[0].step, marks[0].step)
     assert any("stands in term 2" in one.text for one in told)
 
@@ -96,7 +98,7 @@ def test_a_branch_is_marked_where_it_parts_on_both_sides(led: Session):
     for branch, other in (("crash at 10", "main"), ("main", "crash at 10")):
         led.switch(branch)
         marks = [(mark.step, mark.text) for mark in led.landmarks() if mark.kind == "branch"]
-        assert marks == [(10, f"The branch {other!r} parts here.")]
+        assert marks == [(10, f"The branch {other!r} forks here.")]
 
 
 def test_entries_that_are_removed_and_snapshots_are_marked_as_of_the_disk(led: Session):
@@ -154,7 +156,7 @@ def test_what_breaks_is_told_where_it_breaks_and_by_whom():
         session.act(act)
     told = session.narration(1, session.view().length)
     broken = [one for one in told if one.text.startswith("VIOLATED: ")]
-    assert [one.text.split(": ")[1] for one in broken] == list(session.view().violated)
+    assert [one.text.split(": ")[1] for one in broken] == list(session.view().violated_titles)
     assert "VIOLATED: current-term commit: S1 leads term 3, and moved its commit index to 1@1." in {
         one.text for one in broken
     }

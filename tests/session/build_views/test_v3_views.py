@@ -38,7 +38,7 @@ def test_a_key_has_its_past_until_compaction_takes_it(led: Session):
     ]
     assert (store.title, key.is_cut) == ("revision 5", False)
     store = asked(led, "put S1 y=1", "compact S1 3")
-    assert store.title == "revision 6, kept from 3"
+    assert store.title == "revision 6, compacted at 3"
     assert store.keys[0].is_cut, "its first version is forgotten"
     assert len(store.keys[0].versions) == 3
 
@@ -76,7 +76,7 @@ def test_users_and_roles_are_shown_a_line_each(led: Session):
         "auth S1 enable",
     )
     assert store.accounts == (
-        "authentication is on",
+        "authentication is enabled",
         "user root: root",
         "role clerk: write a to c",
     )
@@ -179,7 +179,7 @@ def test_a_serializable_read_may_be_old_and_the_truth_says_so(led: Session):
     last = led.view().clients[-1]
     assert (last.result, last.truth) == (
         "x=1 at revision 2",
-        "old: put x=2 at revision 3 was known before",
+        "stale: misses put x=2 at revision 3",
     )
     assert "+ answered from S3's own keys, which may be old" in why(led, client(led))
 

@@ -351,7 +351,7 @@ def test_a_local_read_says_that_it_may_be_old():
         "all members are consistent, so read from any",
         "not so: Raft §8",
     )
-    assert session.view().clients[-1].truth == "old: c2 had put x=B before"
+    assert session.view().clients[-1].truth == "stale: misses c2's put x=B"
 
 
 def test_every_subject_has_an_answer_in_every_state(play):

@@ -33,7 +33,7 @@ $ mk --in-order /queue s1
     store  index 3; /queue/ [3]; /queue/0…3 = s1 [3]
     log    4 queue/+=s1
 $ set --ttl 5 /gone 1
-    store  index 4; /gone = 1 [4], 5 s to live
+    store  index 4; /gone = 1 [4], TTL 5 s
     log    5 gone=1 until 5.014s
 $ wait 6 s
     store  index 5; /gone is gone

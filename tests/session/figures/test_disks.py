@@ -13,7 +13,7 @@ def test_the_line_stands_before_the_first_record_that_a_crash_may_take():
     assert "S1: term 1, vote S1 | entry 1@1 x=1 | entry 2@1 y=2 || fsync || entry 3@1 z=3;" in (
         figure.text
     )
-    assert "a crash now leaves term 1, vote S1, x=1 y=2." in figure.text
+    assert "a crash now would leave term 1, vote S1, x=1 y=2." in figure.text
     dashed = [box for box in opened(figure.svg).iter(f"{SVG}rect") if box.get("stroke-dasharray")]
     assert len(dashed) == 3
     assert said(figure.svg).count("z=3") == 2, "S3 has not heard of it"
@@ -23,4 +23,6 @@ def test_a_dead_member_has_what_its_disk_kept():
     session = Session.open("fsync-line")
     for act in session.script()[:5]:
         session.act(act)
-    assert "fsync || nothing; there is term 1, vote S1, x=1 y=2." in disks(session.view()).text
+    assert (
+        "fsync || nothing; its disk holds term 1, vote S1, x=1 y=2." in disks(session.view()).text
+    )

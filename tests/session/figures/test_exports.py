@@ -77,10 +77,10 @@ def test_what_was_drawn_is_written_where_it_was_wished_for(
 ):
     path = tmp_path / "election.svg"
     said = printed(capsys, recording, "--to", "9", "-o", str(path))
-    assert said == f"written: {path} (svg)\n"
+    assert said == f"wrote {path} (svg)\n"
     opened(path.read_text(encoding="utf-8"))
     assert main(["export", recording, "-o", str(path)]) == 2, "not over what is there"
-    assert "is there already" in capsys.readouterr().err
+    assert "already exists" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(
@@ -89,15 +89,15 @@ def test_what_was_drawn_is_written_where_it_was_wished_for(
         (["--as", "swg"], "There is no format 'swg'. Did you mean 'svg'?"),
         (["--picture", "nov"], "There is no picture 'nov'. Did you mean 'now'?"),
         (["--axis", "rael"], "There is no axis 'rael'. Did you mean 'real'?"),
-        (["--from", "3", "--to", "99"], "There are no steps 3 to 99: this run has the steps 1 to"),
-        (["--from", "0"], "There are no steps 0 to"),
-        (["--as", "cast", "--to", "99"], "There are no steps 1 to 99"),
-        (["--as", "dot", "--picture", "now"], "The picture now is not made by dot."),
-        (["--as", "shiviz", "--picture", "now"], "shiviz is a log of all events"),
-        (["--as", "cast", "--picture", "now"], "A cast is a film of the screen"),
+        (["--from", "3", "--to", "99"], "Steps 3 to 99 are out of range"),
+        (["--from", "0"], "Steps 0 to"),
+        (["--as", "cast", "--to", "99"], "Steps 1 to 99"),
+        (["--as", "dot", "--picture", "now"], "The picture now has no dot format."),
+        (["--as", "shiviz", "--picture", "now"], "shiviz exports a log of all events"),
+        (["--as", "cast", "--picture", "now"], "--picture does not apply to a cast"),
         (
             ["--picture", "causes", "--of", "x"],
-            "Nothing that was told in these steps is called 'x'",
+            "No event in these steps matches 'x'",
         ),
     ],
 )
@@ -115,7 +115,7 @@ def test_without_graphviz_a_graph_is_refused_with_the_way_out(monkeypatch: pytes
     no_svg = Figure(svg="", text="words", dot="digraph {}")
     monkeypatch.setattr(exports, "cause_graph", lambda causes: no_svg)
     session = played("first-leader")
-    with pytest.raises(UserError, match=r"Install graphviz, or type `.*\[lab\]'`"):
+    with pytest.raises(UserError, match=r"Install it, or run `.*\[lab\]'`"):
         export(session, Wish("svg", "causes"))
     assert export(session, Wish("text", "causes")) == "words\n"
     assert export(session, Wish("dot")) == "digraph {}"
@@ -124,7 +124,7 @@ def test_without_graphviz_a_graph_is_refused_with_the_way_out(monkeypatch: pytes
 def test_a_run_without_a_step_has_only_a_now(tmp_path: Path):
     session = Session.open()
     for wish in (Wish("svg"), Wish("shiviz"), Wish("text", "causes")):
-        with pytest.raises(UserError, match="Nothing has happened yet"):
+        with pytest.raises(UserError, match="nothing to draw"):
             export(session, wish)
     opened(export(session, Wish("svg", "now")))
 

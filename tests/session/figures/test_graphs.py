@@ -94,7 +94,7 @@ def test_long_stories_of_causes_are_cut_where_they_are_furthest_back():
 
 
 def test_nothing_has_no_causes():
-    with pytest.raises(UserError, match="nothing was caused"):
+    with pytest.raises(UserError, match="nothing to draw"):
         cause_graph(())
 
 
@@ -106,7 +106,7 @@ def test_each_two_majorities_share_a_member(count: int):
     text = quorum_overlap(range(1, count + 1)).text
     assert "NO MEMBER" not in text
     assert text.endswith(
-        "Each two of them share a member, which carries what the first decided to the second.\n"
+        "Every pair shares a member, which carries the first group's decision to the second.\n"
     )
 
 
@@ -114,7 +114,7 @@ def test_sets_that_are_too_small_miss_each_other():
     figure = quorum_overlap((1, 2, 3, 4), needed=2)
     assert figure.text.count("NO MEMBER") == 3
     assert said(figure.svg).count("✕") == 3
-    assert "In 3 of 15 pairs they share no member" in (opened(figure.svg)[1].text or "")
+    assert "3 of 15 pairs share no member" in (opened(figure.svg)[1].text or "")
 
 
 def test_every_pair_of_majorities_has_its_cell():
@@ -126,7 +126,7 @@ def test_every_pair_of_majorities_has_its_cell():
 
 @pytest.mark.parametrize("voters", [(), (1,), (1, 2, 3, 4, 5, 6, 7)])
 def test_a_table_that_nobody_could_read_is_refused(voters: tuple[int, ...]):
-    with pytest.raises(UserError, match="take 2 to 5 members"):
+    with pytest.raises(UserError, match="Use 2 to 5 members"):
         quorum_overlap(voters)
 
 

@@ -32,13 +32,13 @@ def get(client: str, called: float, returned: float, value: str | None) -> Opera
 
 STALE_READ = """\
 The history of /x: not linearizable
-  calls and returns in their order, from left to right
+  requests and responses in time order, from left to right
     1  c1 put x=1, from 52 to 80; then it holds 1
     2  c3 put x=B, from 1222 to 1245; then it holds B
     3  c5 get x: B, from 1264 to 1264; then it holds B
-    ✕  c4 get x: 1, from 1264 to 1264: it can't be placed
-✕ c4 get x: 1: it can't be placed. After the others the key holds B, and no \
-other order explains more of the answers.
+    ✕  c4 get x: 1, from 1264 to 1264: fits nowhere
+✕ c4 get x: 1 fits nowhere. After the others the key holds B, and no \
+other order explains more of the responses.
 """
 
 
@@ -53,21 +53,21 @@ def test_where_all_fits_each_answer_is_right_along_the_numbers():
     history = [put("c1", 0, 10, "1"), get("c2", 1, 5, None), get("c3", 6, 9, "1")]
     figure = operations("/x", history, check(history, after, None))
     assert re.findall(r"^ +\d  (c\d)", figure.text, re.MULTILINE) == ["c2", "c1", "c3"]
-    assert figure.text.endswith("Read along the numbers, and every answer is right.\n")
+    assert figure.text.endswith("In the numbered order, every response is correct.\n")
     assert "✕" not in figure.text
 
 
 def test_what_was_never_answered_is_open():
     history = [put("c1", 0, None, "1"), get("c2", 1, 5, "1")]
     figure = operations("/x", history, check(history, after, None))
-    assert "c1 put x=1: no answer, from 0 to ?" in figure.text
+    assert "c1 put x=1: no response, from 0 to ?" in figure.text
     assert any(one.get("stroke-dasharray") for one in opened(figure.svg).iter(f"{SVG}line"))
 
 
 def test_a_search_that_gave_up_says_so():
     history = [put("c1", 0, 10, "1"), get("c2", 1, 5, "1")]
     figure = operations("/x", history, check(history, after, None, steps=1))
-    assert "The search gave up" in figure.text
+    assert "The search reached its limit" in figure.text
     opened(figure.svg)
 
 
@@ -122,20 +122,20 @@ def test_of_a_long_history_the_end_is_shown_and_the_rest_is_said():
     assert stale in shown
     assert len(shown) <= MOST_BARS
     text = operations("/x", [*told, stale], verdict).text
-    assert "52 more are not shown; before these the key holds 51" in text
+    assert "52 earlier operations are not shown; after them the key holds 51" in text
 
 
 def test_nothing_asked_is_no_picture():
-    with pytest.raises(UserError, match="No client has asked"):
+    with pytest.raises(UserError, match="client"):
         operations("/x", (), LinearizabilityResult(Linearizable.LINEARIZABLE, (), None, 0))
-    with pytest.raises(UserError, match="No client has asked"):
+    with pytest.raises(UserError, match="client"):
         export(played("first-leader"), Wish("text", "operations"))
 
 
 def test_the_key_can_be_named():
     session = played("cut-leader")
     assert export(session, Wish("text", "operations", of="x")) == STALE_READ
-    with pytest.raises(UserError, match=r"There is no history of the key 'y'\..* There are: /x"):
+    with pytest.raises(UserError, match=r"There is no history for the key 'y'\..* Choose from: /x"):
         export(session, Wish("text", "operations", of="y"))
 
 

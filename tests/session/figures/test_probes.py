@@ -32,8 +32,9 @@ def test_a_leader_goes_back_by_entries_or_by_terms():
     }
     figure = probes(runs, leader=2, follower=3)
     assert figure.text.endswith(
-        "entries: S3 refuses after 10, 9, 8, 7, 6, 5, 4. Then S3 takes the entries after 3.\n"
-        "terms: S3 refuses after 10. Then S3 takes the entries after 3.\n"
+        "entries: S3 rejects the entries after 10, 9, 8, 7, 6, 5, 4. "
+        "Then S3 accepts the entries after 3.\n"
+        "terms: S3 rejects the entries after 10. Then S3 accepts the entries after 3.\n"
     )
     drawn = said(figure.svg)
     assert (drawn.count("✕"), drawn.count("✓")) == (8, 2)
@@ -46,9 +47,9 @@ def test_a_right_guess_is_taken_at_once():
     session.act("settle")
     session.seek(0)
     figure = probes({"empty logs": session}, leader=1, follower=2)
-    assert "empty logs: S2 takes the entries after 0 at once.\n" in figure.text
+    assert "empty logs: S2 accepts the entries after 0 on the first attempt.\n" in figure.text
 
 
 def test_a_run_without_an_answer_has_no_staircase():
-    with pytest.raises(UserError, match="S1 does not find out where the log of S2 agrees"):
+    with pytest.raises(UserError, match="S1 never finds where S2's log matches"):
         probes({"nothing happens": Session.open()}, leader=1, follower=2)

@@ -56,13 +56,13 @@ def test_as_picture_and_as_text_with_the_idle_parts():
     opened(export(session, Wish("svg", "path", of="c2")))
     text = export(session, Wish("text", "path"))
     assert text.startswith("The path of c2: get x")
-    assert "Not needed: S1 HTTP, S1 Store, S1 Raft, S1 WAL, S2 Raft, S2 WAL, S3 HTTP" in text
+    assert "Not involved: S1 HTTP, S1 Store, S1 Raft, S1 WAL, S2 Raft, S2 WAL, S3 HTTP" in text
 
 
 def test_a_request_that_is_not_there():
     session = Session.open(members=3, seed=1)
     session.act("elect S1")
-    with pytest.raises(UserError, match="No client has asked"):
+    with pytest.raises(UserError, match="client"):
         export(session, Wish("text", "path"))
     session.act("put S1 x=1")
     with pytest.raises(UserError, match="c9"):

@@ -20,8 +20,8 @@ first-leader, steps 1 to 9
      7    1127    │    ┃    │    sends vote yes to S2
      8    1132    │◀───┃    │    S2→S1 append t1 after 0@0 commit 0; sends match 0 to S2
      9    1137    │    ┃◀───│    S3→S2 vote t1 yes
-                on its way: S2→S3 append t1 after 0@0 commit 0
-                on its way: S1→S2 append reply t1 match 0
+                in flight: S2→S3 append t1 after 0@0 commit 0
+                in flight: S1→S2 append reply t1 match 0
 """
 
 
@@ -82,7 +82,7 @@ def test_an_axis_that_is_not_there_is_refused():
 def test_a_picture_that_nobody_could_read_is_refused():
     session = played("cut-leader")
     session.advance(20_000)
-    with pytest.raises(UserError, match=r"rows can't be read in one picture: choose fewer steps"):
+    with pytest.raises(UserError, match=r"rows are too many for one diagram"):
         space_time(session.span(1, session.view().length))
 
 

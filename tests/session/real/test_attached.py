@@ -98,9 +98,9 @@ def test_what_was_told_and_seen_can_be_gone_through_again(server: Process):
             wait(session, lambda value=value: value in kept(session))
         controller = Controller(session)
         controller.do("back")
-        assert "v opens their last events" in controller.notice
+        assert "v replays their recent events" in controller.notice
         controller.do("past")
-        assert "The last events of these servers" in controller.notice
+        assert "These are the servers' recent events" in controller.notice
         past, end = controller.session, session.view().length
         assert (past.view().step, kept(past)) == (end, kept(session))
         while "v-two" in kept(past):
@@ -175,7 +175,7 @@ def test_they_can_be_watched_and_not_stepped_rewound_or_asked(server: Process):
             lambda: session.choose(session.choices()[0]),
             session.full,
         ):
-            with pytest.raises(UserError, match="run by themselves"):
+            with pytest.raises(UserError, match="run on their own"):
                 act()
         controller = Controller(session)
         for name, words in (
@@ -187,7 +187,7 @@ def test_they_can_be_watched_and_not_stepped_rewound_or_asked(server: Process):
             *(("export", "space-time.svg"), ("export", "causes.svg"), ("export", "share.code")),
         ):
             controller.do(name, words)
-            assert "run by themselves" in controller.notice, (name, words)
+            assert "run on their own" in controller.notice, (name, words)
         with pytest.raises(UserError, match="gate"):
             session.hold_gate(member, "nosuch")
         session.advance(1000)
@@ -217,7 +217,7 @@ def test_a_server_that_dies_is_shown_as_down_and_found_again(server: Process, tm
         wait(session, lambda: [one.role for one in session.view().members] == ["leader", "leader"])
         dying.end(signal.SIGKILL)
         wait(session, lambda: [one.role for one in session.view().members] == ["leader", "down"])
-        assert "can't be watched at" in said(session)
+        assert "Cannot observe" in said(session)
         ports = (dying.port, dying.peer_port)
         again = Process(OURS, folder / "data", *FLAGS, ports=ports).wait_until_ready()
         wait(session, lambda: [one.role for one in session.view().members] == ["leader", "leader"])
@@ -323,7 +323,7 @@ def test_no_key_of_the_screen_is_a_mistake(server: Process, tmp_path: Path, monk
 
 def test_who_is_not_there_can_not_be_watched():
     url = url_of(free_ports(1)[0])
-    with pytest.raises(UserError, match=f"{url} can't be watched"):
+    with pytest.raises(UserError, match=f"Cannot attach to {url}"):
         AttachedSession([url])
 
 
@@ -349,7 +349,7 @@ def test_a_server_that_is_no_etcd_is_one_sentence(body: bytes):
         thread = threading.Thread(target=stranger.serve_forever, args=(0.02,))
         thread.start()
         try:
-            with pytest.raises(UserError, match="can't be watched"):
+            with pytest.raises(UserError, match="Cannot attach"):
                 AttachedSession([f"http://127.0.0.1:{stranger.server_address[1]}"])
         finally:
             stranger.shutdown()

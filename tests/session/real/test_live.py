@@ -290,14 +290,14 @@ def test_who_goes_away_while_a_member_is_asked_is_forgotten(folder):
 def test_there_is_no_way_back_but_the_past_can_be_opened(folder):
     with ready(folder) as session:
         for go in (session.back, session.undo, session.redo, lambda: session.seek(0)):
-            with pytest.raises(UserError, match="the key v"):
+            with pytest.raises(UserError, match="Press v"):
                 go()
         past = session.past()
         assert past.state_lines() == session.state_lines()
         past.back()
         past.crash(1)
         assert session.view().members[0].alive
-        with pytest.raises(UserError, match="No server runs with a broken rule"):
+        with pytest.raises(UserError, match="cannot disable a safety rule"):
             session.set_rule("vote-memory", False)
 
 

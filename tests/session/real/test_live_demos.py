@@ -57,7 +57,7 @@ def test_demo_4_live_two_leaders_an_old_answer_and_the_repair(folder):
         reads = [demo.clients[f"G {member} x"] for member in (1, 2, 3)]
         assert [read.outcome() for read in reads] == [200, 200, 200]
         assert [read.said["node"]["value"] for read in reads] == ["1", "B", "B"]
-        assert demo.client("get x → S1").truth.startswith("old: c")
+        assert demo.client("get x → S1").truth.startswith("stale: misses c")
         assert demo.clients["P 1 x=A"].hangs
         demo.play(A_READ_THAT_ASKS_A_MAJORITY)
         assert demo.clients["G 1 x quorum"].outcome() == 500, "no majority, no answer"

@@ -87,7 +87,7 @@ def test_a_crash_leaves_what_was_said_that_it_would(folder):
 def test_what_a_client_said_and_was_told_is_what_went_through_its_socket(folder):
     with ready(folder) as session:
         curl = put(session, 2, "msg", "hello")
-        (waiting,) = [one for one in session.view().clients if "the door" in one.truth]
+        (waiting,) = [one for one in session.view().clients if "is queued" in one.truth]
         asked = lines_of(waiting.exchange().asked)
         assert asked[0] == "PUT /v2/keys/msg HTTP/1.1"
         assert f"Host: {session.client_urls[1].removeprefix('http://')}" in asked
@@ -98,7 +98,7 @@ def test_what_a_client_said_and_was_told_is_what_went_through_its_socket(folder)
         told = lines_of(done.exchange().told)
         assert told[0] == "HTTP/1.1 201 Created"
         assert f"X-Etcd-Index: {view_of(session, 2).keyspace(1).etcd_index}" in told
-        assert done.exchange().told[0].text == "done, and the key is new"
+        assert done.exchange().told[0].text == "success: a new key was created"
         assert (
             done.exchange().curl
             == f"curl -X PUT {session.client_urls[1]}/v2/keys/msg -d value=hello"
@@ -127,7 +127,7 @@ def test_no_password_of_a_v3_user_is_shown(folder):
         number = session.at_the_door()[0].request_id
         go_until(session, lambda: not curl.hangs)
         (done,) = [one for one in session.view().clients if one.id == number]
-        assert done.exchange().silence == "not shown: it may hold a password"
+        assert done.exchange().silence == "hidden, because it may contain a password"
         assert "sesame" not in f"{done.text} {done.exchange()} {session._cluster.capture.exchanges}"
 
 

@@ -32,7 +32,7 @@ def test_each_sentence_is_a_step_but_for_heartbeats():
 def test_what_is_missing_is_a_step_too():
     story = RemoteEvents()
     story.take({"missed": 12}, "S1", 1)
-    assert texts(story) == ["S1 was faster than its event stream: 12 events are missing."]
+    assert texts(story) == ["S1's event stream fell behind: 12 events are missing."]
 
 
 def test_old_steps_are_forgotten_and_keep_their_numbers(monkeypatch: pytest.MonkeyPatch):

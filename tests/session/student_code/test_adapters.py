@@ -184,7 +184,7 @@ def test_members_are_named_by_commas(words, members):
 
 
 def test_a_member_that_is_none_is_refused():
-    with pytest.raises(UserError, match="--own-at names members"):
+    with pytest.raises(UserError, match="--own-at expects members"):
         members_named("S1,leader")
 
 
@@ -195,4 +195,4 @@ def test_a_recording_that_ends_sooner_with_your_file_says_why(tmp_path):
     mute = own_of("def grant_vote(voter, request):\n    return False\n")
     session = Session.load(tmp_path / "run.recording", mute)
     assert session.view().length < played.view().length
-    assert session.missing.startswith("With your own parts, step ")
+    assert session.missing.startswith("Step ")

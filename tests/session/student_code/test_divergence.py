@@ -187,9 +187,7 @@ def test_a_step_that_takes_for_ever_is_told_with_its_line(tmp_path):
     path.write_text("def advance_commit(leader):\n    return 10 ** 10**9\n", encoding="utf-8")
     found = trial.tried(path, seconds=2)
     assert found is not None
-    assert found.sentence == (
-        "advance_commit, line 2 of mine.py: it has not come to an end after 2 s."
-    )
+    assert found.sentence == ("advance_commit, line 2 of mine.py: it did not finish within 2 s.")
 
 
 def test_memory_without_end_is_a_fault_with_its_line(tmp_path):
@@ -203,7 +201,7 @@ def test_memory_without_end_is_a_fault_with_its_line(tmp_path):
 def test_a_file_that_can_not_be_loaded_is_refused_by_its_trial(tmp_path):
     path = tmp_path / "mine.py"
     path.write_text("def grant_vote(:\n", encoding="utf-8")
-    with pytest.raises(UserError, match="line 1: this is not Python"):
+    with pytest.raises(UserError, match="line 1: syntax error"):
         trial.tried(path)
 
 
@@ -222,7 +220,7 @@ def test_learnetcd_own_says_where_the_two_part_and_how_to_see_it(tmp_path, monke
     Path("mine.py").write_text(files.ANY_LOG_WINS, encoding="utf-8")
     assert cli.main(["own", "mine.py", "--scene", "newer-beats-longer"]) == 1
     said = capsys.readouterr().out
-    assert "yours granted, the reference refused" in said
+    assert "yours granted the vote, but the reference rejected it" in said
     assert "learnetcd tui --own mine.py --recording own-grant_vote.recording --step " in said
     assert Path("own-grant_vote.recording").exists()
     assert cli.main(["own", "mine.py", "--scene", "first-leader"]) == 0

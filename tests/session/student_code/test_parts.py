@@ -119,9 +119,9 @@ def test_a_stub_can_be_loaded_and_says_that_nothing_is_written_yet(name):
     ("body", "fault"),
     [
         ("return 1 / 0", "grant_vote, line 2 of mine.py: ZeroDivisionError: division by zero"),
-        ("return None", "line 2 of mine.py: it gave None, and True or False was expected"),
-        ("while True: pass", "line 2 of mine.py: it has not come to an end after 500,000 steps"),
-        ("return grant_vote(a, b)", "line 2 of mine.py: it calls itself too often"),
+        ("return None", "line 2 of mine.py: expected True or False, but it returned None"),
+        ("while True: pass", "line 2 of mine.py: it did not finish within 500,000 steps"),
+        ("return grant_vote(a, b)", "line 2 of mine.py: infinite recursion"),
         ("raise SystemExit", "line 2 of mine.py: SystemExit"),
         ("a.voted_for = 3", "line 2 of mine.py: FrozenInstanceError"),
     ],
@@ -137,15 +137,18 @@ def test_a_fault_in_your_function_is_one_sentence_with_the_line(body, fault):
 @pytest.mark.parametrize(
     ("text", "complaint"),
     [
-        ("def grant_vote(", "mine.py, line 1: this is not Python"),
-        ("x = 1\nraise ValueError('no')", "mine.py, line 2: ValueError: no, while the file was"),
-        ("x = 1\nwhile x: pass", "mine.py, line 2: it has not come to an end after 500,000 steps"),
-        ("x = 1", "mine.py replaces nothing"),
+        ("def grant_vote(", "mine.py, line 1: syntax error"),
+        ("x = 1\nraise ValueError('no')", "mine.py, line 2: ValueError: no, while loading"),
+        ("x = 1\nwhile x: pass", "mine.py, line 2: it did not finish within 500,000 steps"),
+        ("x = 1", "mine.py does not define"),
         ("grant_vote = 3", "grant_vote must be a function"),
-        ("def grant_vote(a): pass", r"mine.py, line 1: grant_vote must take (voter, request)."),
+        (
+            "def grant_vote(a): pass",
+            r"mine.py, line 1: grant_vote must take the arguments (voter, request).",
+        ),
         (
             "def write_record(a, b): pass",
-            "wal needs write_record, must_sync and read_log; must_sync is not there",
+            "wal needs write_record, must_sync and read_log, but must_sync is missing",
         ),
     ],
 )

@@ -32,7 +32,7 @@ def tried(tmp_path: Path, head: str) -> str:
     ids=["prints at its end", "closes its output", "leaves a thread"],
 )
 def test_the_divergence_is_found_whatever_else_the_file_does(tmp_path: Path, head: str):
-    assert "yours refused" in tried(tmp_path, head)
+    assert "yours rejected it" in tried(tmp_path, head)
 
 
 def test_a_process_that_the_file_left_behind_ends_with_it(tmp_path: Path):
@@ -47,7 +47,7 @@ if os.fork() == 0:
 while not pathlib.Path({str(pid_file)!r}).exists():
     time.sleep(0.01)
 """
-    assert "yours refused" in tried(tmp_path, head)
+    assert "yours rejected it" in tried(tmp_path, head)
     assert time.monotonic() - began < 300
     assert is_gone(int(pid_file.read_text()))
 
@@ -73,14 +73,14 @@ def test_printing_without_an_end_is_refused(tmp_path: Path):
 
 
 def test_leaving_in_the_middle_is_told_in_a_sentence(tmp_path: Path):
-    with pytest.raises(UserError, match=r"could not be tried: .* \(it said nothing\)"):
+    with pytest.raises(UserError, match=r"Cannot test .* \(no output\)"):
         tried(tmp_path, "import os\nos._exit(0)\n")
 
 
 def test_a_file_that_would_end_the_process_is_not_loaded_into_ours(tmp_path: Path):
     path = tmp_path / "mine.py"
     path.write_text("import os\nos._exit(0)\n", encoding="utf-8")
-    with pytest.raises(UserError, match="could not be tried"):
+    with pytest.raises(UserError, match="Cannot test"):
         trial.loaded_after_trial(path)
 
 
@@ -103,7 +103,7 @@ def test_a_file_that_leaves_something_running_is_not_loaded_into_ours(tmp_path, 
 def test_a_file_with_a_step_without_an_end_is_not_loaded_into_ours(tmp_path: Path):
     path = tmp_path / "mine.py"
     path.write_text("def advance_commit(leader):\n    return 10 ** 10**9\n", encoding="utf-8")
-    with pytest.raises(UserError, match=r"line 2 of mine\.py: it has not come to an end after 2 s"):
+    with pytest.raises(UserError, match=r"line 2 of mine\.py: it did not finish within 2 s"):
         trial.loaded_after_trial(path, seconds=2)
 
 

@@ -21,7 +21,7 @@ def comparison_text(comparison: Comparison, width: int) -> list[Line]:
     lines += [pair(a, b, column, "strong") for a, b in beside(*comparison.verdicts, column - 2)]
     for step in comparison.steps:
         lines += step_lines(step, step.step == comparison.first_difference, column)
-    lines += [Line(), pair("at its end", "at its end", column, "title")]
+    lines += [Line(), pair("at the end", "at the end", column, "title")]
     for left, right in comparison.ends:
         style = "" if left == right else "strong"
         lines += [pair(a, b, column, style) for a, b in beside(left, right, column - 2)]
@@ -32,8 +32,8 @@ def verdict(comparison: Comparison) -> str:
     """Describe the first difference in one sentence."""
     left, right = comparison.left, comparison.right
     if comparison.first_difference:
-        return f"{left} and {right} differ first at step {comparison.first_difference}."
-    return f"{left} and {right} do not differ: one is the beginning of the other."
+        return f"{left} and {right} first differ at step {comparison.first_difference}."
+    return f"{left} and {right} do not differ: one is a prefix of the other."
 
 
 def step_lines(step: ComparedStep, is_first: bool, column: int) -> list[Line]:

@@ -15,29 +15,35 @@ STAGE_LEGEND = (
 )
 
 LEGEND = (
-    "Members: L ◆ leader, C ◈ candidate, P ◇ pre-candidate, F ● follower, - ✕ down."
-    " match→next: where a follower's log agrees, what it gets next; ‖ its answer is awaited.",
-    "Entries: x=1· stored, ▪ durable, ▣ committed, █ applied, ░ will be removed; * changed now;"
-    " 3@2: entry 3 of term 2.",
-    "Timeline: e election, L leader, c commit, f fault, ! violation, ? a class was asked,"
-    " ┬ a branch, ▲ here.",
+    (
+        "Members: L ◆ leader, C ◈ candidate, P ◇ pre-candidate, F ● follower, - ✕ down. "
+        "match→next: a follower's match index and next index; ‖ waiting for its response."
+    ),
+    (
+        "Entries: x=1· stored, ▪ durable, ▣ committed, █ applied, ░ will be removed; * just "
+        "changed; 3@2: entry 3 of term 2."
+    ),
+    (
+        "Timeline: e election, L leader, c commit, f fault, ! violation, ? class question, ┬ "
+        "branch, ▲ current step."
+    ),
 )
 
 
 TOGETHER = {
-    "effect": ("e m", "the smallest step, all of a member's next input"),
-    "faster": ("+ -", "run faster, slower"),
-    "first": ("home end", "to the first step, to the last one"),
-    "landmark_before": ("[ ]", "to the mark before, to the next one"),
-    "pane_after": ("tab", "the next pane; shift+tab: the one before"),
-    "undo": ("z y", "undo the last act of any kind, redo it"),
-    "drop": ("X l", "drop the chosen message, the next of a kind"),
-    "space_time": ("p ! g", "a space-time picture, invariants, a glossary"),
-    "slow_clock": ("< >", "let the member's clock run slower, faster"),
-    "hold": ("L D", "hold or release the chosen message, double it"),
-    "align_timers": ("V W", "let election timers fire at once, far apart"),
-    "choose_member": ("1 to 7", "choose that member"),
-    "show": ("d b h k i", "disk, bytes, HTTP, keys (k k: v3), tasks"),
+    "effect": ("e m", "step by one effect, or by one member's input"),
+    "faster": ("+ -", "run faster or slower"),
+    "first": ("home end", "go to the first or last step"),
+    "landmark_before": ("[ ]", "go to the previous or next timeline mark"),
+    "pane_after": ("tab", "focus the next pane (shift+tab: previous)"),
+    "undo": ("z y", "undo or redo the last action"),
+    "drop": ("X l", "drop the selected message, or the next ones"),
+    "space_time": ("p ! g", "space-time diagram, invariants, glossary"),
+    "slow_clock": ("< >", "slow down or speed up the member's clock"),
+    "hold": ("L D", "hold or duplicate the selected message"),
+    "align_timers": ("V W", "align or spread the election timers"),
+    "choose_member": ("1 to 7", "select that member"),
+    "show": ("d b h k i", "show disk, bytes, HTTP, keys (twice: v3), tasks"),
 }
 """The keys that share a line, indexed by the first key's action."""
 
@@ -73,7 +79,7 @@ def help_text(width: int, lessons: Sequence[Lesson] = (), *, on_stage: bool = Fa
             for cell in cells[y::height]:
                 lines[-1].append(cell)
     named = "; ".join(f"{lesson.number} {lesson.title}" for lesson in lessons)
-    learn = f"Lessons, under s: {named}." if named else "Lessons: `learnetcd lesson` lists them."
+    learn = f"Lessons (press s): {named}." if named else "Lessons: `learnetcd lesson` lists them."
     legend = [row for line in (*LEGEND, learn) for row in wrap(line, width)]
     return lines + [Line(row) for row in legend]
 

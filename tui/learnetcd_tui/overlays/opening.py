@@ -50,7 +50,8 @@ def list_of(choosable: Choosable, controller: Controller) -> Picking:
             return comparison_with(picked, controller)
         else:
             controller.notice = (
-                f"You are on {picked}. Go back and act differently to start another branch."
+                f"You are on {picked}. To start another branch, step back and take a different "
+                "action."
             )
         return None
 
@@ -85,7 +86,7 @@ def comparison_with(branch: str, controller: Controller) -> Reading:
     return Reading(
         "Side by side",
         partial(comparison_text, comparison),
-        f"Enter goes to {branch}, Esc stays",
+        f"Enter switches to {branch}, Esc cancels",
         partial(controller.do, "branch", branch),
     )
 
@@ -95,7 +96,7 @@ def palette(press: Callable[[Key], None]) -> Picking:
     offered = {key.label: key for key in KEYS if key.act not in NOT_OFFERED}
     rows = [Row(key.label, "", key.help, GROUPS[key.group]) for key in offered.values()]
     rows.sort(key=lambda row: list(GROUPS.values()).index(row.group))
-    return Picking("Everything, by its name", rows, lambda picked: press(offered[picked]))
+    return Picking("All actions", rows, lambda picked: press(offered[picked]))
 
 
 NOT_OFFERED = ("", "command_palette", "escape", "enter")

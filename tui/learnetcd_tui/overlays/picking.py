@@ -25,9 +25,9 @@ WIDEST = 96
 MOVES = {"up": -1, "down": 1, "pageup": -8, "pagedown": 8, "home": -1_000_000, "end": 1_000_000}
 """How many rows each navigation key moves; these keys leave the search text unchanged."""
 
-FREE = "Enter takes it as you type it."
+FREE = "Enter submits what you typed."
 
-HINT = "↑↓ move   Enter picks   Esc closes"
+HINT = "↑↓ move   Enter select   Esc close"
 
 
 class Picking:
@@ -97,7 +97,7 @@ class Picking:
         lines, lit = self.row_lines(shown, inner)
         top = max(0, min(lit - room // 2, len(lines) - room))
         seen = lines[top : top + room]
-        seen = seen or [Line(f"   {FREE if self.is_free else 'Nothing holds all of this.'}", "dim")]
+        seen = seen or [Line(f"   {FREE if self.is_free else 'No matches.'}", "dim")]
         seen += [Line()] * (room - len(seen))  # keep the frame's size constant while typing
         below = max(0, len(lines) - top - room)
         count = f"{len(shown)} of {len(self.rows)}" if self.typed else f"{len(self.rows)}"
@@ -108,7 +108,7 @@ class Picking:
         """Draw the search field."""
         line = Line(" › ", "key").add(self.editor.before, "strong").add(CURSOR, "focus")
         line.add(self.editor.after, "strong")
-        hint = " type it, or pick below" if self.is_free else " type to find"
+        hint = " type a command, or select one" if self.is_free else " type to search"
         return line.add("" if self.typed else hint, "dim")
 
     def row_lines(self, rows: Sequence[Row], width: int) -> tuple[list[Line], int]:

@@ -23,7 +23,7 @@ class Reading:
         self,
         title: str,
         text: Callable[[int], list[Line]],
-        hint: str = "Esc closes",
+        hint: str = "Esc close",
         enter: Callable[[], None] = lambda: None,
     ) -> None:
         """Show the lines that `text` returns for a width; `hint` should say what Enter does."""

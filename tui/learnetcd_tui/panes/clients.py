@@ -29,7 +29,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw the most recent requests, oldest first, or those around the selected one."""
     if not picture.view.clients:
         return [
-            Line(" no client has asked yet:", "dim"),
+            Line(" no requests yet:", "dim"),
             Line(" P puts a key, G gets one", "dim"),
         ]
     clients = picture.view.clients
@@ -49,7 +49,7 @@ def draw_client(client: ClientView, width: int, chosen: Target | None) -> list[L
     style = STYLES.get(client.outcome, "")
     asked = f" c{client.id} {client.text.replace('->', '→')}"
     told = symbols.client_answer(client)
-    truth = f"truth: {client.truth}" if client.truth else ""
+    truth = f"actually: {client.truth}" if client.truth else ""
     base = "chosen" if target == chosen else ""
     if width >= 70:
         line = Line(fit(asked, 26), base, target).add(fit(told, 22) + " ", style, target)

@@ -28,7 +28,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     member = picture.chosen_member
     if member is None:
         return []
-    words = "its disk keeps" if not member.alive else "a crash now would leave"
+    words = "its disk holds" if not member.alive else "a crash now would leave"
     head = [
         Line(f" {row}", "strong")
         for row in wrap(f"{member.name}: {words} {member.after_crash()}", width - 2)[:3]
@@ -89,7 +89,7 @@ def draw_record(record: RecordView, target: Target, is_chosen: bool, width: int)
 
 def fsync_line(width: int) -> Line:
     """Draw the boundary between the records that survive a crash and those that don't."""
-    words = " fsync: below is lost in a crash "
+    words = " fsync: a crash may lose the rest "
     if width < len(words) + 6:
         words = " fsync "
     return Line("─" * max(0, width - len(words) - 2), "good").add(words, "good")

@@ -11,8 +11,8 @@ from learnetcd_tui.canvas import Line, scrolled, wrap
 from learnetcd_tui.picture import Picture
 
 HOW = (
-    "Choose something by arrow keys or mouse (a member, an entry, a message, a sentence),"
-    " then press ? to ask why it is so, or why not."
+    "Select a member, an entry, a message or an event with the arrow keys or the mouse, then "
+    "press ? for an explanation."
 )
 STYLES = {"+": "good", "-": "wall", "~": "down", " ": ""}
 

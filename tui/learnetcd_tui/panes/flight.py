@@ -21,9 +21,9 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw one line per message, and a count of those that don't fit."""
     packets = picture.view.packets
     if not packets and picture.view.is_part:
-        return [Line(" what members say to each other is not seen from here", "dim")]
+        return [Line(" messages between members are not visible from here", "dim")]
     if not packets:
-        return [Line(" no message is under way", "dim")]
+        return [Line(" no messages in flight", "dim")]
     chosen = picture.chosen
     place = next((n for n, packet in enumerate(packets) if target_of(packet) == chosen), 0)
     if len(packets) <= height:

@@ -30,7 +30,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     if guide is None:
         return []
     text, verdict = text_lines(guide.page, width), verdict_lines(guide.said, width)
-    keys = " PgDn next page   PgUp previous" if picture.stage else " ) goes on   ( page before"
+    keys = " PgDn next page   PgUp previous"
     keys += "   a answer" if guide.page.asks else ""
     foot = Line(keys, "key").right(f"{guide.place + 1} of {len(guide.pages)} ", width, "dim")
     skip, above = picture.scroll.get("guide", 0), height - 1

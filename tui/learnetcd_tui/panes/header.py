@@ -41,7 +41,7 @@ def safety(picture: Picture, room: int) -> Line:
     rules = (f"off: {', '.join(off)}", f"off: {len(off)} rule{'s'[: len(off) - 1]}", "")
     verdicts: tuple[str, ...] = (f"safe {view.safe}/{view.invariants}",)
     if view.is_part:
-        verdicts = ("not judged",)
+        verdicts = ("not checked",)
     if broken:
         others = len(broken) - 1
         more = (f" and {others} more", f" +{others}") if others else ("",)

@@ -37,22 +37,22 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     title = f"c{client.id} {client.text.replace('->', '→')}   {client.outcome} {client.result}"
     lines = [Line(f" {row}", "strong", target) for row in wrap(title, width - 2)]
     if not exchange.curl:
-        lines.append(Line(f" {exchange.silence or 'etcd has no request for this'}", "dim"))
+        lines.append(Line(f" {exchange.silence or 'etcd has no equivalent request'}", "dim"))
         return lines
     lines += how_to_ask((exchange.curl, exchange.etcdctl), width)
     lines += draw_pieces("> ", exchange.asked, width, target)
     lines += draw_pieces("< ", exchange.told, width, target)
     if not exchange.told:
-        lines.append(Line(f" < {exchange.silence or '... it waits'}", "warn", target))
+        lines.append(Line(f" < {exchange.silence or '... waiting'}", "warn", target))
     return scrolled(lines, picture.scroll.get("http", 0), height)
 
 
 def nobody_asked(picture: Picture, width: int) -> list[Line]:
     """Explain how to send a request, from another terminal if the members are real."""
     if not picture.invitation:
-        return [Line(" no client has asked yet: P puts a key, G gets one", "dim")]
-    words = "No client has asked yet. Type one of these in another terminal:"
-    then = "It waits until you step its commit (.) or let the members run (space)."
+        return [Line(" no requests yet: P puts a key, G gets one", "dim")]
+    words = "No requests yet. Run one of these in another terminal:"
+    then = "It blocks until you step through its commit (.) or run the members (space)."
     lines = [Line(f" {row}", "strong") for row in wrap(words, width - 2)]
     lines += how_to_ask(picture.invitation, width)
     return lines + [Line(f" {row}", "dim") for row in wrap(then, width - 2)]

@@ -30,7 +30,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         return []
     target = Target("member", member.id)
     if not member.alive:
-        return [Line(f" {member.name} is down: clients can't read there", "dim", target)]
+        return [Line(f" {member.name} is down, so it serves no reads", "dim", target)]
     skip = picture.scroll.get("keys", 0)
     shown = member.keyspace(height + skip)
     lines = [Line(f" {member.name}: etcd index {shown.etcd_index}", "strong", target)]
@@ -45,7 +45,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 def draw_key(key: KeyView, width: int, target: Target) -> Line:
     """Draw a key and its value, with its indexes and TTL on the right."""
-    lives = "" if key.seconds_left is None else f", lives {key.seconds_left} s"
+    lives = "" if key.seconds_left is None else f", TTL {key.seconds_left} s"
     name = key.path.rpartition("/")[2]
     what = "  " * key.path.count("/") + (f"{name}/" if key.is_dir else f"{name} = {key.value}")
     made = f"{key.created_index}→" if key.created_index != key.modified_index else ""
@@ -61,6 +61,6 @@ def draw_events(shown: KeyspaceView, width: int, target: Target) -> list[Line]:
         return []
     full = -(-count * RING // shown.ring_size)
     line = Line(" ").add("▓" * full, "timer", target).add("╌" * (RING - full), "rule", target)
-    words = f" {count}/{shown.ring_size} events from {oldest} on"
+    words = f" {count}/{shown.ring_size} events since {oldest}"
     last = fit(f" {' · '.join(shown.events)}", width)
     return [line.add(fit(words, width - line.width), "dim", target), Line(last, "dim", target)]

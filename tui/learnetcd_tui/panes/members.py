@@ -149,7 +149,7 @@ def knowledge_line(picture: Picture, member: MemberView) -> Line:
         return line.append(peers(picture, member, short=len(member.peers) > 2))
     line = Line("   ").append(star(member, "leader"))
     line.add(
-        f"follows {picture.name_of(member.leader)}" if member.leader else "knows no leader", "dim"
+        f"follows {picture.name_of(member.leader)}" if member.leader else "no known leader", "dim"
     )
     return line.append(oddities(member))
 

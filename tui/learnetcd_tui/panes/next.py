@@ -14,7 +14,10 @@ from learnetcd_tui.picture import Picture
 def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw one line per choice, keeping the cursor visible."""
     if not picture.choices:
-        return [Line(" nothing: no timer runs, nothing", "dim"), Line(" is in flight", "dim")]
+        return [
+            Line(" nothing: no timer is running and", "dim"),
+            Line(" no message is in flight", "dim"),
+        ]
     cursor = min(picture.cursor, len(picture.choices) - 1)
     first = max(0, min(cursor - height // 2, len(picture.choices) - height))
     seen = picture.choices[first : first + height]

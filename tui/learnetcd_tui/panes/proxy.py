@@ -23,15 +23,15 @@ def draw_row(picture: Picture, proxy: ProxyView, left: int) -> list[Line]:
     port = proxy.url.rpartition(":")[2]
     first.add(f"proxy :{port}", "follower", TARGET).add(" ")
     if proxy.endpoints:
-        first.add("asks ", "dim", TARGET).add(" ".join(proxy.endpoints), "strong", TARGET)
+        first.add("tries ", "dim", TARGET).add(" ".join(proxy.endpoints), "strong", TARGET)
     else:
-        first.add("has found no member", "warn", TARGET)
+        first.add("has no endpoints", "warn", TARGET)
     second = Line("    ")
     if proxy.avoided:
         names = " ".join(name for name, _ in proxy.avoided)
-        second.add("avoids ", "dim", TARGET).add(names, "warn", TARGET)
+        second.add("skips ", "dim", TARGET).add(names, "warn", TARGET)
     else:
-        second.add("avoids none", "dim", TARGET)
+        second.add("skips none", "dim", TARGET)
     return [
         line.fit(left).add("│", "rule").add(" ").append(asked)
         for line, asked in zip((first, second), under_way(proxy), strict=True)
@@ -41,7 +41,7 @@ def draw_row(picture: Picture, proxy: ProxyView, left: int) -> list[Line]:
 def under_way(proxy: ProxyView) -> tuple[Line, Line]:
     """Draw the oldest pending request on one line, and the rest on another."""
     if not proxy.under_way:
-        return Line("passes nothing on just now", "dim", TARGET), Line()
+        return Line("no requests in progress", "dim", TARGET), Line()
     lines = [
         Line(words, "candidate", TARGET).add(f" → {name}" if name else "", "strong", TARGET)
         for words, name in proxy.under_way[:HEIGHT]

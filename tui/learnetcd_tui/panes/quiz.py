@@ -12,9 +12,9 @@ from string import ascii_uppercase
 from learnetcd_tui.canvas import Line, Target, scrolled, wrap
 from learnetcd_tui.picture import Picture
 
-NONE = "Press A, and you will be asked what comes next before it is decided. The run judges you."
-OPEN_KEYS = "a letter answers   Esc skips it"
-DONE_KEYS = "n, . or space goes on   ? why   A ends the questions"
+NONE = "Press A to predict what happens next. The run then shows whether you were right."
+OPEN_KEYS = "press a letter to answer   Esc skip"
+DONE_KEYS = "n, . or space continue   ? why   A stop asking"
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:

@@ -7,8 +7,7 @@ from learnetcd_tui.canvas import Line, Target, fit, scrolled, wrap
 from learnetcd_tui.picture import Picture
 
 NOT_JUDGED = (
-    "The invariants are about the whole cluster. From outside only its members are seen, so they"
-    " can't be judged here."
+    "Invariants cannot be checked here, because that requires the complete state of every member."
 )
 
 
@@ -24,7 +23,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         lines += [Line(f"   {row}", "wall", target) for row in wrap(one.violation, width - 4)]
         lines.append(Line(f"   at step {one.violated_at}   {one.citation}", "dim", target))
     if not broken:
-        lines.append(Line(f" All {len(picture.invariants)} held after every step so far.", "good"))
+        lines.append(Line(f" All {len(picture.invariants)} have held after every step.", "good"))
     longest = max((len(one.title) for one in picture.invariants), default=0)
     for one in picture.invariants:
         if not one.violation:

@@ -14,7 +14,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw the path, followed by the numbered lines."""
     source = picture.source
     if source is None:
-        return [Line(" follows the run through our code", "dim")]
+        return [Line(" shows the source code for each event", "dim")]
     heading = Line(f" {source.path}:{source.first_line}", "title")
     if source.citation:
         heading.add(f"   {source.citation}", "key")

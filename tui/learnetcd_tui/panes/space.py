@@ -13,7 +13,7 @@ from __future__ import annotations
 from learnetcd_tui.canvas import Line, last_lines, wrap
 from learnetcd_tui.picture import Picture
 
-NOTHING = "No message was sent yet. Here each one will be an arrow from its sender to its receiver."
+NOTHING = "No messages yet. Each one will appear here as an arrow from its sender to its receiver."
 
 
 def draw(picture: Picture, width: int, height: int) -> list[Line]:

@@ -17,10 +17,10 @@ from learnetcd_tui.picture import Picture
 LESSONS, OWN = "lessons", "own cluster"
 
 ROWS = START_HERE | {
-    LESSONS: "Chapters with questions and exercises, beside a cluster.",
+    LESSONS: "Chapters with questions and exercises, next to a cluster.",
     OWN: "Three members that do nothing until you press a key.",
 }
-FIRST_WORDS = "Press n to run the cluster above. Or choose with ↑↓ and Enter:"
+FIRST_WORDS = "Press n to run the cluster above, or select with ↑↓ and Enter:"
 WIDEST_NAME = max(map(len, ROWS))
 
 

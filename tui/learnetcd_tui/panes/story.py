@@ -19,8 +19,8 @@ from learnetcd_tui.picture import Picture
 
 FIRST_WORDS = (
     "Nothing has happened yet: the cluster is paused.",
-    "Press n to go on until something changes, . for one step, space to let it run.",
-    "The shortest bar fires first. Who will stand for election?",
+    "Press n to run to the next change, . to take one step, or space to run.",
+    "The shortest timer bar expires first. Who will start an election?",
 )
 
 

@@ -17,8 +17,8 @@ from learnetcd_tui.canvas import Line, Target, fit, scrolled, wrap
 from learnetcd_tui.picture import Picture
 
 NONE = (
-    "No tasks are seen here. A simulated member has none: the simulator calls it as a function,"
-    " with one input at a time. The tasks of real members are seen in learnetcd tui --live."
+    "A simulated member has no tasks: the simulator calls it as a function, with one input at a "
+    "time. To see real members' tasks, run learnetcd tui --live."
 )
 
 
@@ -32,13 +32,13 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         words = NONE if member.alive else f"{member.name} is down, so it has no tasks."
         return [Line(f" {row}", "dim") for row in wrap(words, width - 2)]
     target = Target("member", member=member.id)
-    lines = [Line(f" at the gates of {member.name}:", "strong", target)]
+    lines = [Line(f" inputs waiting at {member.name}:", "strong", target)]
     for gate, about in work.gates:
         line = Line(f"   {gate}".ljust(14), "key", target)
         lines.append(line.add(fit(about, width - line.width), "", target))
     if not work.gates:
-        lines[0].add(" nothing waits", "", target)
-    lines.append(Line(f" {member.name} works in these tasks:", "strong", target))
+        lines[0].add(" none", "", target)
+    lines.append(Line(f" {member.name}'s tasks:", "strong", target))
     lines += [draw_task(task, width, target) for task in work.tasks]
     return scrolled(lines, picture.scroll.get("tasks", 0), height)
 

@@ -38,7 +38,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         return []
     whole = Target("member", member.id)
     if not member.alive:
-        return [Line(f" {member.name} is down: clients can't read there", "dim", whole)]
+        return [Line(f" {member.name} is down, so it serves no reads", "dim", whole)]
     store = member.v3_store(SHOWN)
     head = Line(f" {member.name}: {store.title}", "strong", whole)
     if not store.revision:

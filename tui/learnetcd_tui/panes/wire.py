@@ -24,7 +24,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     """Draw the message's contents, its transport and its bytes."""
     packet = packet_of(picture)
     if packet is None:
-        return [Line(" no message is under way: its bytes would be here", "dim")]
+        return [Line(" no message is in flight, so there are no bytes to show", "dim")]
     target, wire = target_of(packet), packet.wire()
     sender, receiver = map(member_name, packet.link)
     size = sum(len(piece.data) for piece in wire.pieces)

@@ -39,22 +39,22 @@ WISHES = {
 """The format and figure for each name, except the screencast and the share code."""
 
 MEANINGS = {
-    "space-time.svg": f"the messages of the last {LATEST} steps",
-    "space-time.txt": "the same, as text: looked at before it is written",
-    "now.svg": "members, messages and logs as they are here",
-    "now.txt": "the same, as text: looked at before it is written",
-    "causes.svg": "what led to the chosen sentence, or to the last mark of the timeline",
-    "causes.txt": "the same, as text: looked at before it is written",
-    "causes.dot": "the same, for graphviz",
-    "path.svg": "which part of which member worked for the last request, in order",
-    "path.txt": "the same, as text: looked at before it is written",
-    "operations.svg": "what clients asked about a key, and whether it is linearizable",
-    "operations.txt": "the same, as text: looked at before it is written",
-    "roles.svg": "the roles, what makes one of them another, and who is in which",
-    "quorums.svg": "the members that each two majorities share",
+    "space-time.svg": f"a space-time diagram of the last {LATEST} steps",
+    "space-time.txt": "the same as text, with a preview",
+    "now.svg": "the members, messages and logs at this step",
+    "now.txt": "the same as text, with a preview",
+    "causes.svg": "the causes of the selected event, or of the last mark on the timeline",
+    "causes.txt": "the same as text, with a preview",
+    "causes.dot": "the same for Graphviz",
+    "path.svg": "the components that handled the last request, in order",
+    "path.txt": "the same as text, with a preview",
+    "operations.svg": "the clients' operations on a key, and whether they are linearizable",
+    "operations.txt": "the same as text, with a preview",
+    "roles.svg": "the roles, their transitions, and each member's current role",
+    "quorums.svg": "the members that any two majorities share",
     "run.shiviz": "all steps with vector clocks, for ShiViz",
-    FILM: "the last 200 steps up to here as a film of the screen, for asciinema",
-    CODE: "the whole run in one line, for another user of learnetcd",
+    FILM: "an asciinema screencast of the last 200 steps",
+    CODE: "the whole run as a one-line share code",
 }
 """A short description of each export."""
 
@@ -70,9 +70,9 @@ def export(controller: Controller, words: str) -> None:
     try:
         Path(path).write_text(content, encoding="utf-8")
     except OSError as error:
-        raise UserError(f"{path} cannot be written: {error.strerror}.") from error
+        raise UserError(f"Cannot write {path}: {error.strerror}.") from error
     controller.own_files.add(path)
-    controller.notice = f"Written: {path}"
+    controller.notice = f"Wrote {path}"
     if name == CODE and (warning := controller.session.full().sharing_warning()):
         controller.notice += f". {warning}"
 
@@ -88,9 +88,9 @@ def content_of(controller: Controller, name: str, step: int) -> str:
     if name == CODE:
         return session.full().share_code() + "\n"
     if step == 0:
-        raise UserError("Nothing has happened yet, so there is nothing to draw: go a step first.")
+        raise UserError("There is nothing to draw yet. Take a step first.")
     if name == FILM:
-        assert controller.film is not None, "offered only where there is a screen"
+        assert controller.film is not None, "only offered in the TUI"
         return controller.film(session.full(), step)
     form, picture = WISHES[name]
     first, of = max(1, step - LATEST + 1) if picture else 1, ""

@@ -120,11 +120,11 @@ def more(controller: Controller, words: str) -> None:
         case "open":
             session.open_gate(member, rest)
         case "skew":
-            session.full().skew(member, number(rest, "The rate of a clock, per mille,"))
+            session.full().skew(member, number(rest, "The clock rate (1000 is normal)"))
         case "timer":
-            session.full().set_timer(member, number(rest, "A timer, in ticks,"))
+            session.full().set_timer(member, number(rest, "The number of ticks"))
         case "transfer":
-            session.full().transfer(member, number(rest, "The member that shall lead"))
+            session.full().transfer(member, number(rest, "The new leader"))
         case "delete":
             session.full().delete(member, rest)
         case "ctl":

@@ -32,7 +32,7 @@ def predict(controller: Controller, words: str) -> None:
     controller.is_asking = not controller.is_asking
     controller.card = None
     if not controller.is_asking:
-        controller.notice = "No more questions."
+        controller.notice = "Prediction questions are off."
         return
     ask_next(controller)
     if controller.card is None:
@@ -43,7 +43,7 @@ def answer(controller: Controller, letter: str) -> None:
     """Run until the outcome is known, and compare it with the user's answer."""
     card, question = controller.card, controller.question
     if card is None or question is None or card.verdict:
-        raise UserError("There is no open question. A begins to ask you.")
+        raise UserError("There is no open question. Press A to turn questions on.")
     place = ascii_uppercase.find(letter) if len(letter) == 1 else -1
     if not 0 <= place < len(card.options):
         raise UserError(f"Answer with a letter, A to {ascii_uppercase[len(card.options) - 1]}.")

@@ -49,7 +49,7 @@ def ask_v3(controller: Controller, words: str) -> None:
     session = controller.session.full()
     verb, _, rest = words.strip().removeprefix("v3 ").partition(" ")
     if verb not in V3_VERBS:
-        raise unknown_name("request of the v3 interface", verb, V3_VERBS)
+        raise unknown_name("v3 request", verb, V3_VERBS)
     if not re.match(r"[Ss]\d+ ", rest):  # otherwise it is already a scene line
         rest = f"{member_name(controller.member)} {rest}"
     session.act(f"v3 {verb} {rest}")
@@ -91,7 +91,7 @@ def glossary(controller: Controller, words: str) -> None:
     """Look up a term in the glossary."""
     found = search(words, ENTRIES, lambda entry: entry.meaning)
     if not found:
-        raise unknown_name("glossary word", words, GLOSSARY)
+        raise unknown_name("glossary term", words, GLOSSARY)
     controller.notice = f"{found[0].name}: {found[0].meaning}"
 
 

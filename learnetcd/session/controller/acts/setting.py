@@ -26,14 +26,14 @@ def play(controller: Controller, words: str) -> None:
     session = Session.open(words) if words else controller.session
     script = session.script()
     if not script:
-        raise UserError("This is no scene, so it has no script. S chooses a scene.")
+        raise UserError("This run is not a scene, so it has no script. Press S to open a scene.")
     session = Session.open(session.view().scene)
     beginning = session.view().step
     for line in script:
         session.act(line)
     session.seek(beginning)
     controller.turn_to(session)
-    controller.notice += " Its run lies ahead: n, . or space shows it."
+    controller.notice += " Press n, . or space to step through it."
 
 
 def rule(controller: Controller, words: str) -> None:
@@ -42,7 +42,7 @@ def rule(controller: Controller, words: str) -> None:
     if words not in rules:
         raise unknown_name("rule", words, rules)
     controller.session.full().set_rule(words, not rules[words].on)
-    controller.notice = f"{words} is {'off' if rules[words].on else 'on again'}."
+    controller.notice = f"{words} is {'disabled' if rules[words].on else 'enabled'}."
 
 
 def profile(controller: Controller, words: str) -> None:
@@ -67,11 +67,11 @@ def save(controller: Controller, words: str) -> None:
     try:
         if path == words and path not in controller.own_files and user_path(path).is_file():
             raise UserError(
-                f"{path} is there already. Type another name, or {path}! to write over it."
+                f"{path} already exists. Type another name, or {path}! to overwrite it."
             )
         controller.session.full().save(path)
     except OSError as error:
-        raise UserError(f"{path} cannot be written: {error.strerror}.") from error
+        raise UserError(f"Cannot write {path}: {error.strerror}.") from error
     controller.own_files.add(path)
     controller.notice = f"Saved: {path}"
     if warning := controller.session.full().sharing_warning():
@@ -84,7 +84,7 @@ def load(controller: Controller, words: str) -> None:
     try:
         controller.turn_to(Session.load(path, is_patient=not controller.is_watched))
     except OSError as error:
-        raise UserError(f"{path} cannot be read: {error.strerror}.") from error
+        raise UserError(f"Cannot read {path}: {error.strerror}.") from error
     if not (controller.is_opening or controller.session.missing):  # the file may hold more
         controller.own_files.add(path)
 
@@ -102,15 +102,16 @@ def past(controller: Controller, words: str) -> None:
         controller.begin(past)
         if not controller.notice:
             controller.notice = (
-                "A simulated past: go back, try things, ask why. v leads back to the real members."
+                "This is a simulation of the past: rewind, experiment, ask why. v returns to the "
+                "real members."
             )
     else:
         if isinstance(controller.session, Session):
             controller.tried = controller.session
         controller.begin(controller.present)
-        controller.notice = "These are the real members again."
+        controller.notice = "You are back at the real members."
         if controller.tried is not None and controller.tried.unsaved:
-            controller.notice += " The branches that you tried are kept: v leads to them."
+            controller.notice += " Your branches are kept; press v to return to them."
 
 
 ACTS = {act.__name__: act for act in (scene, play, rule, profile, branch, save, load, past)}

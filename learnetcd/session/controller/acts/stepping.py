@@ -92,7 +92,7 @@ def until(controller: Controller, words: str) -> None:
         controller.notice = reached.sentence
         return
     controller.running, controller.goal, controller.goal_left_ms = True, words, LONGEST_MS
-    controller.notice = f"Until {words}: space stops it."
+    controller.notice = f"Running until {words}. Press space to stop."
 
 
 def undo(controller: Controller, words: str) -> None:
@@ -110,7 +110,7 @@ def redo(controller: Controller, words: str) -> None:
 def seek(controller: Controller, words: str) -> None:
     """Go to a step on the current branch."""
     controller.stand_still()
-    session, there = controller.session, number(words, "A step")
+    session, there = controller.session, number(words, "The step")
     if controller.is_opening and session.full().played_to < there <= session.view().length:
         wait_for(controller, there)
     else:
@@ -120,9 +120,7 @@ def seek(controller: Controller, words: str) -> None:
 def wait_for(controller: Controller, there: int) -> None:
     """Stay at the current step until a long recording has loaded as far as `there`."""
     controller.bound_for = there
-    controller.notice = (
-        f"Step {there:,} opens in a while. Look around, or stay: any act keeps you here."
-    )
+    controller.notice = f"Loading step {there:,}. Take any action to stay here instead."
 
 
 def first(controller: Controller, words: str) -> None:

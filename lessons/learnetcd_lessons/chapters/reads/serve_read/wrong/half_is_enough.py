@@ -1,4 +1,4 @@
-# gets: yours answered, the reference waited, because
+# gets: yours served the read, but the reference waited, because
 def serve_read(leader):
     followers = {*leader.answered} & {*leader.voters}
     knows_the_commits = leader.commit_term == leader.current_term

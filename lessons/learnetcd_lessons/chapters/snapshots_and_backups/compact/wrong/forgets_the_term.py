@@ -1,4 +1,4 @@
-# gets: yours kept term 0 for entry 2, the reference kept term 1
+# gets: yours kept term 0 for entry 2, but the reference kept term 1
 def compact(log, index):
     if index <= log.snapshot_index:
         return log

@@ -1,4 +1,4 @@
-# gets: yours forgot all up to 0, the reference forgot all up to 4
+# gets: yours discarded the entries up to 0, but the reference discarded the entries up to 4
 def compact(log, index):
     gone = [entry for entry in log.entries if entry.index <= index]
     term = gone[-1].term if gone else log.snapshot_term

@@ -1,4 +1,4 @@
-# gets: yours kept the entries 2@1 3@1, the reference kept the entries 3@1
+# gets: yours kept the entries 2@1 3@1, but the reference kept the entries 3@1
 def compact(log, index):
     if index <= log.snapshot_index:
         return log

@@ -1,4 +1,4 @@
-# gets: yours found 0 records up to byte 8, and then the end
+# gets: yours found 0 records up to byte 8, followed by the end
 def read_log(log, running=0):
     records, at = [], 0
     while any(log[at : at + HEAD]):

@@ -1,4 +1,4 @@
-# gets: the reference refused with 100 (Key not found), because /x is not there
+# gets: the reference returned error 100 (Key not found), because /x does not exist
 def apply(there, command):
     if there is None and command.action in ("update", "delete"):
         return Refuse(KEY_NOT_FOUND)

@@ -1,4 +1,4 @@
-# gets: yours refused, the reference granted, because it already voted for
+# gets: yours rejected it, but the reference granted the vote, because it already voted for
 from learnetcd.session.student_code import NO_MEMBER
 
 

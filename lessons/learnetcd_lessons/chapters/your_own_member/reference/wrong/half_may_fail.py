@@ -1,3 +1,3 @@
-# gets: yours let fail 1, the reference let fail 0
+# gets: yours returned a fault tolerance of 1, but the reference returned a fault tolerance of 0
 def tolerance(size):
     return size // 2

@@ -1,4 +1,4 @@
-# gets: yours wrote 'new', the reference refused with 101
+# gets: yours wrote 'new', but the reference returned error 101
 def fits(there, command):
     if command.prev_value:
         return command.prev_value == there.value
