@@ -48,7 +48,7 @@ ACTS = (
 FELT = {*faults.ACTS, *changing_members.ACTS, "put", "get", "ask_v3", "rule"}
 """The actions that would affect real members."""
 
-NEW_BRANCH = "This starts a new branch. z undoes it, and B compares it with the original."
+NEW_BRANCH = "Started a new branch: z undoes, B compares."
 
 UNBOUND_MS = 10_000
 """The cluster time that passes per frame at the highest speed."""
@@ -168,7 +168,9 @@ class Controller:
 
     def _report_new_branch(self, count_before: int) -> None:
         """Say so if the action started a branch, since the old future seems to have vanished."""
-        if not self.notice and len(self.session.branches()) > count_before:
+        branches = self.session.branches()
+        has_forked = any(branch.current and branch.parent for branch in branches)
+        if has_forked and len(branches) > count_before and not self.notice:
             self.notice = NEW_BRANCH
 
     def ask(self, target: Target) -> None:
