@@ -65,9 +65,9 @@ def test_the_score_goes_on_at_the_next_start(tmp_path: Path):
     teach(Application(Controller(Session.open(), KeptScore(file))), "A b")
     teach(Application(Controller(Session.open(), KeptScore(file))), "A c")
     again = Application(Controller(Session.open(), KeptScore(file)))
-    assert "1 of 2 right" in teach(again, "A")
+    assert "1 of 2 correct" in teach(again, "A")
     first.controller.score.count(True)  # a screen that was open all the time
-    assert f"{KeptScore(file)}" == "2 of 3 right"
+    assert f"{KeptScore(file)}" == "2 of 3 correct"
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"right": 3, "answered": 2}', "\udcff"])

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from looks import CHARACTERS, NAMED_KEYS, assert_looks_like, play, screen_text
 
-from learnetcd.session.controller.controller import Controller
+from learnetcd.session.controller.controller import NEW_BRANCH, Controller
 from learnetcd.session.session import Session
 from learnetcd.session.stage import Stage
 from learnetcd_tui.app import Application
@@ -217,3 +217,28 @@ def test_wide_and_control_characters_in_a_value_keep_the_rows_aligned():
         lines = draw_network(state, 47, 16)
         assert {line.width for line in lines} == {47}
         assert not any("\x1b" in line.text for line in lines)
+
+
+def test_escape_closes_a_pane_in_inspect_and_then_returns_to_the_stage():
+    app = on_stage()
+    press(app, "I d escape")
+    assert not app.is_on_stage
+    app = on_stage()
+    press(app, "I d escape escape")
+    assert app.is_on_stage
+
+
+@pytest.mark.parametrize("view", ["", "I"])
+def test_page_down_turns_a_lesson_page_in_both_views(view: str):
+    app = on_stage(guide=Guide([Page("One", "First."), Page("Two", "Second.")]))
+    press(app, f"{view} pagedown")
+    assert (app.guide.place, app.controller.session.view().step) == (1, 0)
+
+
+def test_an_action_after_a_rewind_says_that_it_starts_a_branch():
+    assert NEW_BRANCH in press(on_stage(), f"{ELECTION} left left K")
+    assert NEW_BRANCH not in press(on_stage(), f"{ELECTION} K")
+
+
+def test_the_footer_offers_quit_at_80_columns():
+    assert "q quit" in press(on_stage(), ELECTION).rstrip().split("\n")[-1]

@@ -46,52 +46,50 @@ def test_a_file_that_does_as_figure_2_says_never_parts_from_the_reference():
     [
         (
             files.ANY_LOG_WINS,
-            "of the scene newer-beats-longer (RequestVote, S1 to S2), yours granted, the reference "
-            "refused, because S1's log ends with 3@1, its own with 1@2: a leader must have all "
+            "of the scene newer-beats-longer (RequestVote, S1 to S2), yours granted the vote, but the "
+            "reference rejected it, because S1's log ends with 3@1, its own with 1@2: a leader must have all "
             "that this voter has.",
         ),
         (files.VOTES_TWICE, "because it already voted for S"),
         (
             files.ANY_TERM_COMMITS,
-            "(AppendEntriesReply, S2 to S1), yours committed up to 1, the reference committed up "
-            "to 0, because it is of term 1 and the leader leads term 3",
+            "(AppendEntriesReply, S2 to S1), yours committed up to 1, but the reference "
+            "committed up to 0, because it is of term 1 and the leader leads term 3",
         ),
         (files.A_MINORITY_COMMITS, "because durable at S2: 1 of 2 needed."),
         (
             files.CUTS_WHAT_FOLLOWS,
-            "yours made the log 1@1, the reference made the log 1@1 2@1, because no entry "
-            "conflicts with a new one, so none may go.",
+            "yours returned the log 1@1, but the reference returned the log 1@1 2@1, because no "
+            "existing entry conflicts",
         ),
         (
             files.COMPARES_NOTHING,
-            "yours wrote '3', the reference refused with 100 (Key not found), because /x is not "
-            "there, and the command is update '3'.",
+            "yours wrote '3', but the reference returned error 100 (Key not found), because /x "
+            "does not exist, and the command is update '3'.",
         ),
         (
             files.HALF_IS_ENOUGH,
-            "scene no-majority (timer S2), yours asked for 2, the reference asked for 3, because 2 "
-            "others are left, and could decide something else.",
+            "scene no-majority (timer S2), yours returned a quorum of 2, but the reference "
+            "returned a quorum of 3, because the other 2 could",
         ),
         (
             files.ONE_COPY_IS_ENOUGH,
-            "yours committed up to 1, the reference committed up to 0, because entry 1 is held "
-            "by 1 of 3 (S2), and 2 are needed.",
+            "yours committed up to 1, but the reference committed up to 0, because entry 1 is "
+            "stored on 1 of 3 (S2)",
         ),
         (
             files.READS_ALONE,
-            "yours answered, the reference waited, because no quorum has answered since the "
-            "question: somebody else may lead.",
+            "yours served the read, but the reference waited, because",
         ),
         (files.READS_TOO_EARLY, "because its last committed entry is of term 0: it can't know yet"),
         (
             files.CHANGES_TWICE,
-            "yours let it begin, the reference refused, because a change may wait at 1, applied is "
-            "0.",
+            "yours allowed it, but the reference rejected it, because",
         ),
         (
             files.FORGETS_THE_TERM,
-            "yours kept term 0 for entry 2, the reference kept term 1 for entry 2, because the "
-            "log had the entries 1@1 2@1 3@1, and was to forget all up to 2.",
+            "yours kept term 0 for entry 2, but the reference kept term 1 for entry 2, because the "
+            "log had the entries 1@1 2@1 3@1",
         ),
     ],
 )

@@ -9,6 +9,7 @@ Offer = tuple[str, str, str]
 
 NEXT: Offer = ("right", "→", "next")
 HELP: Offer = ("f1", "F1", "help")
+QUIT: Offer = ("q", "q", "quit")
 WHY: Offer = ("question_mark", "?", "why")
 
 ESSENTIAL = (
@@ -33,7 +34,7 @@ def footer_keys(state: StageState, member: int) -> list[Offer]:
     is_cut = any(not (link.a_to_b and link.b_to_a) for link in frame.links)
     back = ("v", "v", "past") if state.is_live else ("left", "←", "back")
     if state.is_read_only:
-        return [back, HELP] if state.is_live else [NEXT, back, ("v", "v", "present"), HELP]
+        return [back, QUIT] if state.is_live else [NEXT, back, ("v", "v", "present"), QUIT]
     return [
         NEXT,
         back,
@@ -42,7 +43,7 @@ def footer_keys(state: StageState, member: int) -> list[Offer]:
         ("U", "U", "restart") if down else ("K", "K", f"crash {clipped(frame.name(member), 6)}"),
         ("H", "H", "heal") if is_cut else ("C", "C", "partition"),
         WHY,
-        HELP,
+        QUIT,
     ]
 
 

@@ -9,7 +9,7 @@ from learnetcd.session.stage import StageView
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.panes.footer import prompt_line
 from learnetcd_tui.stage.grid import Grid, clipped
-from learnetcd_tui.stage.keys import footer_keys, selection_keys
+from learnetcd_tui.stage.keys import HELP, footer_keys, selection_keys
 from learnetcd_tui.stage.logs import draw_panel
 from learnetcd_tui.stage.network import draw_network
 from learnetcd_tui.stage.state import StageState
@@ -47,16 +47,16 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
 
 def _title(picture: Picture, state: StageState, width: int) -> Line:
     violation = state.view.beat.after.violation
-    switch, target = "I inspect ", Target("press", name="I")
+    corner = _keys_line("", [("I", "I", "inspect"), HELP], width).add(" ")
     standing = f"   {picture.standing.value}" if picture.standing.value else ""
     line = Line(" " if violation else " learnetcd  ", "dim")
-    room = width - line.width - len(switch) - len(standing) - 2
+    room = width - line.width - corner.width - len(standing) - 2
     if violation:
         line.add(clipped(f" ✗ {violation} ", room), "bad")
     elif not (state.hides_future or picture.card):  # a scene's title may be the answer
         line.add(clipped(state.view.title, room), "strong")
-    line.add(standing, "warn").to(width - len(switch))
-    return line.add(switch[:1], "key", target).add(switch[1:], "", target)
+    line.add(standing, "warn").to(width - corner.width)
+    return line.append(corner)
 
 
 def _picture(state: StageState, width: int, height: int) -> list[Line]:
