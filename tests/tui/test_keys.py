@@ -231,7 +231,7 @@ def test_all_keys_stand_on_one_screen_of_120_by_40():
     assert "quit" in seen
     small = teach(plain(), "f1")
     assert "↓" in small
-    assert teach(plain(), "f1 " + "pagedown " * 9).count("▲ here") == 1
+    assert teach(plain(), "f1 " + "pagedown " * 9).count("Timeline:") == 1
     assert teach(plain(), "f1 " + "pagedown " * 9 + "pageup " * 9) == small
 
 
