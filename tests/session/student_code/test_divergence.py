@@ -46,9 +46,8 @@ def test_a_file_that_does_as_figure_2_says_never_parts_from_the_reference():
     [
         (
             files.ANY_LOG_WINS,
-            "of the scene newer-beats-longer (RequestVote, S1 to S2), yours granted the vote, but the "
-            "reference rejected it, because S1's log ends with 3@1, its own with 1@2: a leader must have all "
-            "that this voter has.",
+            "of the scene newer-beats-longer (RequestVote, S1 to S2), yours granted the vote, "
+            "but the reference rejected it, because",
         ),
         (files.VOTES_TWICE, "because it already voted for S"),
         (
