@@ -1,4 +1,4 @@
-"""The exercises of chapter 12: what stands in for a log, and what for a lost cluster."""
+"""The exercises of chapter 12: log compaction, backups and restores."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ from learnetcd_lessons.content.chapter import read_chapter
 # --- predict --------------------------------------------------------------------------------------
 
 FIVE_THEN_KEEP_TWO = "knob snapshot_entries 4; knob keep_entries 2; knob snapshot_entries 100 S3; "
-"""S3 takes no snapshot of its own, so its log begins later only if it got one."""
+"""S3 takes no snapshots of its own, so its log is compacted only if it installs one."""
 
 
 def entries_or_snapshot(member: str) -> tuple[Option, Option]:
-    """Two answers: after a snapshot, the log of the member begins behind it."""
+    """The two ways in which a member can catch up."""
     return (
-        Option("entries", f"not {member} forgot 1"),
-        Option("a snapshot, and the entries behind it", f"{member} forgot 1"),
+        Option("log entries only", f"not {member} forgot 1"),
+        Option("a snapshot, then any later entries", f"{member} forgot 1"),
     )
 
 
@@ -39,114 +39,120 @@ ENTRIES_OR_SNAPSHOT = Predict(
     name="entries_or_snapshot",
     title="Entries or a snapshot?",
     task="""
-In these clusters a member takes a snapshot after each fifth entry. Then it forgets the entries that
-the snapshot has, except for the last two: a follower that is a little late may need them. So after
-entry 5 the log begins with entry 4. (`..3` stands for the forgotten entries 1 to 3.)
+In these clusters, a member takes a snapshot after every fifth entry. It then discards the entries
+that the snapshot covers, except for the last two. After entry 5, for example, its log starts at
+entry 4.
 
-What does the late member get from its leader?
+S1 is the leader unless the question says otherwise. What does the lagging member receive when it
+reconnects?
 """,
     hints=Hints(
-        question="Which is the first entry that the late member lacks? Does the leader's log still "
-        "have it?",
-        rule="Raft §7: the leader sends a snapshot when it has already discarded the next log "
-        "entry that it needs to send to a follower.",
-        near="Only two numbers count: the first entry that the member lacks, and the first one in "
-        "the log of the member that leads *now*. Each member takes its own snapshots.",
+        question="Which entry does the lagging member need first, and does the leader have it?",
+        rule="Raft §7: the leader sends a snapshot when it has already discarded the next entry "
+        "that a follower needs.",
+        near="Compare the first entry that the member lacks with the first one in the current "
+        "leader's log. Remember that each member compacts its own log.",
     ),
     rounds=(
         Round(
-            "S3 was cut off, and lacks the entries 1 to 4.",
+            "The cluster has 4 entries, and S3 has none of them.",
             entries_or_snapshot("S3"),
             setup=FIVE_THEN_KEEP_TWO,
             start="elect S1; cut 12|3; put S1 a; put S1 b; put S1 c; put S1 d; settle",
             then="heal; run 2 s",
+            why="the leader has not taken a snapshot yet, so its log is complete",
         ),
         Round(
-            "S3 was cut off, and lacks the entries 1 to 5.",
+            "The cluster has 5 entries, and S3 has none of them.",
             entries_or_snapshot("S3"),
             setup=FIVE_THEN_KEEP_TWO,
             start="elect S1; cut 12|3; put S1 a; put S1 b; put S1 c; put S1 d; put S1 e; settle",
             then="heal; run 2 s",
+            why="S3 needs entry 1, but the leader's log now starts at entry 4",
         ),
         Round(
-            "S3 has the entries 1 to 3, and lacks the entries 4 to 7.",
+            "The cluster has 7 entries, and S3 has the first 3.",
             entries_or_snapshot("S3"),
             setup=FIVE_THEN_KEEP_TWO,
             start="elect S1; put S1 a; put S1 b; put S1 c; settle; cut 12|3; "
             "put S1 d; put S1 e; settle; put S1 f; put S1 g; settle",
             then="heal; run 2 s",
+            why="S3 needs entry 4, which is in the tail that the leader kept",
         ),
         Round(
-            "S3 lacks the entries 1 to 5. Now S1 is dead, and S2 leads. S2 was set to take "
-            "snapshots more rarely, and has taken none yet.",
+            "The cluster has 5 entries, and S3 has none of them. S1 has crashed. The new leader, "
+            "S2, is configured to take snapshots less often, and has not taken one.",
             entries_or_snapshot("S3"),
             setup=FIVE_THEN_KEEP_TWO + "knob snapshot_entries 100 S2",
             start="elect S1; cut 12|3; put S1 a; put S1 b; put S1 c; put S1 d; put S1 e; settle; "
             "crash S1",
             then="heal; elect S2; run 2 s",
+            why="each member compacts its own log, and S2's is still complete",
         ),
         Round(
-            "S4 is new, and its disk is empty. The cluster has seven entries already.",
+            "The cluster has 7 entries. A new member, S4, joins with an empty disk.",
             entries_or_snapshot("S4"),
             setup=FIVE_THEN_KEEP_TWO + "knob snapshot_entries 100 S4",
             start="elect S1; put S1 a; put S1 b; put S1 c; put S1 d; put S1 e; settle; put S1 f; "
             "put S1 g; settle",
             then="start S4; change S1 +S4; run 2 s",
+            why="a new member needs entry 1, which the leader has discarded",
         ),
     ),
 )
 
 
 def in_the_file(member: str) -> tuple[Option, Option]:
-    """Two answers: the file is what the v3 store of a member holds."""
-    there = f"{member} applied v3 msg=hello"
-    return Option("yes", there), Option("no", f"not {there}")
+    """Whether a member's v3 store, and therefore its backup, has the key."""
+    present = f"{member} applied v3 msg=hello"
+    return Option("yes", present), Option("no", f"not {present}")
 
 
 IN_THE_FILE = Predict(
     name="in_the_file",
-    title="Is it in the file?",
+    title="Is it in the backup?",
     task="""
-A client writes `msg=hello`. Then an operator types `etcdctl snapshot save`, with the address of one
-member. If all is lost later, and the cluster is restored from this file: is `msg=hello` there?
+A client writes `msg=hello`, and then an operator runs `etcdctl snapshot save` against one member.
+If the cluster is later restored from that file, will it have the key?
 
-(At the end of each run a client asks that member what it has in its own v3 store.)
+Each run ends with a serializable read at that member, which shows what the file would contain.
 """,
     hints=Hints(
-        question="Which of the two stores did the client write to? And has the member that gives "
-        "the file carried out that write?",
-        rule="etcd 3.4, clientv3/maintenance.go: a snapshot is the database of one member, the "
-        "file member/snap/db. The keys of the v2 store are not in it.",
-        near="The member asks no other one before it gives the file. So look only at the v3 store "
-        "of that member, at that moment.",
+        question="Which store did the write go to, and has that member applied it?",
+        rule="etcd's disaster recovery guide: a snapshot is a copy of one member's v3 database.",
+        near="The member does not contact the others before it sends the file. Consider only what "
+        "it has applied to its v3 store at that moment.",
     ),
     rounds=(
         Round(
-            "As in the article: a v2 client writes, `etcdctl set /msg hello`. The file is from S1, "
-            "which leads.",
+            "The client uses the v2 API. The backup is taken from S1, the leader.",
             in_the_file("S1"),
             start="elect S1",
             then="put S1 msg=hello; settle; v3 get S1 msg serializable; settle",
+            why="`snapshot save` copies only the v3 store",
         ),
         Round(
-            "A v3 client writes, `etcdctl put msg hello`. The file is from S2, a follower.",
+            "The client uses the v3 API. The backup is taken from S2, a healthy follower.",
             in_the_file("S2"),
             start="elect S1",
             then="v3 put S1 msg=hello; settle; v3 get S2 msg serializable; settle",
+            why="a follower that is up to date has the same store as the leader",
         ),
         Round(
-            "A v3 client writes, and is told OK. The file is from S3, whose cable has been broken "
-            "for an hour.",
+            "The v3 write is acknowledged. The backup is taken from S3, which has been partitioned "
+            "from the others for an hour.",
             in_the_file("S3"),
             start="elect S1; cut 12|3",
             then="v3 put S1 msg=hello; settle; v3 get S3 msg serializable; settle",
+            why="S3 sends its own database, however stale that is",
         ),
         Round(
-            "S1 leads, and its cable breaks. Then a v3 client writes at S1, and waits for the "
-            "answer. The file is from S1.",
+            "S1, the leader, is partitioned, and then appends the v3 write to its log. The backup "
+            "is taken from S1 while the client is still waiting.",
             in_the_file("S1"),
             start="elect S1; cut 1|23",
             then="v3 put S1 msg=hello; settle; v3 get S1 msg serializable; settle",
+            why="a backup contains the store, not the log, and this entry was never committed",
         ),
     ),
 )
@@ -155,21 +161,23 @@ member. If all is lost later, and the cluster is restored from this file: is `ms
 
 COMPACT = Code(
     name="compact",
-    title="Forget the beginning",
+    title="Compact the log",
     task="""
-Write `compact(log, index)`: the log without the entries up to `index`. A snapshot has their effect,
-and it is on the disk already. `index` is at most the last index. If all up to there is gone
-already, the log stays as it is.
+Write `compact(log, index)`, which returns the log without the entries up to and including `index`.
+A snapshot that covers them is already on disk.
 
-The check compares your answers with ours. Then a whole cluster forgets with your function.
+    ShortLog(snapshot_index, snapshot_term, entries)
+
+`snapshot_index` and `snapshot_term` describe the last discarded entry, and `entries` is a tuple of
+the remaining ones, each with an `index` and a `term`. The argument `index` is at most the last
+entry's index. If that entry has already been discarded, return the log unchanged.
 """,
     hints=Hints(
-        question="The next append says: these entries follow entry 7, of term 2. What must a "
-        "member still know if entry 7 is the last one that it has forgotten?",
-        rule="Raft §7: a snapshot includes the last included index and term. They are kept for the "
-        "check of the previous entry, because the first entry behind the snapshot needs it.",
-        near="Find the entry with this index, and keep its index and its term. If `index` is not "
-        "behind `log.snapshot_index`, there is nothing to do: a log never gets entries back.",
+        question="If the log was compacted before, where in `entries` is the entry with an index?",
+        rule="Raft §7: a snapshot keeps the last included index and term, because the consistency "
+        "check for the first entry after the snapshot needs them.",
+        near="Return early unless `index` is greater than `log.snapshot_index`. Otherwise, find "
+        "that entry, record its index and term, and keep only the entries after it.",
     ),
     part="compact",
     our_code=("learnetcd.core.raft.log:RaftLog.compact",),
@@ -177,40 +185,100 @@ The check compares your answers with ours. Then a whole cluster forgets with you
 
 # --- real servers ---------------------------------------------------------------------------------
 
-M1 = """
+VALUE = "7f3a91c2"
+"""The value in each backup. The tasks do not reveal it, so writing it again is no solution."""
+
+V3_BACKUP = f"""
+learnetcd serve --name old
+etcdctl put lesson {VALUE}
+etcdctl snapshot save backup.db
+stop old
+rm -r old.etcd
+"""
+
+
+def three_members_have_the_data(servers: Servers) -> str:
+    """Three servers form one cluster, and the store of each has the key from the backup."""
+    if len(servers.running) != 3:
+        return f"Expected 3 running servers, but found {len(servers.running)}."
+
+    def check() -> str:
+        for number, server in enumerate(servers.running):
+            if servers.v3_value(number, "lesson") != VALUE:
+                return (
+                    f"{server.name} is running, but does not have the data from the backup. "
+                    "Restored data is not in the log, so the leader will never send it."
+                )
+            if (count := len(servers.members(number))) != 3:
+                return (
+                    f"{server.name} has the data, but its cluster has {count} of the 3 members. "
+                    "The restore fixes the membership, and the server's flags can't change it."
+                )
+        return ""
+
+    return servers.wait(check)
+
+
+RESTORE_CLUSTER = Commands(
+    name="restore_cluster",
+    number=5,
+    title="Restore a three-member cluster (v3)",
+    task="""
+A cluster has been destroyed, and all that remains is `backup.db`, a file from `etcdctl snapshot
+save`. The exercise file has the commands that start three new members, m1, m2 and m3. Add commands
+before them, so that the three form one cluster in which every member has the data.
+
+    etcdctl snapshot restore FILE --name NAME --initial-cluster NAME=URL,NAME=URL,... \\
+        --initial-cluster-token TOKEN --initial-advertise-peer-urls URL
+
+This creates the directory `NAME.etcd`, which is where the server with that name looks for its data.
+The check runs your commands on real servers.
+""",
+    hints=Hints(
+        question="The backup's keys are not in the new cluster's log. How can a member get them?",
+        rule="etcd's disaster recovery guide: every member is restored from the same snapshot, "
+        "with the same initial cluster and token.",
+        near="Run the restore three times. Copy `--initial-cluster` from the server commands, and "
+        "change only the name and the member's own peer URL.",
+    ),
+    judge=three_members_have_the_data,
+    before=V3_BACKUP,
+)
+
+V2_BACKUP = f"""
 learnetcd serve --name m1
-learnetcd ctl set lesson kept
+learnetcd ctl set lesson {VALUE}
 learnetcd ctl backup --data-dir m1.etcd --backup-dir copy
 stop m1
 """
 OLD_ID = "old-id"
-"""A file with the id that m1 had."""
-USUAL = ("http://localhost:2380",), "etcd-cluster"
-"""The address and the token from which an id is computed if no flag says otherwise."""
+"""The file that holds m1's former ID."""
+DEFAULTS = ("http://localhost:2380",), "etcd-cluster"
+"""The peer URL and the token from which a member ID is computed by default."""
 
 
 def lose_the_disk(folder: Path) -> None:
-    """Remove the data of m1, and keep its id for the judge."""
+    """Remove m1's data, and keep its ID for the check."""
     (folder / OLD_ID).write_text(f"{on_disk(folder, 'm1').metadata.node_id:x}")
     shutil.rmtree(folder / "m1.etcd")
 
 
 def it_is_back_under_another_id(servers: Servers) -> str:
-    """A server has the key, and no id that the lost member had."""
+    """A server has the key from the backup, and does not reuse the lost member's ID."""
     if not servers.running:
-        return "No server runs at the end."
-    old = {(servers.folder / OLD_ID).read_text(), f"{identity.member_id(*USUAL):x}"}
+        return "No server is running at the end."
+    old = {(servers.folder / OLD_ID).read_text(), f"{identity.member_id(*DEFAULTS):x}"}
 
     def check() -> str:
         found = servers.ask(0, "/v2/keys/?recursive=true")["node"]
         assert isinstance(found, dict), "a directory"
         keys = {node["key"]: node.get("value") for node in found.get("nodes", ())}
-        if keys.get("/lesson") != "kept":
-            return "The server runs, and the key /lesson is missing."
-        if again := old & {member["id"] for member in servers.members()}:
+        if keys.get("/lesson") != VALUE:
+            return "The server is running, but /lesson does not have the value from the backup."
+        if reused := old & {member["id"] for member in servers.members()}:
             return (
-                f"The key /lesson is back, and so is the id of the lost member, {again.pop()}. An "
-                "id is computed from the address and the token of the cluster."
+                f"The key is back, but so is the lost member's ID, {reused.pop()}. An ID is "
+                "computed from the peer URL and the cluster token."
             )
         return ""
 
@@ -219,28 +287,25 @@ def it_is_back_under_another_id(servers: Servers) -> str:
 
 RESTORE = Commands(
     name="restore",
-    title="Back from the copy",
+    title="Restore a backup (v2)",
+    optional=True,
     task="""
-The member m1 was a cluster of its own, with a key `/lesson`. These commands made a backup of it:
+A single-member cluster, m1, had the v2 key `/lesson`. It was backed up into the directory `copy`,
+and then its disk failed. Write the commands that start a server with the data from the backup, and
+with a different member ID than m1 had.
 
-    learnetcd serve --name m1
-    learnetcd ctl set lesson kept
-    learnetcd ctl backup --data-dir m1.etcd --backup-dir copy
-
-Then its disk died, and m1 with it. Only the folder `copy` is left. Write the commands that start a
-server with this key, under another id than m1 had. The check carries them out, and asks the server.
+    learnetcd ctl restore --backup-dir DIR --name NAME [--initial-cluster-token TOKEN]
+    learnetcd serve --name NAME
 """,
     hints=Hints(
-        question="A backup has no members, so a server can't simply start on it. Which command "
-        "makes a data directory of it? And from which two settings is an id computed (chapter 1)?",
-        rule="docs/clients.md, Backup and restore: `learnetcd ctl restore` makes the data "
-        "directory of a new member. If the new cluster has the addresses of the old one, give it "
-        "a token of its own, with `--initial-cluster-token`.",
-        near="Two commands. `learnetcd ctl restore --backup-dir copy --name m1` still needs a "
-        "token, and then `learnetcd serve --name m1` finds the directory.",
+        question="Which two settings determine a member's ID?",
+        rule="A member ID is a hash of the member's peer URLs and the cluster token. A cluster "
+        "that reuses the old addresses therefore needs a new token.",
+        near="Restore from `copy` with a token of your choice, and then start a server with the "
+        "same name.",
     ),
     judge=it_is_back_under_another_id,
-    before=M1,
+    before=V2_BACKUP,
     spoil=lose_the_disk,
 )
 
@@ -248,88 +313,86 @@ server with this key, under another id than m1 had. The check carries them out, 
 
 MAY_IT_FORGET = Quiz(
     name="may_it_forget",
-    question="S3 has been switched off since yesterday. May S1 and S2 forget entries that S3 has "
-    "never seen?",
+    question="S3 has been down since yesterday. May S1 and S2 discard entries that S3 has never "
+    "received?",
     options=(
         Right(
-            "Yes, as soon as they have a snapshot of the store on their disks.",
-            "S3 gets the snapshot. If the members waited for S3, one dead machine could fill the "
-            "disks of all others.",
+            "Yes, once their snapshots cover those entries.",
+            why="the leader can send S3 a snapshot instead, whereas waiting would let one failed "
+            "member fill everyone's disk",
         ),
         Wrong(
-            "No: they keep an entry until all members have it.",
+            "No. An entry must be kept until every member has it.",
             belief="M19",
             refuted_by="shrinking-log",
-            because="S3 has seen no entry, and the two others forget four of them.",
+            because="S3 has no entries here, yet the others discard four of them.",
         ),
         Wrong(
-            "No: S3 would lack these writes for ever.",
+            "No. S3 would miss those writes forever.",
             belief="M28",
             refuted_by="shrinking-log",
-            because="S3 never gets the entry y=1, and has y=1 in the end. It is in the snapshot.",
+            because="S3 never receives the entry y=1, but gets the key from the snapshot.",
         ),
     ),
 )
 
 DELETED_BY_MISTAKE = Quiz(
     name="deleted_by_mistake",
-    question="A script has deleted all keys. There are three members, and each has a snapshot on "
-    "its disk. How do you get the keys back?",
+    question="A script has deleted every key, and the old revisions have been compacted. Each of "
+    "the three members has an earlier snapshot on its disk. How do you get the keys back?",
     options=(
         Right(
-            "From a backup that was made before, if there is one.",
-            "The snapshots belong to the members, and follow the log. The log says: deleted.",
+            "From a backup that was taken before the deletion, if there is one.",
+            why="a member's own snapshot is always followed by the log, which has the deletion",
         ),
         Wrong(
-            "Restart the members: each begins with its snapshot.",
+            "Restart the members, so that each loads its snapshot.",
             belief="M16",
             refuted_by="deleted-everywhere",
-            because="S3 does begin with its snapshot, and x is there for a moment. Then S3 carries "
-            "out the entries behind it, and one of them deletes x.",
+            because="S3 does load its snapshot, but then applies the later entry that deletes x.",
         ),
         Wrong(
-            "Start a member that was off at that time: the others get the keys from it.",
+            "Start a member that was down at the time, so that the others can copy its keys.",
             belief="M16",
             refuted_by="deleted-everywhere",
-            because="S3 was off. It gets what it missed from the leader, not the other way round.",
+            because="S3 was down. It catches up with the leader, not the other way around.",
         ),
     ),
 )
 
 UNDER_THE_OLD_ID = Quiz(
     name="under_the_old_id",
-    question="One of three members has lost its disk. You have yesterday's backup of it. May it "
-    "come back with that, under its old id?",
+    question="One of three members has lost its disk, and you have yesterday's copy of its data "
+    "directory. May it rejoin with that copy, under its old ID?",
     options=(
         Right(
-            "No. Remove it, and add a new member with an empty disk.",
-            "The two others know all. A backup is for the day on which no majority is left.",
+            "No. Remove the member, and add a new one with an empty disk.",
+            why="the copy lacks the votes and acknowledgments that the member has given since",
         ),
         Wrong(
-            "Yes: the leader sends it what has happened since yesterday.",
+            "Yes. The leader will send it everything that has happened since yesterday.",
             belief="M4",
             refuted_by="lost-disk",
-            because="The leader can send entries, but not the votes that the member has given "
-            "since. In this run S2 votes a second time in term 1.",
+            because="The leader can resend entries, but not votes. Here S2 votes twice in term 1.",
         ),
         Wrong(
-            "Yes, if no key was written since yesterday.",
+            "Yes, provided that no key has been written since yesterday.",
             belief="M4",
             refuted_by="lost-disk",
-            because="No key is written in this run. An election is enough: S2 has forgotten its "
-            "vote, and two members lead term 1.",
+            because="No key is written here. One lost vote is enough to elect two leaders in the "
+            "same term.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Say what a late member gets, and bring a lost cluster back from a copy.",
-    exercises=(ENTRIES_OR_SNAPSHOT, COMPACT, IN_THE_FILE, RESTORE),
+    summary="Explain what etcd may discard, and restore a lost cluster from a backup.",
+    exercises=(ENTRIES_OR_SNAPSHOT, COMPACT, RESTORE, IN_THE_FILE, RESTORE_CLUSTER),
     quizzes=(MAY_IT_FORGET, DELETED_BY_MISTAKE, UNDER_THE_OLD_ID),
     statements=(
-        Statement("A log may forget what a snapshot on the disk has.", "shrinking-log"),
-        Statement("No number of copies brings a deleted key back.", "deleted-everywhere"),
-        Statement("A v3 snapshot has no key that was written by v2.", "two-stores"),
+        Statement("A member may discard the entries that its snapshot covers.", "shrinking-log"),
+        Statement("Replication does not protect against a mistaken delete.", "deleted-everywhere"),
+        Statement("v2 and v3 have separate stores, so they need separate backups.", "two-stores"),
     ),
 )

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
-from learnetcd.core.member.request import WatchRequest
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import V3Answer, WatchRequest
 from learnetcd.core.store.event import Event
 from learnetcd.core.store.node import Node
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import CompactionResponse, RangeResponse
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,
@@ -22,75 +23,77 @@ from learnetcd_lessons.checks.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import carried_out, disturbed
+from learnetcd_lessons.checks.goals import carried_out, no_crash, writes
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
-# --- what the judges read from a run --------------------------------------------------------------
+# --- queries about a run --------------------------------------------------------------------------
 
 
-def changes(run: Run, key: str) -> list[tuple[ClientRecord, Node]]:
-    """The writes of a key that were answered with "done", in the order of the store."""
-    found = [
-        (record, event.node)
-        for record, event in carried_out(run)
-        if event.action != "get" and event.node.key == key
-    ]
-    return sorted(found, key=lambda one: one[1].modified_index)
+def v2_changes(run: Run, key: str) -> list[Node]:
+    """The acknowledged changes of a v2 key, in the order that the store applied them."""
+    events = (event for _, event in carried_out(run) if event.action != "get")
+    changed = (event.node for event in events if event.node.key == key)
+    return sorted(changed, key=lambda node: node.modified_index)
 
 
-def watches(run: Run, key: str) -> Iterator[tuple[ClientRecord, WatchRequest]]:
-    """The watches of a key."""
-    for record in run.world.clients.values():
-        request = record.request
-        if isinstance(request, WatchRequest) and request.key == key:
-            yield record, request
+def watched_api(record: ClientRecord, key: str) -> str:
+    """The API through which a request watches a key, or "" if it does not."""
+    match record.request:
+        case WatchRequest() as request if request.key == f"/{key}":
+            return "v2"
+        case V3Request(WatchCreateRequest() as watch) if watch.key == key.encode():
+            return "v3"
+        case _:
+            return ""
 
 
 # --- make it happen -------------------------------------------------------------------------------
 
-ALARM = "/alarm"
-
 
 def the_alarm_was_missed(run: Run) -> str:
-    """A client that asks for "the next change" again and again, and misses alarm=fire."""
-    heard = set[int]()
-    for record, request in watches(run, ALARM):
-        if request.since_index or request.stream:
-            return f"This client's loop is simpler. It only asks `watch S{record.member} alarm`."
-        heard |= {one.node.modified_index for one in record.notices if isinstance(one, Event)}
-    fires = [node.modified_index for _, node in changes(run, ALARM) if node.value == "fire"]
+    """A loop of plain v2 watches misses alarm=fire, and receives a later event."""
+    received = set[int]()
+    for record in run.world.clients.values():
+        request = record.request
+        if isinstance(request, WatchRequest) and request.key == "/alarm":
+            if request.since_index or request.stream:
+                return f"This loop uses no options. It only sends `watch S{record.member} alarm`."
+            received |= {e.node.modified_index for e in record.notices if isinstance(e, Event)}
+    fires = [node.modified_index for node in v2_changes(run, "/alarm") if node.value == "fire"]
     if not fires:
-        return "No client was told yet that alarm=fire is written."
-    missed = [index for index in fires if index not in heard]
+        return "No v2 write of alarm=fire has been acknowledged yet."
+    missed = [index for index in fires if index not in received]
     if not missed:
-        return "The client has heard of the fire."
-    if not any(index > missed[0] for index in heard):
+        return "The loop received the event for alarm=fire."
+    if not any(index > missed[0] for index in received):
         return (
-            "The client has not heard of the fire yet, but it may still ask. It must hear of a "
-            "later change, and so believe that it is up to date."
+            "The loop has not seen alarm=fire so far. It must also receive a later event, so that "
+            "it appears to be up to date."
         )
     return ""
 
 
 MISSED_ALARM = MakeIt(
     name="missed_alarm",
-    title="Nobody heard the alarm",
+    title="Miss an event (v2)",
     task="""
-A program rings a bell when the key `alarm` becomes `fire`. It is a simple loop: it waits for the
-next change, handles it, and waits for the next change again. Its first watch has begun.
+A program rings a bell when the v2 key `alarm` becomes `fire`. It runs a simple loop: wait for the
+next change, handle it, and repeat. Its first watch is already waiting at S1.
 
-You play the writers, and the loop: its next turn is `watch S1 alarm` (on the screen: `G`, then
-`alarm watch`). Let a client write `alarm=fire`. The program must miss it, but hear of a later
-change. Fewer acts are better.
+You play both the writers and the loop. Write `alarm=fire` so that the program misses it, but does
+receive a later change.
+
+    put S1 alarm=fire     a write
+    settle                wait until all requests and messages have been handled
+    watch S1 alarm        the loop's next iteration
 """,
     hints=Hints(
-        question="How many events does one `watch` bring? And what happens to a change that comes "
-        "before the next one?",
-        rule="etcd's v2 API, Waiting for a change: the request returns after the first event. A "
-        "new one without waitIndex waits for events from that moment on.",
-        near="A harmless change ends the first watch. The fire comes before the second watch has "
-        "begun. Then the program waits again, and another change comes.",
+        question="What happens to a change while the program is handling the previous one?",
+        rule="etcd's v2 API: a watch returns after its first event. Without waitIndex, the next "
+        "watch covers only changes from the moment that it arrives.",
+        near="End the first watch with a harmless change, and write fire before the second watch "
+        "starts. Then watch again, and make one more change.",
     ),
     goal=the_alarm_was_missed,
 )
@@ -99,46 +102,61 @@ SILENT_S = 5
 
 
 def a_watcher_hears_nothing(run: Run) -> str:
-    """A watch that is open and silent, though the cluster has changed the key."""
-    if disturbed(run):
-        return "All three must be alive and awake from the start to the end of the run."
-    watchers = [record for record, _ in watches(run, "/x")]
+    """A watch stays open and silent, because its member has not applied an acknowledged write."""
+    if forbidden := no_crash(run):
+        return forbidden
+    watchers = [record for record in run.world.clients.values() if watched_api(record, "x")]
     if not watchers:
-        return "No client watches x yet."
-    written = changes(run, "/x")
+        return "No client is watching x yet."
+    written = writes(run, "x")
     if not written:
-        return 'No client was told "done" for a write of x.'
-    write, _ = written[0]
-    asked_before = [one for one in watchers if one.asked_at <= write.asked_at]
-    if not any(one.watches and not one.notices for one in asked_before):
-        told = [member_name(one.member) for one in asked_before if one.notices]
-        if told:
-            return f"{told[0]} has applied the write, and has told its watcher."
-        return "A client must watch x before the write, and go on until the end."
-    passed = run.world.now - write.answered_at
-    if passed < SILENT_S * 1000:
-        return f"The write was answered {passed} ms ago. The watcher may still hear of it."
+        return "No write of x has been acknowledged yet."
+    pairs = [
+        (watcher, write.record)
+        for watcher in watchers
+        for write in written
+        if watched_api(watcher, "x") == write.api and watcher.request_id < write.record.request_id
+    ]
+    if not pairs:
+        return "Start the watch before the write, and use the same API for both."
+    missing = [still_missing(run, watcher, write) for watcher, write in pairs]
+    return missing[0] if all(missing) else ""
+
+
+def still_missing(run: Run, watcher: ClientRecord, write: ClientRecord) -> str:
+    """Say why a watcher does not count as having been left unaware of a write, or return ""."""
+    name = member_name(watcher.member)
+    if watcher.notices:
+        return f"{name} has notified its watcher."
+    if not watcher.watches:
+        return "The watch must stay open."
+    assert write.answer is not None, "the write was acknowledged"
+    if run.world.member(watcher.member).applied_index >= write.answer.raft_index:
+        return f"{name} has applied the write, and your watch only excluded it. Use no options."
+    if (elapsed := run.world.now - write.answered_at) < SILENT_S * 1000:
+        return f"The write was acknowledged only {elapsed:,} ms ago. Let {SILENT_S} s pass."
     return ""
 
 
 SILENCE = MakeIt(
     name="silence",
-    title="Silence",
+    title="A watch that stays silent",
     task=f"""
-Let a client watch `x` at a member of your choice. Then let another client write `x`, and be told
-"done". After {SILENT_S} seconds the watcher has still heard nothing, and its connection is open.
-(On the screen, `G` and `x watch` begin a watch at the chosen member.)
+Watch `x` at a member of your choice. Then write `x`, and have the write acknowledged. {SILENT_S}
+seconds later, the watch must still be open, and must have received nothing. S1 is the leader. Don't
+crash or pause any member.
 
-Do not crash or pause a member. Fewer acts are better.
+    v3 watch S2 x      start a watch at S2 (v2: watch S2 x)
+    v3 put S1 x=1      send a write to S1 (v2: put S1 x=1)
+    cut 1|23           partition the network into groups
+    run 6 s            let time pass
 """,
     hints=Hints(
-        question="Which member tells a watcher of an event, and when? What must not reach that "
-        "member?",
-        rule="A watcher belongs to the member that it asked. That member tells it of an event when "
-        "it applies the entry, and it applies only what it knows to be committed. Two of three "
-        "members are enough to commit.",
-        near="Watch at S3. Cut S3 off from both others. They are a majority, so they can commit a "
-        "write. Then let the time pass.",
+        question="Which member sends a watcher its events, and what does that member need first?",
+        rule="A member notifies its watchers when it applies an entry. Raft §5.3: a majority can "
+        "commit an entry without the other members.",
+        near="Watch at a follower, and partition that follower from the other two, which can still "
+        "commit a write. Then wait.",
     ),
     goal=a_watcher_hears_nothing,
 )
@@ -146,167 +164,333 @@ Do not crash or pause a member. Fewer acts are better.
 # --- predict --------------------------------------------------------------------------------------
 
 
-def ends_of(watch: str) -> tuple[Option, ...]:
-    """What may become of a watch."""
+def v3_outcomes(watch: str) -> tuple[Option, ...]:
+    """What a watch of x can receive from `HISTORY`."""
     return (
-        Option("It gets an event.", f"told {watch}"),
-        Option("It waits.", f"{watch} watching"),
-        Option("It fails: error 401.", f"{watch} refused 401"),
+        Option("the put of x=2, then the delete", f"{watch} watching put x=2, delete x"),
+        Option("only the delete", f"{watch} watching delete x"),
+        Option("nothing so far", f"{watch} watching and not told {watch}"),
+        Option("an error: the revision has been compacted", f"{watch} ended"),
+    )
+
+
+FIRST_PUT = "elect S1; v3 put S1 x=1; settle"
+LATER_CHANGES = "v3 put S1 x=2; v3 put S1 y=1; v3 delete S1 x; settle"
+HISTORY = f"{FIRST_PUT}; {LATER_CHANGES}"
+COMPACTED = f"{HISTORY}; v3 compact S1 4; settle"
+
+WHICH_EVENTS = Predict(
+    name="which_events",
+    number=5,
+    title="Predict the events (v3)",
+    task="""
+Every cluster in this exercise has the same history:
+
+    revision 2    put x=1
+    revision 3    put x=2
+    revision 4    put y=1
+    revision 5    delete x
+
+A client now watches `x`, and nothing else is written. What does the client receive?
+""",
+    hints=Hints(
+        question="Where does the watch start, and which revisions does that member have?",
+        rule="etcd's v3 API: the start revision is inclusive, and defaults to the next revision. A "
+        "compaction at revision N discards the history before N.",
+        near="List the changes of x at or after the start revision. The watch fails only if it "
+        "starts before the compaction. A member can't report what it has not applied.",
+    ),
+    rounds=(
+        Round(
+            "The client runs `etcdctl watch x`.",
+            v3_outcomes("c5"),
+            start=HISTORY,
+            then="v3 watch S1 x; run 1 s",
+            why="without a start revision, a watch reports only future changes",
+        ),
+        Round(
+            "The client runs `etcdctl watch --rev=3 x`.",
+            v3_outcomes("c5"),
+            start=HISTORY,
+            then="v3 watch S1 x revision:3; run 1 s",
+            why="the start revision is inclusive, and a delete is an event too",
+        ),
+        Round(
+            "The store has been compacted at revision 4. The client watches from revision 3.",
+            v3_outcomes("c6"),
+            start=COMPACTED,
+            then="v3 watch S1 x revision:3; run 1 s",
+            why="etcd cancels a watch rather than deliver a history with a gap",
+        ),
+        Round(
+            "The store has been compacted at revision 4. The client watches from revision 4.",
+            v3_outcomes("c6"),
+            start=COMPACTED,
+            then="v3 watch S1 x revision:4; run 1 s",
+            why="revision 4 itself is kept, and the only change of x since then is the delete",
+        ),
+        Round(
+            "The client watches from revision 3 at S3, which has been partitioned from the others "
+            "since revision 2.",
+            v3_outcomes("c5"),
+            start=f"{FIRST_PUT}; cut 12|3; {LATER_CHANGES}",
+            then="v3 watch S3 x revision:3; run 1 s",
+            why="revision 3 is still in the future for S3, so the watch waits for it",
+        ),
+    ),
+)
+
+
+def v2_outcomes(watch: str) -> tuple[Option, ...]:
+    """What can become of a v2 watch."""
+    return (
+        Option("it returns an event", f"told {watch}"),
+        Option("it keeps waiting", f"{watch} watching"),
+        Option("it fails with errorCode 401", f"{watch} refused 401"),
     )
 
 
 RETURNS_OR_WAITS = Predict(
     name="returns_or_waits",
-    title="Does this watch return?",
+    title="Does the watch return? (v2)",
+    optional=True,
     task="""
-Seven times a client watches `x`. Does its request get an event, does it wait, or does it fail? The
-run is played after your answer.
-
-`watch S1 x` is `?wait=true`, and `etcdctl watch /x`. `watch S1 x since:2` is `&waitIndex=2`, and
-`etcdctl watch --after-index 1 /x`.
+In each question, a client watches the v2 key `x` with `wait=true`. Does the request return an
+event, keep waiting, or fail? In these simulated clusters, the first change has etcd index 1.
 """,
     hints=Hints(
-        question="From which index on does the client want events? Is there one in the history, "
-        "and will there be one?",
-        rule="etcd's v2 API: without waitIndex, a watch waits for events from now on. With it, the "
-        "first event of this key with that index or a later one counts, also one of the past. An "
-        "index before the oldest kept event is refused with error 401.",
-        near="Write down the index of each change: the first one in a cluster is 1, and each "
-        "change of any key adds one. An event needs no new value, only a write. A key in a "
-        "directory is another key than the directory.",
+        question="At which index does the watch start, and is there a matching event from there?",
+        rule="etcd's v2 API: without waitIndex, a watch starts now. With it, the watch returns the "
+        "key's first event at or after that index, unless the index is older than the buffer.",
+        near="Number the changes, counting every key. Any write is an event, even with the same "
+        "value. A key inside a directory is not the directory itself.",
     ),
     rounds=(
         Round(
-            "The article's order: first a client sets x, then another one watches it. What becomes "
-            "of the watch?",
-            ends_of("c2"),
+            "One client sets x, and then another starts watching it, without `waitIndex`.",
+            v2_outcomes("c2"),
             start="elect S1; put S1 x=hello; settle",
             then="watch S1 x; run 10 s",
+            why="without waitIndex, a watch covers only future changes",
         ),
         Round(
-            "The change of x has the index 1. The client watches from index 1 on.",
-            ends_of("c2"),
+            "x was set at index 1. The client watches with `waitIndex=1`.",
+            v2_outcomes("c2"),
             start="elect S1; put S1 x=hello; settle",
             then="watch S1 x since:1; run 10 s",
+            why="waitIndex is inclusive, and the event is still in the buffer",
         ),
         Round(
-            "The same, but with `--after-index 1`. The article says that this watches before that "
-            "index.",
-            ends_of("c2"),
+            "x was set at index 1. The client uses the v2 command `watch --after-index 1`.",
+            v2_outcomes("c2"),
             start="elect S1; put S1 x=hello; settle",
             then="watch S1 x since:2; run 10 s",
+            why="--after-index 1 sends waitIndex=2, and there is no such event yet",
         ),
         Round(
-            "x is 1, a client watches it, and another client sets it to 1 again.",
-            ends_of("c2"),
+            "x is 1. While the client is watching, another client sets x to 1 again.",
+            v2_outcomes("c2"),
             start="elect S1; put S1 x=1; settle",
             then="watch S1 x; put S1 x=1; settle",
+            why="every write is an event, even if the value stays the same",
         ),
         Round(
-            "x is a directory, and a client makes a key in it. The watch is not recursive.",
-            ends_of("c2"),
+            "x is a directory, and the watch is not recursive. Another client creates a key in x.",
+            v2_outcomes("c2"),
             start="elect S1; put S1 x/old=1; settle",
             then="watch S1 x; put S1 x/new=1; settle",
+            why="only a recursive watch covers the keys inside a directory",
         ),
         Round(
-            "Each member keeps 4 events here. x was set once, at index 1, and y five times after "
-            "it. The client wants to know what happened to x since then.",
-            ends_of("c7"),
+            "Here the buffer holds 4 events. x was set at index 1, and y was then set five times. "
+            "The client watches x with `waitIndex=2`.",
+            v2_outcomes("c7"),
             setup="knob kept_events 4",
             start="elect S1; put S1 x=1; put S1 y=1; put S1 y=2; put S1 y=3; put S1 y=4; "
             "put S1 y=5; settle",
             then="watch S1 x since:2; run 10 s",
+            why="the event at index 2 has left the buffer, so the member can't tell which key it "
+            "was for",
         ),
         Round(
-            "The client watches at S3, which no message reaches. Another client sets x at S1.",
-            ends_of("c1"),
+            "The client watches at S3, which is partitioned. Another client sets x at S1.",
+            v2_outcomes("c1"),
             start="elect S1; settle; cut 12|3",
             then="watch S3 x; put S1 x=1; run 10 s",
+            why="S3 never receives the entry, and a watch does not detect the partition",
         ),
     ),
 )
 
-# --- code -----------------------------------------------------------------------------------------
+# --- client programs ------------------------------------------------------------------------------
+
+
+def cache_matches_the_store(run: Run, cache: object) -> str:
+    """The cache equals the keys under web/, and it was kept current by watching, not polling."""
+    answers = (record.answer for record in run.world.clients.values())
+    responses = [type(one.response) for one in answers if isinstance(one, V3Answer)]
+    listed, needed = responses.count(RangeResponse), 1 + responses.count(CompactionResponse)
+    if listed > needed:
+        return (
+            f"your program read the keys {listed} times, but {needed} would do. After each read, "
+            "watch from the store's revision plus one."
+        )
+    keys = run.world.member(max(run.world.alive_ids)).v3.store.keys
+    stored = {
+        key.decode(): record.kv.value.decode()
+        for key, record in keys.newest
+        if key.startswith(b"web/") and not record.is_tombstone
+    }
+    if not isinstance(cache, dict):
+        return f"your program returned {cache!r}; expected a dict."
+    for key in (*stored, *cache):
+        if key not in stored:
+            return f"your cache has {key}, which is not in etcd anymore."
+        if cache.get(key) != stored[key]:
+            return f"etcd has {key}={stored[key]}, but your cache has {cache.get(key)!r} for it."
+    return ""
+
+
+def turnover(member: str) -> str:
+    """One server joins and another leaves."""
+    return f"v3 put {member} web/c=3; v3 delete {member} web/a; settle"
+
+
+TWO_SERVERS = "elect S1; v3 put S1 web/a=1; v3 put S1 web/b=2; settle"
+OTHER_WRITES = "v3 put S1 y=1; v3 put S1 y=2; settle"
+
+MIRROR = ClientProgram(
+    name="mirror",
+    number=6,
+    title="List, then watch (v3)",
+    task="""
+Write `mirror(client, me)`, which maintains a dict of all keys with the prefix `web/` and their
+values. Return the dict as soon as it contains `web/end`. Don't poll: read the keys only at the
+start, and again after a compaction.
+
+    found, revision = client.v3_range("web/")     the keys, and the store's revision
+    found[0].key, found[0].value
+
+    events = client.v3_watch("web/", revision=7, prefix=True, timeout_s=10)
+    events[0].type                                "PUT" or "DELETE"
+    events[0].key, events[0].value, events[0].mod_revision
+
+`v3_watch` returns the next batch of events and then closes the watch. It raises `Refused` if the
+revision has been compacted. Both calls raise `NoAnswer` after a timeout or a broken connection, and
+the next request then goes to another member.
+""",
+    hints=Hints(
+        question="What must you remember so that any member can continue where the last one ended?",
+        rule="etcd's API guarantees: a broken watch can be resumed after the last revision that it "
+        "delivered, as long as that revision has not been compacted.",
+        near="Keep one revision, which both a list and an event advance, and always watch from the "
+        "next one. After `NoAnswer`, retry. After `Refused`, discard the dict and list again.",
+    ),
+    weathers=(
+        Weather(
+            "Keys change between your list and your watch",
+            TWO_SERVERS,
+            (
+                ("request 1", f"settle; {turnover('S1')}"),
+                ("request 3", "settle; v3 put S1 web/end=1; settle"),
+            ),
+        ),
+        Weather(
+            "Your member crashes",
+            TWO_SERVERS,
+            (
+                ("request 2", f"crash S1; elect S2; {turnover('S2')}"),
+                ("request 4", "v3 put S2 web/end=1; settle"),
+            ),
+        ),
+        Weather(
+            "Your member is partitioned",
+            TWO_SERVERS,
+            (("request 2", f"cut 1|23; elect S2; {turnover('S2')}; v3 put S2 web/end=1; settle"),),
+        ),
+        Weather(
+            "The history is compacted before your watch starts",
+            TWO_SERVERS,
+            (
+                ("request 1", f"settle; {turnover('S1')}; {OTHER_WRITES}; v3 compact S1 7; settle"),
+                ("request 4", "settle; v3 put S1 web/end=1; settle"),
+            ),
+        ),
+    ),
+    judge=cache_matches_the_store,
+)
 
 LAST = "end"
 
 
-def values_are_complete(run: Run, told: object) -> str:
-    """All values that x has had, each once, in their order."""
-    wanted = [node.value for _, node in changes(run, "/x")]
-    if told == wanted:
+def values_are_complete(run: Run, result: object) -> str:
+    """Every value that x has had, once each and in order."""
+    wanted = [node.value for node in v2_changes(run, "/x")]
+    if result == wanted:
         return ""
-    if not isinstance(told, list):
-        return f"your program returned {told!r}; a list of values is wanted."
-    values = ", ".join(map(str, told)) or "nothing"
+    if not isinstance(result, list):
+        return f"your program returned {result!r}; expected a list of values."
+    values = ", ".join(map(str, result)) or "nothing"
     for value in wanted:
-        if (times := told.count(value)) != 1:
-            how_often = "is missing" if not times else "was set once"
-            return f"your program returned {values}; x={value} {how_often}."
-    return f"your program returned {values}; x had other values, or another order."
+        if (times := result.count(value)) != 1:
+            problem = "is missing" if not times else "was written only once"
+            return f"your program returned {values}, but x={value} {problem}."
+    return f"your program returned {values}; expected {', '.join(map(str, wanted))}."
 
 
-def writes(*values: str, to: str = "S1") -> str:
-    """Clients that write x, one after the other."""
+def puts(*values: str, to: str = "S1") -> str:
+    """Writes of x, one after the other."""
     return "; ".join(f"put {to} x={value}; settle" for value in values)
 
 
 OTHER_KEYS = "; ".join(f"put S1 y={number}" for number in range(1, 10))
-START = f"elect S1; {writes('1')}"
+START = f"elect S1; {puts('1')}"
 
 FOLLOW = ClientProgram(
     name="follow",
-    title="A watcher that misses nothing",
+    title="Follow a key without gaps (v2)",
+    optional=True,
     task=f"""
-Write `follow(client, me)`. It returns all values that the key `x` has, from the present one to the
-value `{LAST}`, as a list: each once, in their order. No client deletes `x`.
+Write `follow(client, me)`. It returns a list of every value that the v2 key `x` takes, once each
+and in order, from the current value through `{LAST}`. No client deletes `x`.
 
-    client.get("x")                            the key now
-    client.watch("x", since=7, timeout_s=10)   its first change from index 7 on
+    client.get("x")                            the current state
+    client.watch("x", since=7, timeout_s=10)   the first change at or after index 7
 
-Both return an answer with `value`, `modified_index` (of the last change of the key) and
-`etcd_index` (of the store). Both may raise `NoAnswer`; then the client asks another member next
-time. `watch` also does so after `timeout_s` seconds without an event. It raises `Refused` if the
-member has forgotten events from that index on.
-
-The check runs your program in a simulated cluster, under several faults. In two of them each member
-keeps only 8 events. (`me` is the name of your program. You don't need it here.)
+Both return an object with `value`, `modified_index` (the key's) and `etcd_index` (the store's).
+Both raise `NoAnswer` after a timeout or a broken connection, and the next request then goes to
+another member. `watch` raises `Refused` if the index has left the event buffer, which holds only 8
+events in some scenarios.
 """,
     hints=Hints(
-        question="What must your program remember, so that any member can go on where the last one "
-        "stopped? And what can it still find out if no member can?",
-        rule="etcd's v2 API, Watch from cleared event index: after error 401, get the key, and "
-        "watch from the X-Etcd-Index of that answer + 1. An index of the key itself may be too old "
-        "again.",
-        near="Keep the index from which on you know nothing. An event moves it behind its own "
-        "index, a read behind the index of the store. After `NoAnswer`, ask the same again. After "
-        "`Refused`, read. Such a read may show a change that you have seen already.",
+        question="What do you need in order to resume at another member? And if none can resume?",
+        rule="etcd's v2 API: after errorCode 401, get the key, and watch from that response's "
+        "X-Etcd-Index plus one. The key's modifiedIndex may be too old again.",
+        near="Track the index up to which you know everything. An event advances it to the event's "
+        "index, and a read to the store's. A read may return a value that you already have.",
     ),
     weathers=(
         Weather(
-            "Other clients write while your program is busy",
+            "Other clients write between your requests",
             START,
-            (
-                ("request 1", f"settle; {writes('2', '3')}"),
-                ("request 2", f"settle; {writes(LAST)}"),
-            ),
+            (("request 1", f"settle; {puts('2', '3')}"), ("request 2", f"settle; {puts(LAST)}")),
         ),
         Weather(
-            "The member dies that you watch",
+            "Your member crashes",
             START,
-            (("request 2", f"crash S1; elect S2; {writes('2', '3', LAST, to='S2')}"),),
+            (("request 2", f"crash S1; elect S2; {puts('2', '3', LAST, to='S2')}"),),
         ),
         Weather(
-            "The member is cut off that you watch",
+            "Your member is partitioned",
             START,
-            (("request 2", f"cut 1|23; elect S2; {writes('2', '3', LAST, to='S2')}"),),
+            (("request 2", f"cut 1|23; elect S2; {puts('2', '3', LAST, to='S2')}"),),
         ),
         Weather(
             "Other keys change often, and x does not",
             START,
             (
                 ("request 1", f"settle; {OTHER_KEYS}; settle"),
-                ("request 4", f"settle; {writes('2', LAST)}"),
+                ("request 4", f"settle; {puts('2', LAST)}"),
             ),
             setup="knob kept_events 8",
         ),
@@ -314,8 +498,8 @@ keeps only 8 events. (`me` is the name of your program. You don't need it here.)
             "x changes once, and then other keys change often",
             START,
             (
-                ("request 1", f"settle; {writes('2')}; {OTHER_KEYS}; settle"),
-                ("request 4", f"settle; {writes('3', LAST)}"),
+                ("request 1", f"settle; {puts('2')}; {OTHER_KEYS}; settle"),
+                ("request 4", f"settle; {puts('3', LAST)}"),
             ),
             setup="knob kept_events 8",
         ),
@@ -328,86 +512,83 @@ keeps only 8 events. (`me` is the name of your program. You don't need it here.)
 
 TWO_CHANGES = Quiz(
     name="two_changes",
-    question="A client waits with `?wait=true`. Then the key is set twice, within a millisecond. "
-    "What does the client get from this request?",
+    question="A v2 client is waiting with `wait=true`. The key is then set twice within a "
+    "millisecond. What does the request return?",
     options=(
-        Right(
-            "The first of the two events.",
-            "One request brings one event. The client must ask for the second one.",
-        ),
+        Right("The first event only.", why="a long poll ends with its first event"),
         Wrong(
-            "Both events, in their order.",
+            "Both events, in order.",
             belief="M15",
             refuted_by="watch",
-            because="x is set twice here, and the client is told of x=1 only.",
+            because="x is set twice here, but the watcher receives only x=1.",
         ),
         Wrong(
-            "One event, with the newest value.",
+            "One event, with the latest value.",
             belief="M15",
             refuted_by="watch",
-            because="An event is what happened at one index. The client is told of the first one.",
+            because="Events are never merged. The watcher receives the first one.",
         ),
     ),
 )
 
 WHAT_IS_LOST = Quiz(
     name="what_is_lost",
-    question="A watcher gets error 401. What has the cluster lost?",
+    question="A v2 watch fails with errorCode 401. What has the cluster lost?",
     options=(
         Right(
-            "No key: only the list of the older changes.",
-            "The client can read the present values. It can't find out how they came about.",
+            "Only the record of older changes. Every key is intact.",
+            why="the event buffer is separate from the keys and their current values",
         ),
         Wrong(
-            "The changes that the client wanted to hear of.",
+            "The writes that the client was waiting for.",
             belief="M15",
             refuted_by="falls-off",
-            because="After the error, the client reads x, and finds the value of the change.",
+            because="After the error, the client reads x and finds the value that was written.",
         ),
         Wrong(
-            "Nothing: another member still has these events.",
+            "Nothing, because another member still has those events.",
             belief="M15",
             refuted_by="falls-off",
-            because="S3 refuses the same request. All members apply the same log, so they keep the "
-            "same events.",
+            because="S3 rejects the same watch. Members apply the same log, so their buffers hold "
+            "the same events.",
         ),
     ),
 )
 
 NO_NEWS = Quiz(
     name="no_news",
-    question="A client has watched a key for an hour and heard nothing. The connection is open. "
+    question="A watch with default options has been open for an hour without delivering an event. "
     "What does the client know?",
     options=(
         Right(
-            "That this member has applied no change of the key.",
-            "The cluster may have changed it: the member may be cut off.",
+            "Only that its own member has not reported a change to the key.",
+            why="the member may be partitioned from a majority that has changed the key",
         ),
         Wrong(
             "That the key has not changed.",
             belief="M29",
             refuted_by="silence",
-            because="x is written and answered here, and the watcher at S3 hears nothing.",
+            because="A write of x is acknowledged here, while the watcher at S3 receives nothing.",
         ),
         Wrong(
-            "That the member is well: otherwise the connection would break.",
+            "That the member is healthy, or else the connection would have broken.",
             belief="M29",
             refuted_by="silence",
-            because="The cable between the members is broken, not the one to the client.",
+            because="The partition separates the members. The client's connection is unaffected.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Write a watcher that misses no change, and say what its silence means.",
-    exercises=(MISSED_ALARM, RETURNS_OR_WAITS, SILENCE, FOLLOW),
+    summary="Follow changes without missing any, and recover when a watch falls behind.",
+    exercises=(MISSED_ALARM, SILENCE, RETURNS_OR_WAITS, FOLLOW, WHICH_EVENTS, MIRROR),
     quizzes=(TWO_CHANGES, WHAT_IS_LOST, NO_NEWS),
     statements=(
+        Statement("A watch that resumes from a revision misses nothing.", "v3-watch-resumes"),
         Statement(
-            "A watcher that names an index misses nothing between two requests.", "watch-gap"
+            "When its revision has been compacted, a watcher must list again.", "from-a-revision"
         ),
-        Statement("Error 401 means: read again. No key was lost.", "falls-off"),
-        Statement("An open watch that says nothing proves nothing.", "silence"),
+        Statement("A silent watch does not prove that nothing has changed.", "silence"),
     ),
 )

@@ -1,14 +1,14 @@
-"""Forget one entry at a time, until the log begins behind the index.
+"""Log compaction, one entry at a time.
 
-This needs no arithmetic with places: an entry knows its own index. It takes longer for a long log,
-because each round copies the rest.
+This needs no offset arithmetic, because each entry knows its own index. It is slower for a long
+log, since every iteration copies the remaining entries.
 """
 
 from learnetcd.session.student_code import ShortLog
 
 
 def compact(log: ShortLog, index: int) -> ShortLog:
-    """Let the first entry go, and remember only its name."""
+    """Repeatedly drop the first entry, keeping only its index and term."""
     while log.snapshot_index < index:
         first, *rest = log.entries
         log = ShortLog(first.index, first.term, tuple(rest))

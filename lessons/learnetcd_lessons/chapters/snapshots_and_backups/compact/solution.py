@@ -1,10 +1,10 @@
-"""Keep of the last forgotten entry what the next append will ask for."""
+"""Log compaction."""
 
 from learnetcd.session.student_code import ShortLog
 
 
 def compact(log: ShortLog, index: int) -> ShortLog:
-    """Cut the log behind the entry with this index."""
+    """Drop the entries through `index`, and keep the last one's index and term."""
     if index <= log.snapshot_index:
         return log
     cut = index - log.snapshot_index

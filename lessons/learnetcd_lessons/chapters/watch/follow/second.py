@@ -1,7 +1,7 @@
-"""A client that follows a key, in two functions.
+"""Follow a v2 key with a generator.
 
-`changes` hides all faults from its caller, as the Python client's `watch` does. The first way is
-one loop, and easier to check.
+`changes` hides all faults from its caller, as a client library would. The first solution is a
+single loop, which is easier to verify.
 """
 
 from collections.abc import Iterator
@@ -10,7 +10,7 @@ from learnetcd_lessons.checks.clients import Client, Found, NoAnswer, Refused
 
 
 def follow(client: Client, me: str) -> list[str]:
-    """Take the values of all changes, up to the last one."""
+    """Collect the value of each change, through the last one."""
     values = []
     for change in changes(client):
         values.append(change.value)
@@ -20,7 +20,7 @@ def follow(client: Client, me: str) -> list[str]:
 
 
 def changes(client: Client) -> Iterator[Found]:
-    """Yield the key as it is, and then each change of it."""
+    """Yield the key's current state, and then each change."""
     change = read(client)
     yield change
     since = change.etcd_index + 1
@@ -41,7 +41,7 @@ def changes(client: Client) -> Iterator[Found]:
 
 
 def read(client: Client) -> Found:
-    """Read until a member answers."""
+    """Read until a member responds."""
     while True:
         try:
             found = client.get("x")

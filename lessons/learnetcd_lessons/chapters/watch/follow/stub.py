@@ -1,8 +1,8 @@
-"""A client that follows a key, by me."""
+"""Follow a v2 key without gaps."""
 
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused  # noqa: F401  # you will need them
 
 
 def follow(client: Client, me: str) -> list[str]:
-    """Return all values of the key `x`, from the present one to `end`."""
+    """Return every value of the key `x`, from the current one through `end`."""
     raise NotImplementedError

@@ -1,4 +1,4 @@
-# gets: Other keys change often, and x does not: your program ended with Refused: 401
+# gets: Other keys change often, and x does not: your program ended with
 from learnetcd_lessons.checks.clients import NoAnswer
 
 

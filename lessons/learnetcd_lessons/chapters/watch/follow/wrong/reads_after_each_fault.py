@@ -1,4 +1,4 @@
-# gets: The member dies that you watch: your program returned 1, end; x=2 is missing.
+# gets: Your member crashes: your program returned 1, end, but x=2 is missing.
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

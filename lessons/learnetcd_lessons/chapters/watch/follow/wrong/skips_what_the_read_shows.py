@@ -1,4 +1,4 @@
-# gets: x changes once, and then other keys change often: your program returned 1, 3, end; x=2 is
+# gets: then other keys change often: your program returned 1, 3, end, but x=2 is missing.
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

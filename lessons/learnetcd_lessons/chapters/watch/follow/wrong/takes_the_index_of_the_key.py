@@ -1,4 +1,4 @@
-# gets: Other keys change often, and x does not: your program returned 1, end; x=2 is missing.
+# gets: and x does not: your program returned 1, end, but x=2 is missing.
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

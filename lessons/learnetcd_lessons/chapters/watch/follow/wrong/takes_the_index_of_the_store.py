@@ -1,4 +1,4 @@
-# gets: while your program is busy: your program returned 1, 2, end; x=3 is missing.
+# gets: between your requests: your program returned 1, 2, end, but x=3 is missing.
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

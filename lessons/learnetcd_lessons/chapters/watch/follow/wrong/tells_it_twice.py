@@ -1,4 +1,4 @@
-# gets: your program returned 1, 1, 2, end; x=1 was set once.
+# gets: your program returned 1, 1, 2, end, but x=1 was written only once.
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

@@ -1,4 +1,4 @@
-# gets: The member is cut off that you watch: your program waits for a change of x that never comes.
+# gets: that never comes
 from learnetcd_lessons.checks.clients import NoAnswer
 
 

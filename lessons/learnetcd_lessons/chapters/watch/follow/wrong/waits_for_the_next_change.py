@@ -1,4 +1,4 @@
-# gets: while your program is busy: your program returned 1, end; x=2 is missing.
+# gets: between your requests: your program returned 1, end, but x=2 is missing.
 def follow(client, me):
     seen = [client.get("x").value]
     while seen[-1] != "end":
