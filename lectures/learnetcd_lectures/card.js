@@ -1,4 +1,4 @@
-// The question: with a button for each option while it is open, later with the counts. Colour is never
+// The question: with a button for each option while it is open, later with the counts. Color is never
 // the only sign, and a screen reader hears each question and each result once.
 
 export const letter = (option) => String.fromCharCode(65 + option);
@@ -23,22 +23,25 @@ export function drawCard(card, { question, result }, chosen, isOpen, vote) {
     return item;
   }));
   options.querySelectorAll("button")[focused]?.focus();
-  why.textContent = result?.why ?? "";
+  // A student who chose a wrong answer gets the reason for that one.
+  const own = result && chosen !== result.right && result.reasons?.[chosen];
+  const [explanation] = result?.why.split("\n") ?? [""];
+  why.textContent = own ? `${explanation}\nNot ${letter(chosen)}: ${own}` : explanation;
   hint.textContent = result ? verdict(chosen, result) : advice(chosen, isOpen, vote);
-  if (result) say(`${hint.textContent} ${result.why}`);
+  if (result) say(`${hint.textContent} ${why.textContent}`);
   else if (isOpen) say(`Question: ${question.text}`);
 }
 
 function verdict(chosen, { right }) {
-  if (chosen === right) return `You were right: ${letter(right)}.`;
+  if (chosen === right) return `Correct: ${letter(right)}.`;
   const answer = `The answer is ${letter(right)}.`;
   return chosen === undefined ? answer : `You chose ${letter(chosen)}. ${answer}`;
 }
 
 function advice(chosen, isOpen, vote) {
-  if (!isOpen) return "The votes are in: see what happens.";
-  if (!vote) return "The class votes.";
-  return chosen === undefined ? "Choose an answer." : "You can change your answer until the cluster goes on.";
+  if (!isOpen) return "Voting has closed. Watch what happens.";
+  if (!vote) return "The class is voting.";
+  return chosen === undefined ? "Choose an answer." : "You can change your answer until the run continues.";
 }
 
 function button(words, option, own, press) {
@@ -50,7 +53,7 @@ function button(words, option, own, press) {
 
 function counted(words, option, own, { counts, right }) {
   const all = counts.reduce((sum, one) => sum + one, 0);
-  const isRight = option === right ? ["✓ right"] : [];
+  const isRight = option === right ? ["✓ correct"] : [];
   const made = row("div", words, option, [`${counts[option]} of ${all}`, ...isRight, ...own]);
   if (option === right) made.className = "right";
   const bar = span("bar", "");

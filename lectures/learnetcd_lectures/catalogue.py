@@ -36,8 +36,8 @@ def lecture_text(words: str) -> tuple[str, str, Path]:
         except OSError as error:
             raise UserError(f"{path} cannot be read: {error.strerror}.") from None
     hint = did_you_mean(words, lecture_names())
-    known = f"There are: {', '.join(lecture_names())}, the number of a chapter, or your own file."
-    raise UserError(" ".join(filter(None, [f"There is no lecture {words!r}.", hint, known])))
+    known = f"Specify a chapter number, a file, or one of: {', '.join(lecture_names())}."
+    raise UserError(" ".join(filter(None, [f"Unknown lecture {words!r}.", hint, known])))
 
 
 def lectures() -> tuple[Lecture, ...]:

@@ -49,7 +49,7 @@ def chapter_text(chapter: Chapter) -> str:
     """Return the text of the lecture file."""
     title = chapter.title
     head = [f"title: {title}", f"minutes: {MINUTES}", "", f"card: {title}", f"- {chapter.summary}"]
-    end = ["card: What you can defend now", *(f"- {one.text}" for one in chapter.statements)]
+    end = ["card: Summary", *(f"- {one.text}" for one in chapter.statements)]
     blocks = [*blocks_of(chapter)]
     quizzes = [one for one in blocks if one.is_quiz][:QUIZZES]
     chosen, left = list(quizzes), MINUTES * 60 - 2 * CARD_S - QUIZ_S * len(quizzes)

@@ -94,9 +94,7 @@ class ClassRecord:
         except OSError as error:
             raise UserError(f"{path} cannot be read: {error.strerror}.") from None
         except (ValueError, TypeError, KeyError, AttributeError):
-            raise UserError(
-                f"{path} is no record of a class: `learnetcd class` writes them."
-            ) from None
+            raise UserError(f"{path} is not a class record written by `learnetcd class`.") from None
 
     def check(self) -> None:
         """Raise `ValueError` if a field that was read from a file is invalid."""

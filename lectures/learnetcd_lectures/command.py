@@ -33,7 +33,7 @@ from learnetcd_tui.main import (
     starts_on_stage,
 )
 
-NO_TERMINAL = "learnetcd class draws a screen, and this is no terminal."
+NO_TERMINAL = "learnetcd class needs an interactive terminal."
 
 
 def run(args: argparse.Namespace) -> int:
@@ -52,9 +52,7 @@ def run(args: argparse.Namespace) -> int:
     else:
         for lecture in lectures():
             print(f"{lecture.name:<14}{lecture.title} ({lecture.minutes} minutes)")
-        print(
-            "\n`learnetcd class NAME` opens one; so does the number of a chapter, or your own file."
-        )
+        print("\nRun `learnetcd class NAME` with one of these names, a chapter number or a file.")
     return 0
 
 
@@ -67,10 +65,10 @@ def write_new(lecture: str | None, path: Path) -> None:
         with path.open("x", encoding="utf-8") as file:
             file.write(text)
     except FileExistsError:
-        raise UserError(f"{path} is there already. Type another name: --new FILE.") from None
+        raise UserError(f"{path} already exists. Choose another name for --new.") from None
     except OSError as error:
         raise UserError(f"{path} cannot be written: {error.strerror}.") from None
-    print(f"Written: {path}. `learnetcd class {path}` opens it, or names the lines that are wrong.")
+    print(f"Wrote {path}. Run `learnetcd class {path}` to check and present it.")
 
 
 def refresh_quotes(lecture: str | None) -> None:
@@ -142,7 +140,7 @@ def close(rehearsed: Rehearsed, record: ClassRecord) -> None:
     try:
         record.write()
         if kept := keep(rehearsed, record):
-            print("The run, with the answers of the class:", *kept, sep="\n", file=sys.stderr)
+            print("Saved the run with the class's answers:", *kept, sep="\n", file=sys.stderr)
     except OSError as error:
         print(
             f"This class was not saved: {record.path.parent} cannot be written ({error.strerror})."

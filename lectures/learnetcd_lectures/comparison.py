@@ -1,8 +1,8 @@
 """Compare how several classes answered the same questions.
 
-Who stands first?            24 Dec 10:15   25 Dec 08:00
-A  S1                       4   16 %       1    5 %
-▸ B  S2                      19   76 %      17   89 %
+    Who starts an election?    24 Dec 10:15  25 Dec 08:00
+      A  S1                         4   16%       1    5%
+    ▸ B  S2                        19   76%      17   89%
 
 The answers are read from the class records on this machine and from recordings, including those
 that the lecturer saved (`w`) or received from a colleague.
@@ -89,11 +89,11 @@ def comparison(votes: Sequence[ClassVote]) -> Iterator[str]:
 
 
 def share(vote: ClassVote | None, place: int) -> str:
-    """`19   76 %`; a dash for a class that did not answer."""
+    """`19   76%`; a dash for a class that did not answer."""
     if vote is None or not sum(vote.counts):
         return "-"
     count = vote.counts[place]
-    return f"{count} {100 * count / sum(vote.counts):>4.0f} %"
+    return f"{count} {100 * count / sum(vote.counts):>4.0f}%"
 
 
 def when(began: str) -> str:

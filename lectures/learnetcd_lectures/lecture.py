@@ -1,18 +1,19 @@
 """Parse a lecture: a text file of title cards, scenes, keys, speaker notes and questions.
 
-    title: Who leads?
+    title: Leader election
     minutes: 6
 
-    card: Who leads?
-    - Three equal members: which one will lead?
+    card: Leader election
+    - Three equal members: which one becomes the leader?
 
     scene: first-leader
-    # Each bar is a timer. A member that hears no leader waits so long.
-    ask: Who stands first?
+    # The ring around each member is its election timer.
+    ask: Who starts an election first?
     - S1: S1 is candidate
+    why: S1 has a longer timeout than S2.
     - S2: S2 is candidate
 
-    # The shortest bar has run out. S2 votes for itself, and asks the others.
+    # Watch the timers run down.
     .
     > S2 C t1 v2 c0 []
 
@@ -20,7 +21,8 @@ The syntax resembles the body of a scene. A line without a prefix contains eithe
 form that `learnetcd tui --narrate` accepts, or a scene command. A note (`#`) holds what the
 lecturer says before the next line. The other scene prefixes mark expected results that the class
 will see. The only new prefix is `-`, which marks a bullet point on the preceding card, or an option
-of a question together with the condition that makes it correct.
+of a question together with the condition that makes it correct. A `why:` line explains the option
+above it.
 
 A lecture therefore contains no correct answers; `rehearsal` runs it to find them.
 
@@ -30,8 +32,9 @@ Left out: slides with images. The cluster itself is the illustration.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from string import ascii_uppercase
 
 from learnetcd.errors import UserError, did_you_mean, unknown_name
 from learnetcd.session.controller.keys import key_of_label
@@ -39,13 +42,14 @@ from learnetcd.session.controller.lists import LISTS
 from learnetcd.simulator.language import scene_file
 from learnetcd.text import plain, printable
 from learnetcd_lectures.room import Question
-from learnetcd_lessons.checks.exercise import Right
+from learnetcd_lessons.checks.beliefs import BELIEFS
+from learnetcd_lessons.checks.exercise import Right, Wrong
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading.answer_sheet import shuffled
 from learnetcd_tui.narrate import keys_in
 
 HEAD = ("title", "minutes")
-WORDS = ("card", "scene", "ask", "quiz")
+WORDS = ("card", "scene", "ask", "why", "quiz")
 WORD = re.compile(r"(\w+):(?: (.*))?")
 
 
@@ -53,7 +57,7 @@ class BadLecture(UserError):
     """An invalid lecture. The message says what was found and expected on each bad line."""
 
     def __init__(self, name: str, mistakes: list[tuple[int, str]]) -> None:
-        """Name the wrong lines."""
+        """Report each invalid line."""
         super().__init__("\n".join(f"Lecture {name}, line {at}: {said}" for at, said in mistakes))
 
 
@@ -83,6 +87,8 @@ class Option:
     text: str
     holds: str
     """The condition that makes it correct. Without one, it is correct if no other option is."""
+    why: str = ""
+    """One sentence on why it is correct or incorrect."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +103,11 @@ class Asked(Part):
         """The question as the class sees it."""
         return Question(self.text, tuple(option.text for option in self.options))
 
+    def answered(self, number: int, right: int, why: str = "") -> Answered:
+        """The part that reveals the answer. The lecture's own explanation replaces `why`."""
+        reasons = tuple(option.why for option in self.options)
+        return Answered(number, "", self.question, right, reasons[right] or why, reasons)
+
 
 NO_QUESTION = Question("", ())
 
@@ -108,6 +119,16 @@ class Answered(Part):
     question: Question = NO_QUESTION
     right: int = 0
     why: str = ""
+    reasons: tuple[str, ...] = ()
+    """The explanation of each option, where the lecture has one."""
+
+    def misconception(self, counts: Sequence[int]) -> str:
+        """The explanation of the most popular wrong answer, if anyone chose one."""
+        wrong = [at for at, why in enumerate(self.reasons) if why and at != self.right]
+        worst = max(wrong, key=counts.__getitem__, default=None)
+        if worst is None or not counts[worst]:
+            return ""
+        return f"Not {ascii_uppercase[worst]}: {self.reasons[worst]}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,6 +183,8 @@ def parse(name: str, text: str) -> Lecture:
             word = WORD.fullmatch(line)
             if word and word[1] in HEAD:
                 head[word[1]] = read_head(word[1], word[2] or "", begun=bool(parts))
+            elif word and word[1] == "why":
+                add_reason(parts, word[2] or "")
             elif line[0] == "#":
                 notes.append(line[1:].strip())
             elif line[0] == "-" and line[1:].strip():
@@ -174,14 +197,14 @@ def parse(name: str, text: str) -> Lecture:
         except UserError as error:
             mistakes.append((number, str(error)))
     if "title" not in head:
-        mistakes.insert(0, (1, "a lecture begins with its title, as in `title: Who leads?`."))
+        mistakes.insert(0, (1, "a lecture must begin with a title, such as `title: Elections`."))
     mistakes += [
-        (part.number, "a question needs two options at least, such as `- S1: S1 leads`.")
+        (part.number, "a question needs at least two options, such as `- S1: S1 leads`.")
         for part in parts
         if isinstance(part, Asked) and len(part.options) < 2
     ]
     if not parts:
-        mistakes.append((len(lines), "the lecture ends before its first card or scene."))
+        mistakes.append((len(lines), "the lecture has no card or scene."))
     if mistakes:
         raise BadLecture(name, sorted(mistakes))
     return Lecture(name, head["title"], int(head.get("minutes", "10")), tuple(parts), text)
@@ -190,11 +213,11 @@ def parse(name: str, text: str) -> Lecture:
 def read_head(word: str, value: str, *, begun: bool) -> str:
     """Validate a header line, and return its value."""
     if begun:
-        raise UserError(f"`{word}:` belongs above the first card.")
+        raise UserError(f"`{word}:` must come before the first card or scene.")
     if not value:
         raise UserError(f"`{word}:` has no value.")
     if word == "minutes" and not (value.isdigit() and 0 < int(value) <= 600):
-        raise UserError(f"the minutes of a lecture are a whole number such as 10, not {value!r}.")
+        raise UserError(f"`minutes:` must be an integer from 1 to 600, not {value!r}.")
     return value
 
 
@@ -208,9 +231,18 @@ def add_point(parts: list[Part], number: int, text: str) -> None:
             option = Option(number, before, holds) if colon else Option(number, text, "")
             parts[-1] = replace(asked, options=(*asked.options, option))
         case [Asked()]:
-            raise UserError("a question has eight options at most.")
+            raise UserError("a question can have at most eight options.")
         case _:
-            raise UserError("a line with `-` stands below `card:` or `ask:`.")
+            raise UserError("a `-` line must follow `card:` or `ask:`.")
+
+
+def add_reason(parts: list[Part], why: str) -> None:
+    """Add an explanation to the preceding option."""
+    match parts[-1:]:
+        case [Asked(options=[*others, last]) as asked] if why and not last.why:
+            parts[-1] = replace(asked, options=(*others, replace(last, why=why)))
+        case _:
+            raise UserError("`why:` must follow an option, once, and contain a sentence.")
 
 
 def add_expected(parts: list[Part], number: int, line: str) -> None:
@@ -220,7 +252,7 @@ def add_expected(parts: list[Part], number: int, line: str) -> None:
         case [Opened() | Done() as shown]:
             parts[-1] = replace(shown, expected=(*shown.expected, expected))
         case _:
-            raise UserError(f"a line with `{line[0]}` stands below keys, an act or `scene:`.")
+            raise UserError(f"a `{line[0]}` line must follow keys, a command or `scene:`.")
 
 
 def read_parts(number: int, say: str, line: str) -> Iterator[Part]:
@@ -233,7 +265,9 @@ def read_parts(number: int, say: str, line: str) -> Iterator[Part]:
     if word[1] not in WORDS:
         hint = did_you_mean(word[1], (*WORDS, *HEAD))
         known = ", ".join(f"`{one}:`" for one in (*HEAD, *WORDS))
-        raise UserError(f"there is no `{word[1]}:`. {hint} There are: {known}.".replace("  ", " "))
+        raise UserError(
+            f"unknown keyword `{word[1]}:`. {hint} Keywords: {known}.".replace("  ", " ")
+        )
     if not word[2]:
         raise UserError(f"`{word[1]}:` has no value.")
     match word[1]:
@@ -253,11 +287,13 @@ def check_act(line: str) -> None:
         try:
             next(scene_file.body_line(0, line))
         except UserError as error:
-            raise UserError(f"{error} Or write keys, such as `.` or `2 K`.") from None
+            raise UserError(
+                f"{error} A line can also contain keys, such as `.` or `2 K`."
+            ) from None
         return
     for key, words in keys_in(line):
         if (key.asks or key.act in LISTS) and not words:
-            raise UserError(f"the key {key.label} needs words after it: {key.asks or key.help}.")
+            raise UserError(f"the key {key.label} needs an argument: {key.asks or key.help}.")
 
 
 def read_quiz(number: int, say: str, words: str) -> Iterator[Part]:
@@ -265,7 +301,7 @@ def read_quiz(number: int, say: str, words: str) -> Iterator[Part]:
     chapter_number, _, name = words.partition(" ")
     if not (chapter_number.isdigit() and name):
         raise UserError(
-            f"a quiz is named by chapter and name, as in `quiz: 3 split`; not {words!r}."
+            f"expected a chapter and a quiz, as in `quiz: 3 split`, but found {words!r}."
         )
     chapter = chapter_by_number(int(chapter_number))
     names = [quiz.name for quiz in chapter.quizzes]
@@ -273,12 +309,21 @@ def read_quiz(number: int, say: str, words: str) -> Iterator[Part]:
         raise unknown_name(f"quiz in chapter {chapter_number}", name, names)
     quiz = chapter.quiz(name)
     options = shuffled(quiz)
-    texts = tuple(Option(number, without_marks(one.text), "") for one in options)
+    texts = tuple(Option(number, without_marks(one.text), "", reason(one)) for one in options)
     asked = Asked(number, say, without_marks(quiz.question), texts)
     yield asked
     for place, option in enumerate(options):
         if isinstance(option, Right):
-            yield Answered(number, "", asked.question, place, without_marks(option.because))
+            yield asked.answered(number, place)
+
+
+def reason(option: Right | Wrong) -> str:
+    """One sentence on why a quiz option is correct or incorrect."""
+    if isinstance(option, Right):
+        return without_marks(option.because)
+    if option.why:
+        return without_marks(f"This is incorrect, because {option.why}.")
+    return without_marks(f"This is a common misconception: {BELIEFS[option.belief]}")
 
 
 def without_marks(text: str) -> str:

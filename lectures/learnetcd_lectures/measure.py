@@ -31,7 +31,7 @@ MOST_MS = 1000
 
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
-    print("Measuring; this takes some seconds.\n")
+    print("Measuring; this takes a few seconds.\n")
     students = client(str(STUDENTS), program="students")
     keep_to_core(os.getpid(), SERVERS)  # after starting the students, who would inherit it
     try:
@@ -64,12 +64,12 @@ def steps(room: Room, students: subprocess.Popen[bytes]) -> Iterator[Figure]:
     used = (time.process_time() - computed) / STEPS
     longest = 1000 * max(waits)
     yield Figure(
-        f"A step is on the pages of {STUDENTS} students",
+        f"Time for a step to reach {STUDENTS} students",
         f"{longest:.0f} ms",
         f"the longest of {STEPS} steps; median {1000 * median(waits):.0f} ms",
         missed=missed(longest, MOST_MS, f"{MOST_MS} ms", at_least=False),
     )
-    yield Figure("... computing for it", f"{1000 * used:.0f} ms", "on one core")
+    yield Figure("CPU time per step", f"{1000 * used:.0f} ms", "on one core")
 
 
 def vote(room: Room, students: subprocess.Popen[bytes]) -> Figure:
@@ -79,7 +79,7 @@ def vote(room: Room, students: subprocess.Popen[bytes]) -> Figure:
     took = order(students, "vote 1") - began
     counted = sum(room.counts())
     return Figure(
-        "Answers that count, all sent at once",
+        "Votes counted when all are sent at once",
         f"{counted}",
         f"of {STUDENTS}, within {1000 * took:.0f} ms",
         missed=missed(counted, STUDENTS, "all"),

@@ -1,8 +1,8 @@
 """The lecturer's notes in a second terminal: what to say, the next key, the time and answers.
 
-    Who leads?                                                   4:12 left     5 of 18
+    Leader election                                              4:12 left     5 of 18
 
-    SAY   The first timer runs out.
+    SAY   Watch the timers run down.
     THEN  page down: the key .
 
 The notes follow the record that the presenter view writes, so no network is needed.
@@ -28,7 +28,7 @@ from learnetcd_tui.theme import style_of
 
 LOOKS_A_SECOND = 5
 
-KEYS = "On the projector: page up back, b blank, digits the hands you count, Q phones, q leave."
+KEYS = "Keys: Page Up goes back, b blanks, digits enter counts, Q shows the QR code, q quits."
 
 
 class Notes(App[int]):
@@ -36,7 +36,7 @@ class Notes(App[int]):
 
     TITLE = "notes"
     ENABLE_COMMAND_PALETTE = False
-    BINDINGS = [("q,ctrl+c,ctrl+q", "quit", "Leave"), ("t", "light", "Light or dark")]
+    BINDINGS = [("q,ctrl+c,ctrl+q", "quit", "Quit"), ("t", "light", "Light or dark")]
 
     def __init__(self, *, light: bool = False) -> None:
         """Follow the latest class."""
@@ -84,7 +84,7 @@ class Notes(App[int]):
         paths = sorted(filter(Path.is_file, records()), key=lambda one: -one.stat().st_mtime)
         record = next(readable(paths), None)
         if record is None:
-            return [Line("No class has begun yet: start one with `learnetcd class election`.")]
+            return [Line("No class has started yet. Start one with `learnetcd class election`.")]
         if record.text not in self.lectures:
             lecture = parse(record.lecture, record.text)
             self.lectures[record.text] = rehearse(lecture, Path(record.folder))
@@ -107,7 +107,7 @@ def notes(
     lines = [head, Line()]
     if not (record.is_open or record.is_over):
         lines += [
-            Line("The presenter's screen is closed. `learnetcd class` takes the class up.", "warn"),
+            Line("The presenter view is closed. Run `learnetcd class` to resume.", "warn"),
             Line(),
         ]
     lines += coming_lines(parts, place, width, is_away=record.is_away)
@@ -155,7 +155,7 @@ def meaning(part: Part) -> str:
         case Asked(text=text):
             return f"the question {text!r}"
         case _:
-            return "the answers of the class"
+            return "the class's answers"
 
 
 def labelled(label: str, text: str, style: str, width: int) -> list[Line]:
@@ -176,4 +176,6 @@ def answers(asked: Asked, parts: tuple[Part, ...], record: ClassRecord, width: i
         sign = "▸" if place == right else " "
         style = "good" if place == right else ""
         lines.append(Line(f"{sign} {ascii_uppercase[place]} {count:>4}  {option.text}", style))
+        rows = wrap(option.why, width - 10) if option.why else []
+        lines += [Line(" " * 10 + row, "dim") for row in rows]
     return lines

@@ -23,8 +23,8 @@ from learnetcd_lectures.recorded import answered
 from learnetcd_lectures.rehearsal import Rehearsed, open_scene, press, show_nothing
 from learnetcd_lectures.room import Room
 
-LOST = "This is not in the lecture. Page down leads back to it."
-THE_END = "The lecture ends here. q leaves."
+LOST = "You have left the lecture. Press Page Down to return to it."
+THE_END = "This is the end of the lecture. Press q to quit."
 
 
 class Presentation:
@@ -147,7 +147,8 @@ class Presentation:
         vote.right, vote.why = part.right, part.why
         vote.answered_at = self.rehearsed.steps[self.place]
         if self.room.answer is None:
-            self.room.reveal(part.right, part.why)
+            why = "\n".join(filter(None, [part.why, part.misconception(vote.counts)]))
+            self.room.reveal(part.right, why, part.reasons)
         self.open = None
 
     def type_counts(self, counts: list[int]) -> None:

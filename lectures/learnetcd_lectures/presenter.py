@@ -46,12 +46,12 @@ ARROWS = ("left", "right")
 ASIDES = ("b", "Q")
 """Keys that cover everything with a slide."""
 
-COUNTS = Key("", "#", "counts", "ask", "type the counts", asks="hands for A, B, C ...: 4 19 2")
+COUNTS = Key("", "#", "counts", "ask", "type the counts", asks="counts for A, B, C, such as 4 19 2")
 """The prompt for vote counts, which is not part of the key table."""
 
-OFFER = "J opens the animated stage in a browser, for the projector."
+OFFER = "Press J to open the projector page in a browser."
 
-NO_PAGES = "Phones reach no page: start with --host, or type the counts."
+NO_PAGES = "Phones cannot connect. Restart with --host, or type the counts."
 
 
 class Presenter(Application):
@@ -195,13 +195,13 @@ class Presenter(Application):
                 self.controller.notice = str(error)
         else:
             self.controller.notice = (
-                f"Type a number for each option, such as 4 19 2; not {' '.join(words)!r}."
+                f"Type a number for each option, such as 4 19 2; found {' '.join(words)!r}."
             )
 
     def open_projector(self) -> None:
         """Open the projector page in this machine's browser."""
         self.controller.notice = (
-            "In the browser, f switches to full screen."
+            "In the browser, press f for full screen."
             if webbrowser.open(self.projector)
             else "No browser could be opened. `learnetcd class --notes` shows the page's address."
         )

@@ -128,7 +128,7 @@ follow(
     own() {
       isOver = false;
       trouble(
-        secret ? "" : "This page only follows the lecture. To lead it, press J in the lecture's terminal.",
+        secret ? "" : "This page only follows the lecture. To control it, press J in the lecture's terminal.",
       );
     },
     over() {

@@ -24,7 +24,6 @@ from learnetcd.simulator.language import library, quotes
 from learnetcd.simulator.language.scene_file import Line
 from learnetcd.simulator.language.scene_runner import absent, wrong_verdict
 from learnetcd_lectures.lecture import (
-    Answered,
     Asked,
     BadLecture,
     Done,
@@ -127,7 +126,7 @@ class Rehearsal:
     def cluster(self) -> Controller:
         """The open scene; a `UserError` if there is none."""
         if self.controller is None:
-            raise UserError("no scene is open yet: write `scene: first-leader` above it.")
+            raise UserError("no scene is open yet: add a line such as `scene: first-leader` above.")
         return self.controller
 
     def play(self) -> Rehearsed:
@@ -184,7 +183,7 @@ class Rehearsal:
                 self.stale_quotes.append(quotes.StaleQuote(line.number, line.text, current))
             elif found is not None:
                 nearest = get_close_matches(line.text, found, SHOWN, cutoff=0.0)
-                words = " / ".join(nearest) or "nothing of the kind"
+                words = " / ".join(nearest) or "nothing"
                 self.mistakes.append(
                     (line.number, f"expected {line.sign} {line.text}; found {words}.")
                 )
@@ -242,7 +241,7 @@ class Rehearsal:
         ]
         if len(right) > 1:
             letters = " and ".join(f"{self.open.options[place].text!r}" for place in right)
-            raise UserError(f"after this, {letters} are both right: only one option may come true.")
+            raise UserError(f"{letters} are both correct here; only one condition may hold.")
         if right:
             self.answer(right[0], self.why())
 
@@ -255,8 +254,8 @@ class Rehearsal:
             self.answer(rest[0], "")
             return
         what = (
-            f"no option has come true by line {number}. Write more keys below the question, or "
-            "leave out the condition of the option that is right then."
+            f"no option's condition holds by line {number}. Add more steps after the question, or "
+            "remove the condition from the correct option."
         )
         self.mistakes.append((self.open.number, what))
         self.open = None
@@ -264,5 +263,5 @@ class Rehearsal:
     def answer(self, right: int, why: str) -> None:
         """Add the part that shows the answer."""
         assert self.open is not None
-        self.add(Answered(self.parts[-1].number, "", self.open.question, right, why))
+        self.add(self.open.answered(self.parts[-1].number, right, why))
         self.open = None

@@ -78,7 +78,7 @@ async function send() {
     if (!answer.ok) votes[sent.number] = sent.before;
     soon();
   } catch {
-    trouble("Your answer is not sent yet. This page sends it by itself.");
+    trouble("Your answer has not been sent yet. Retrying…");
     await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
   }
   isSending = false;
@@ -192,5 +192,5 @@ addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
 });
 
 follow(secret, HANDLERS, () => {
-  if (!isOver) trouble("The lecturer's computer does not answer. Until it does, you can step back.");
+  if (!isOver) trouble("The lecturer's computer is not responding. You can still step back.");
 });

@@ -1,7 +1,7 @@
 """The room: what the students in a class see, and how they vote.
 
     room = Room()                                   Room(Path("class.room")) survives a restart
-    room.ask(Question("Who stands first?", ("S1", "S2", "S3")))
+    room.ask(Question("Who starts an election?", ("S1", "S2", "S3")))
     room.counts()                                   (4, 19, 2) so far: no student sees them yet
     room.reveal(1, "S2's timer was the shortest.")
 
@@ -121,7 +121,7 @@ class Room:
             self._add(secret=token_urlsafe(16))
             self._add(begin=token_urlsafe(6))
 
-    # -- the presenter's screen --------------------------------------------------------------------
+    # -- the presenter view ------------------------------------------------------------------------
 
     @locked
     def show(self, run: Session) -> None:
@@ -157,7 +157,9 @@ class Room:
         options = len(self.question.options)
         if len(counts) != options or min(counts) < 0:
             found = " ".join(map(str, counts))
-            raise UserError(f"Expected {options} counts from 0, one for each option, not: {found}.")
+            raise UserError(
+                f"Expected {options} counts of 0 or more, one per option; found {found}."
+            )
         self._add(typed=counts)
 
     @locked
@@ -169,13 +171,16 @@ class Room:
         return tuple(chosen[option] for option in range(len(self.question.options)))
 
     @locked
-    def reveal(self, right: int, why: str) -> None:
-        """Close the question, and show everyone the counts, the correct answer and the reason."""
+    def reveal(self, right: int, why: str, reasons: Sequence[str] = ()) -> None:
+        """Close the question, and show everyone the counts, the correct answer and the reason.
+
+        `reasons` explains each option to the students who chose it.
+        """
         if self.question is None:
             raise UserError("No question is open, so there is no answer to reveal.")
         assert 0 <= right < len(self.question.options), "the right answer is one of the options"
         self.draw()
-        result = {"counts": self.counts(), "right": right, "why": why}
+        result = {"counts": self.counts(), "right": right, "why": why, "reasons": reasons}
         self._add(result={"number": self.number, **result})
 
     def notes(self, text: str) -> None:
@@ -194,11 +199,11 @@ class Room:
     def vote(self, browser: str, number: int, option: int) -> str:
         """Count a vote, replacing this browser's earlier one; return why it was rejected, or ""."""
         if self.question is None or number != self.number or not self.is_open:
-            return "This question is closed: its answer is on show."
+            return "Voting on this question has closed."
         if not 0 <= option < len(self.question.options):
             return "This question has no such option."
         if browser not in self.votes and len(self.votes) >= MOST_BROWSERS:
-            return f"{MOST_BROWSERS} browsers have voted: no more are counted."
+            return f"The limit of {MOST_BROWSERS:,} voters has been reached."
         self._add(vote={"number": number, "browser": browser, "option": option})
         return ""
 
@@ -229,7 +234,7 @@ class Room:
             with self._file.open("a", encoding="utf-8") as file:
                 file.write(f"{line}\n")
         except OSError as error:  # the lecture must continue
-            self.loss = f"A restart would lose what follows: {self._file}: {error.strerror}."
+            self.loss = f"Votes are no longer saved to {self._file}: {error.strerror}."
 
     def _learn(self, fact: Fact) -> None:
         match fact:
@@ -267,4 +272,4 @@ def facts_in(file: Path) -> list[Fact]:
     try:
         return [json.loads(line) for line in whole.split("\n")[:-1]]
     except ValueError:
-        raise UserError(f"{file} is no record of a room: delete it, or name another.") from None
+        raise UserError(f"{file} is not a valid room file. Delete it to start over.") from None

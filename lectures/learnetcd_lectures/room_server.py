@@ -84,8 +84,8 @@ GZIP_HEAD = bytes.fromhex("1f8b08000000000000ff")
 
 HOST_NAME = re.compile("[A-Za-z0-9.-]+")
 ADVICE = (
-    "Name the address that this machine has in the students' network (`ip address` lists it, on "
-    "macOS `ifconfig`), and a free port."
+    "Specify this machine's address on the students' network (see `ip address`, or `ifconfig` on "
+    "macOS) and a free port."
 )
 
 
@@ -93,7 +93,7 @@ ADVICE = (
 def serving(room: Room, host: str = "127.0.0.1", port: int = PORT) -> Iterator[str]:
     """Serve a room's pages, yielding the address for students. Port 0 selects a free port."""
     if host in ("0.0.0.0", "::") or not (is_ip_address(host) or HOST_NAME.fullmatch(host)):
-        raise UserError(f"{host} is no address that students can type. {ADVICE}")
+        raise UserError(f"{host} is not an address that students can connect to. {ADVICE}")
     name = f"[{host}]" if ":" in host else host
     try:
         listener = listen_at(f"http://{name}:{port}", port)
@@ -196,7 +196,7 @@ class RoomServer:
     def _follow(self, request: HttpRequest, browser: str) -> HttpResponse | Stream:
         """Send a page the updates that it has missed, and then all future ones."""
         if len(self._pages) >= MOST_PAGES:
-            return refusal(503, f"{MOST_PAGES} pages are open, the limit.")
+            return refusal(503, f"The limit of {MOST_PAGES:,} open pages has been reached.")
         asked = {name: values[0] for name, values in parse_qs(request.query).items()}
         after = asked.get("after", "")
         has = int(after) if re.fullmatch("[0-9]{1,9}", after) else 0
@@ -242,16 +242,16 @@ class RoomServer:
                 return self._follow(request, browser)
             case "PUT", ["votes", number]:
                 return self._vote(browser, number, request.body)
-        return refusal(404, "There is no such page.")
+        return refusal(404, "Page not found.")
 
     def _is_secret(self, words: str) -> bool:
         return compare_digest(words.encode(), self._room.secret.encode())
 
     def _vote(self, browser: str, number: str, body: bytes) -> HttpResponse:
         if not browser:
-            return refusal(403, "Your browser sent no cookie: allow it, and load the page again.")
+            return refusal(403, "Voting requires a cookie. Allow cookies and reload the page.")
         if not re.fullmatch("[0-9]{1,9}", number) or not re.fullmatch(b"[0-9]{1,2}", body):
-            return refusal(400, "A vote is the number of an option.")
+            return refusal(400, "Expected the number of an option.")
         why_not = self._room.vote(browser, int(number), int(body))
         return refusal(409, why_not) if why_not else HttpResponse(204, SAFE)
 

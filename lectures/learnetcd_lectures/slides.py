@@ -1,6 +1,6 @@
 """Slides for title cards, questions and answers, in the largest type that fits.
 
-    Who stands first?                    in letters of four rows, if there is room
+    Who starts an election?              in letters of four rows, if there is room
     A  S1
     B  S2
 
@@ -109,15 +109,19 @@ def answer(
     blocks = []
     for place, (option, count) in enumerate(zip(part.question.options, counts, strict=True)):
         is_right = place == part.right
-        style, sign, word = ("good", "▸", "   right") if is_right else ("", " ", "")
-        words = wrap_below(f"{sign} {ascii_uppercase[place]}  {option}", 5, width - len("   right"))
+        style, sign, word = ("good", "▸", "   correct") if is_right else ("", " ", "")
+        words = wrap_below(
+            f"{sign} {ascii_uppercase[place]}  {option}", 5, width - len("   correct")
+        )
         blocks.append(styled(words, style))
         blocks[-1][0].add(word, style)
         if total:
             bar = "█" * round((width - 20) * count / most)
-            share = f"{count} ({100 * count / total:.0f} %)"
+            share = f"{count} ({100 * count / total:.0f}%)"
             blocks[-1].append(Line(f"     {bar} " if bar else "     ", style).add(share, style))
     blocks.append(styled(wrap(part.why, width), "good"))
+    if misconception := part.misconception(counts):
+        blocks[-1] += styled(wrap(misconception, width), "")
     large = styled(big(part.question.text, width, ascii_only=ascii_only), "strong")
     small = styled(wrap(part.question.text, width), "strong")
     return (large and spread([large, *blocks], height)) or spread(

@@ -66,7 +66,7 @@ def test_three_telephones_follow_a_lecture_through_a_restart(
 
     expect(touched.locator("#trouble")).to_contain_text("The class is over")
     dark.get_by_role("button", name="S2 & its timer").click()
-    expect(dark.locator("#trouble")).to_contain_text("not sent yet")
+    expect(dark.locator("#trouble")).to_contain_text("not been sent yet")
 
     room = Room(file)
     with serving(room, port=port):
@@ -75,13 +75,11 @@ def test_three_telephones_follow_a_lecture_through_a_restart(
         expect(page.locator("#notes")).to_contain_text("A 0, B 2, C 1")
         run.forward(Grain.CHANGE)
         room.show(run)
-        expect(typed.locator("#card")).to_contain_text("The votes are in")
+        expect(typed.locator("#card")).to_contain_text("Voting has closed")
         expect(typed.locator("#card button")).to_have_count(0)
         photograph(typed, "class watches")
         room.reveal(1, "Its timer was the <shortest>.")
-        expect(touched.locator("#heard")).to_have_text(
-            "You were right: B. Its timer was the <shortest>."
-        )
+        expect(touched.locator("#heard")).to_have_text("Correct: B. Its timer was the <shortest>.")
         expect(typed.locator("#card")).to_contain_text("You chose C. The answer is B.")
         photograph(dark, "class revealed")
 
@@ -126,11 +124,12 @@ def test_a_clicker_leads_a_lecture_on_the_projector(
     expect(page.locator("#slide img")).to_be_visible()
     assert room.secret not in page.url
     page.keyboard.press("PageDown")
-    expect(page.get_by_role("heading", name="Who leads?")).to_be_visible()
+    expect(page.get_by_role("heading", name="Leader election")).to_be_visible()
     photograph(page, "projector card")
     for _ in range(2):
         page.keyboard.press("PageDown")
     expect(page.locator("#options li")).to_have_text(["AS1", "BS2", "CS3"])
+    expect(page.locator(".meter")).to_be_hidden()
     phone.goto(lecture.address)
     phone.get_by_role("button", name="S3").click()
     expect(page.locator("#answers")).to_have_text("1 answer")
@@ -148,6 +147,8 @@ def test_a_clicker_leads_a_lecture_on_the_projector(
     page.keyboard.press("PageDown")
     expect(page.locator("#options li")).to_have_text(["AS10", "✓S20", "CS31"])
     expect(phone.locator("#card")).to_contain_text("✕ your answer")
+    expect(phone.locator(".why")).to_contain_text("Not C:")
+    expect(page.locator("#why")).to_contain_text("Not C:")
     photograph(page, "projector answer")
     page.keyboard.press("PageDown")
     expect(page.locator("#panel")).to_be_hidden()

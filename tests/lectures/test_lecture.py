@@ -61,13 +61,15 @@ def test_an_option_without_a_condition_is_right_if_no_other_comes_true():
 @pytest.mark.parametrize(
     ("text", "line", "said"),
     [
-        ("card: A", 1, "begins with its title"),
-        ("title: A\nminutes: many\ncard: A", 2, "a whole number such as 10, not 'many'"),
+        ("card: A", 1, "must begin with a title"),
+        ("title: A\nminutes: many\ncard: A", 2, "an integer from 1 to 600, not 'many'"),
         ("title: A\ncrad: B", 2, "Did you mean 'card'?"),
         ("title: A\ncard:", 2, "has no value"),
-        ("title: A", 1, "ends before its first card"),
-        ("title: A\n- a point", 2, "stands below `card:` or `ask:`"),
-        ("title: A\ncard: B\n> S1 L t1", 3, "stands below keys, an act or `scene:`"),
+        ("title: A\ncard: B\nwhy: C", 3, "must follow an option"),
+        (f"{BEGIN}{ASK}- S2: S2 leads\nwhy: A\nwhy: B\n- not S2", 6, "must follow an option"),
+        ("title: A", 1, "has no card or scene"),
+        ("title: A\n- a point", 2, "must follow `card:` or `ask:`"),
+        ("title: A\ncard: B\n> S1 L t1", 3, "must follow keys, a command or `scene:`"),
         ("title: A\ncard: B\n.", 3, "no scene is open yet"),
         ("title: A\nask: B\n- a: leader\n- b", 3, "no scene is open yet"),
         ("title: A\nscene: frist-leader", 2, "Did you mean 'first-leader'?"),
@@ -76,15 +78,15 @@ def test_an_option_without_a_condition_is_right_if_no_other_comes_true():
         ("title: A\nquiz: 3 splitt", 2, "Did you mean 'split'?"),
         (f"{BEGIN}jump", 3, "'jump' is not a valid command"),
         (f"{BEGIN}2 Y", 3, "There is no key 'Y'"),
-        (f"{BEGIN}C", 3, "needs words after it"),
+        (f"{BEGIN}C", 3, "needs an argument"),
         (f"{BEGIN}2 U", 3, "S2 runs already"),
         (f"{BEGIN}crash S9", 3, "S9"),
         (f"{BEGIN}N\n> S2 L t1 v2 c0 []", 4, "found S2 C t1 v2 c0 []"),
         (f"{BEGIN}N\n! violated: election safety", 4, "found safe"),
-        (f"{BEGIN}{ASK}- S1: S1 leads", 3, "two options at least"),
+        (f"{BEGIN}{ASK}- S1: S1 leads", 3, "at least two options"),
         (f"{BEGIN}{ASK}- S1: S1 laeds\n- S2: S2 leads\nN\nN", 4, "is no condition"),
-        (f"{BEGIN}{ASK}- S1: S1 leads\n- S3: S3 leads\nN\nN", 3, "no option has come true"),
-        (f"{BEGIN}{ASK}- S2: S2 leads\n- one: leader\nN\nN", 7, "are both right"),
+        (f"{BEGIN}{ASK}- S1: S1 leads\n- S3: S3 leads\nN\nN", 3, "no option's condition holds"),
+        (f"{BEGIN}{ASK}- S2: S2 leads\n- one: leader\nN\nN", 7, "are both correct"),
     ],
 )
 def test_a_wrong_line_is_named_with_what_was_expected(text: str, line: int, said: str):
@@ -103,6 +105,6 @@ def test_a_new_lecture_is_written_to_a_file_and_never_over_one(
     write_new("election", tmp_path / "copy.txt")
     assert lecture_text(str(tmp_path / "mine.txt"))[1].startswith("title: My lecture")
     assert lecture_text(str(tmp_path / "copy.txt"))[1] == lecture_text("election")[1]
-    assert f"`learnetcd class {tmp_path / 'mine.txt'}` opens it" in capsys.readouterr().out
-    with pytest.raises(UserError, match="is there already"):
+    assert f"`learnetcd class {tmp_path / 'mine.txt'}`" in capsys.readouterr().out
+    with pytest.raises(UserError, match="already exists"):
         write_new(None, tmp_path / "copy.txt")

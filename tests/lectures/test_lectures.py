@@ -2,17 +2,20 @@
 
 import pytest
 
+from learnetcd.session.stage import Stage
+from learnetcd.session.stage.scripts import LECTURE_CAPTIONS
 from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.lecture import Answered, Done
+from learnetcd_lectures.projector import next_picture
 from learnetcd_lectures.rehearsal import press
 from tests.lectures.giving import begun, rehearsed
 
 ANSWERS = {
-    "election": ["S2", "the yes of S1", "S1"],
-    "majority": ["no, it can still be lost", "b and d together"],
-    "one-write": ["when one more member has it", "undecided: it may still be written"],
-    "split-vote": ["it has no leader", "S2 says no", "two leaders in one term"],
-    "two-leaders": ["no", "the one at S1 gets 1", "it vanishes"],
+    "election": "BAA",
+    "majority": "BB",
+    "one-write": "BC",
+    "split-vote": "CAB",
+    "two-leaders": "BBB",
 }
 """What the runs must decide: the lectures do not say it."""
 
@@ -32,4 +35,21 @@ def test_a_lecture_is_played_to_its_end_by_the_lecturers_own_keys(name: str):
             lecture.go_on()
         assert (lecture.place, lecture.is_in_place) == (place, True), coming
     answered = [part for part in rehearsed(name).parts if isinstance(part, Answered)]
-    assert [part.question.options[part.right] for part in answered] == ANSWERS[name]
+    assert "".join("ABC"[part.right] for part in answered) == ANSWERS[name]
+    assert all(all(part.reasons) for part in answered)
+
+
+def test_each_hand_written_caption_is_shown_in_a_lecture():
+    shown = set()
+    for name in ("majority", "split-vote", "two-leaders"):
+        for run in rehearsed(name).runs:
+            shown |= {beat.caption for beat in Stage(run).beats()}
+    assert {one for scene in LECTURE_CAPTIONS.values() for one in scene.values()} <= shown
+
+
+def test_the_lecturers_preview_is_right_before_the_lecture_rewinds():
+    lecture = begun("split-vote")
+    lecture.go_to([getattr(part, "line", "") for part in lecture.parts].index("2 K U") - 1)
+    (beat,) = next_picture(lecture)["beats"]
+    assert beat["after"]["members"][1]["voted_for"] == 1
+    assert beat["kind"] == "restart"

@@ -26,9 +26,10 @@ def shown(lecture: Presentation, *keys: str, **options: bool) -> str:
 def test_a_clicker_and_hands_lead_through_a_question():
     lecture = begun("election")
     answer = shown(lecture, *COUNTED, "full_stop", "pagedown")
-    assert "▸ B  S2   right" in answer
-    assert "19 (76 %)" in answer
-    assert "S2 is a candidate now, in term 1." in answer
+    assert "▸ B  S2   correct" in answer
+    assert "19 (76%)" in answer
+    assert "S2 has the shortest election timeout" in answer
+    assert "Not A: S1 has a longer timeout" in answer
 
 
 @pytest.mark.parametrize("opens", ["f1", "S", "P", "f"])
@@ -36,11 +37,11 @@ def test_a_clicker_alone_leads_out_of_what_is_open_and_to_the_end(opens: str):
     lecture = begun("election")
     at_the_question = shown(begun("election"), *TO_THE_QUESTION)
     assert shown(lecture, *TO_THE_QUESTION, "escape", opens, "pagedown") == at_the_question
-    assert "The lecture ends here." in shown(lecture, *["pagedown"] * len(lecture.parts))
+    assert "end of the lecture" in shown(lecture, *["pagedown"] * len(lecture.parts))
 
 
 def test_a_clicker_takes_the_counts_that_were_typed():
-    assert "19 (76 %)" in shown(begun("election"), *COUNTED[:-1], *["pagedown"] * 3)
+    assert "19 (76%)" in shown(begun("election"), *COUNTED[:-1], *["pagedown"] * 3)
 
 
 def test_wrong_counts_are_refused_with_what_is_expected():
@@ -50,7 +51,7 @@ def test_wrong_counts_are_refused_with_what_is_expected():
 
 def test_a_wrong_key_is_undone_or_left_behind():
     lecture, other = begun("election"), begun("election")
-    assert "Page down leads back" in shown(lecture, *TO_THE_QUESTION, "pagedown", "K")
+    assert "Press Page Down to return" in shown(lecture, *TO_THE_QUESTION, "pagedown", "K")
     assert (lecture.place, lecture.is_in_place) == (3, False)
     lecture.go_on()
     assert (lecture.place, lecture.is_in_place) == (3, True)
@@ -126,7 +127,7 @@ def test_the_notes_say_what_comes_next_and_what_the_class_believes():
     shown(lecture, *COUNTED)
     lines = notes(rehearsed("election"), lecture.record, 80, lambda: lecture.record.written)
     told = "\n".join(line.text for line in lines)
-    assert "SAY    The first timer runs out." in told
+    assert "SAY    Watch the timers run down." in told
     assert "THEN   page down: the key ." in told
     assert "▸ B   19  S2" in told
 
@@ -146,7 +147,7 @@ def test_classes_are_compared_question_by_question_and_no_record_has_a_name(
     table = capsys.readouterr().out
     assert "24 Dec 10:15  25 Dec 10:15" in table
     assert "B  S2" in table
-    assert "19   76 %     17   89 %" in table
+    assert "19   76%      17   89%" in table
     assert len(list(records("election"))) == 2
     votes = json.loads(next(records()).read_text("utf-8"))["votes"]
     assert all(

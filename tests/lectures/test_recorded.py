@@ -12,7 +12,7 @@ from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.recorded import keep
 from tests.lectures.giving import begun
 
-ASKED = "The class was asked: Who stands first? A S1; B S2; C S3."
+ASKED = "The class was asked: Who starts an election first? A S1; B S2; C S3."
 ANSWERED = "The class answered: A 4, B 19, C 2. B is right: S2 is a candidate now, in term 1."
 
 

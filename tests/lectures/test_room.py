@@ -75,7 +75,7 @@ def test_a_room_goes_on_after_a_restart_with_all_its_votes(tmp_path: Path):
 
 def test_a_file_that_is_no_room_is_refused(tmp_path: Path):
     (tmp_path / "notes.txt").write_text("Ask the class first.\n")
-    with pytest.raises(UserError, match=r"notes.txt is no record of a room"):
+    with pytest.raises(UserError, match=r"notes.txt is not a valid room file"):
         Room(tmp_path / "notes.txt")
 
 

@@ -168,5 +168,5 @@ def test_pages_are_told_that_the_class_is_over():
 
 @pytest.mark.parametrize("host", ["0.0.0.0", "::", "127.0.0.1:8000", "http://127.0.0.1/", ""])
 def test_an_address_that_no_student_can_type_is_refused(host: str):
-    with pytest.raises(UserError, match="no address that students can type"), serving(Room(), host):
+    with pytest.raises(UserError, match="not an address that students"), serving(Room(), host):
         pass

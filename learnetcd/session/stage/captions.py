@@ -39,7 +39,7 @@ MESSAGE_NOUNS = {
     "vote-request": "vote request",
     "ballot": "vote",
     "crossed-ballot": "rejection",
-    "ack": "acknowledgement",
+    "ack": "acknowledgment",
     "reject": "rejection",
     "heartbeat": "heartbeat",
     "snapshot": "snapshot",
@@ -233,7 +233,7 @@ def _request(step: Step, request_id: int, who: Subject, world: World) -> tuple[s
     elif client.state == "watching":
         caption = f"{sends} and waits for changes."
     elif step.has(clients.LocalReadAnswered):
-        caption = f"{who} answers {request} from its own store: {clip(client.response, 5, 40)}."
+        caption = f"{who} serves {request} from its local store: {clip(client.response, 5, 40)}."
     elif client.state != "waiting":
         caption = f"{sends} and gets: {clip(client.response, 5, 40)}."
     elif step.has(clients.ProposalHeld) or step.has(log.ProposalDropped):
@@ -269,7 +269,7 @@ def _election(event: TraceEvent, who: Subject, span: Span) -> tuple[str, str] | 
         case elections.VoteCounted(needed=needed):
             caption = f"Another vote reaches {who}, but a majority takes {needed}."
         case elections.ElectionLost():
-            caption = f"{who} cannot win a majority and {who.verb('return')} to following."
+            caption = f"{who} cannot win a majority and {who.verb('give')} up."
         case elections.BecameLeader(term=term, voters=voters):
             count = f"{len(voters)} of {voters_of(span.after, who.members[0])} votes"
             caption = f"{who} has {count}, a majority, and becomes the leader of term {term}."
@@ -308,11 +308,14 @@ def _replication(event: TraceEvent, who: Subject, span: Span) -> tuple[str, str]
             caption = f"{who} appends {entries} to its log and sends copies to the followers."
         case log.EntriesAccepted(first=first, last=last):
             entries = _entries(world, member, first, last)
+            them = "it" if first == last else "them"
             caption = f"{who.do('receive')} {entries}, in memory only so far."
             if all(_is_durable(world, one, last) for one in who.members):
-                caption = f"{who.do('write')} {entries} to disk and {who.verb('tell')} the leader."
+                caption = (
+                    f"{who.do('write')} {entries} to disk and {who.verb('acknowledge')} {them}."
+                )
         case log.MatchAdvanced():
-            caption = f"{who} receives an acknowledgement, but cannot commit yet."
+            caption = f"{who} receives an acknowledgment, but cannot commit yet."
         case log.EntryCommitted(first=first, last=last):
             entries, them = _entries(world, member, first, last), "it" if first == last else "them"
             caption = f"A majority has {entries} on disk, so {who} commits {them}."
@@ -328,7 +331,7 @@ def _replication(event: TraceEvent, who: Subject, span: Span) -> tuple[str, str]
             caption = f"{who} discards {entries} and takes the leader's entries instead."
             label = "overwritten"
         case log.AppendRefused():
-            caption = f"{who.do('reject')} the append: the preceding entry is missing or different."
+            caption = f"{who.do('reject')} AppendEntries: the previous entry does not match."
         case log.NextIndexMovedBack(member=follower):
             caption = f"{who} retries from an earlier entry of {member_name(follower)}'s log."
         case log.SnapshotSent(member=follower):
@@ -365,7 +368,7 @@ def _clients(event: TraceEvent, who: Subject, world: World) -> str:
         case membership.ConfigurationChanged(new=new):
             return f"{who.do('adopt')} the new membership: {new}."
         case elections.TimeoutNowSent(target=target):
-            return f"{who} tells {member_name(target)} to start an election immediately."
+            return f"{who} sends TimeoutNow to make {member_name(target)} start an election."
         case v3.KeysCompacted(revision=revision):
             return f"{who.do('discard')} the key history before revision {revision}."
         case membership.ReadIndexGiven():

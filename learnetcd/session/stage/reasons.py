@@ -16,7 +16,7 @@ _MAJORITY_OF_COPIES = (
     "leader needs a vote from one of those members, so the entry can never be lost."
 )
 _LOG_MATCHING = (
-    "Each append names the entry that precedes it. A follower accepts the append only if it has "
+    "AppendEntries names the entry that precedes the new ones. A follower accepts only if it has "
     "that entry, so the leader goes back until the logs match and replicates from there."
 )
 _SNAPSHOT = (
@@ -42,8 +42,8 @@ REASONS: dict[str, tuple[str, str]] = {
         "Raft §5.2",
     ),
     "timeout": (
-        "A member that hears from no leader for a whole election timeout assumes that there is "
-        "none. It becomes a candidate in the next term and asks the others for their votes.",
+        "A member that receives no heartbeat for a whole election timeout assumes that there is "
+        "no leader. It becomes a candidate in the next term and sends RequestVote to the others.",
         "Raft §5.2",
     ),
     "vote": (_ONE_VOTE, "Raft §5.2, §5.4.1"),
@@ -83,7 +83,7 @@ REASONS: dict[str, tuple[str, str]] = {
     ),
     "stored": (
         "A follower acknowledges an entry only after syncing it to disk. The leader counts the "
-        "copy when the acknowledgement arrives, not before.",
+        "copy when the acknowledgment arrives, not before.",
         "Raft §5.3",
     ),
     "ack": (_MAJORITY_OF_COPIES, "Raft §5.3"),
@@ -94,7 +94,7 @@ REASONS: dict[str, tuple[str, str]] = {
         "Raft §5.4.2, Figure 8",
     ),
     "commit-learned": (
-        "Only the leader counts acknowledgements. Its later messages carry the commit index, which "
+        "Only the leader counts acknowledgments. Its later messages carry the commit index, which "
         "tells the followers which entries they can apply.",
         "Raft §5.3",
     ),
@@ -114,7 +114,7 @@ REASONS: dict[str, tuple[str, str]] = {
     "snapshot-sent": (_SNAPSHOT, "Raft §7"),
     "compact": (_SNAPSHOT, "Raft §7"),
     "sync": (
-        "A write is durable only after fsync returns. Votes and acknowledgements are promises, so "
+        "A write is durable only after fsync returns. Votes and acknowledgments are promises, so "
         "they wait for the sync.",
         "Raft Figure 2",
     ),
@@ -139,7 +139,7 @@ REASONS: dict[str, tuple[str, str]] = {
         "Raft §5.1",
     ),
     "lost": (
-        "The sender is not told that a message was lost. Raft recovers by retrying: a leader sends "
+        "The sender does not learn of a lost message. Raft recovers by retrying: a leader sends "
         "its entries again, and a candidate times out and starts another election.",
         "Raft §5.1, §5.5",
     ),
