@@ -1,6 +1,6 @@
 """Class votes in a run's narration: each question and its answers, at the step where they occurred.
 
-    step 0    The class was asked: Who stands first? A S1; B S2; C S3.
+    step 0    The class was asked: Who starts an election? A S1; B S2; C S3.
     step 1    S2 stood for election in term 1: ...
               The class answered: A 4, B 19, C 2. B is right: S2 is a candidate now, in term 1.
 

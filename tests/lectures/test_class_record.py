@@ -73,13 +73,13 @@ def test_a_damaged_file_hides_no_other_class(
     assert "3 of " in Notes().lines(80)[0].text
     command.compare([])
     printed = capsys.readouterr()
-    assert "19   76 %" in printed.out
+    assert "19   76%" in printed.out
     assert printed.err.count("election-29991231-235959") == 2
 
 
 def test_results_fail_if_no_file_is_readable(tmp_path: Path):
     (tmp_path / "a.json").write_text("{", "utf-8")
-    with pytest.raises(UserError, match=r"a\.json is no record"):
+    with pytest.raises(UserError, match=r"a\.json is not a class record"):
         command.compare([str(tmp_path / "a.json")])
 
 

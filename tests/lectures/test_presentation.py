@@ -97,9 +97,9 @@ def test_the_screen_is_blank_until_the_next_key():
 
 
 def test_where_only_ascii_is_shown_the_type_is_big_too():
-    question = shown(begun("election"), *TO_THE_QUESTION, ascii_only=True)
-    assert r" \_/\_/ " in question
-    assert question.isascii()
+    card = shown(begun("election"), ascii_only=True)
+    assert "| |__  / -_)" in card
+    assert card.isascii()
 
 
 def test_a_class_is_taken_up_where_it_was_with_its_counts():

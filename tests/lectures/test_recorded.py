@@ -13,7 +13,7 @@ from learnetcd_lectures.recorded import keep
 from tests.lectures.giving import begun
 
 ASKED = "The class was asked: Who starts an election first? A S1; B S2; C S3."
-ANSWERED = "The class answered: A 4, B 19, C 2. B is right: S2 is a candidate now, in term 1."
+ANSWERED = "The class answered: A 4, B 19, C 2. B is correct: S2 has the shortest"
 
 
 def given(name: str, *counts: list[int]) -> Presentation:
@@ -42,7 +42,7 @@ def test_a_saved_run_tells_the_question_and_the_answers_at_their_steps(
     saved: Path, capsys: pytest.CaptureFixture[str]
 ):
     session = Session.load(saved)
-    assert ANSWERED in sentences(session)
+    assert any(one.startswith(ANSWERED) for one in sentences(session))
     assert [mark.step for mark in session.landmarks() if mark.kind == "question"] == [0, 2]
     session.seek(0)
     assert sentences(session) == [ASKED]

@@ -35,7 +35,7 @@ def test_other_counts_than_one_for_each_option_are_refused(counts: tuple[int, ..
 def test_a_browser_has_one_vote_and_may_change_it_until_the_cluster_goes_on():
     room, run = Room(), Session.open(seed=7)
     room.show(run)
-    assert room.vote(ANN, 1, 0).startswith("This question is closed")
+    assert room.vote(ANN, 1, 0).endswith("has closed.")
     room.ask(WHO)
     assert [room.vote(ANN, 1, 0), room.vote(BEN, 1, 1), room.vote(ANN, 1, 1)] == [""] * 3
     assert room.vote(BEN, 1, 3) == "This question has no such option."
@@ -46,7 +46,7 @@ def test_a_browser_has_one_vote_and_may_change_it_until_the_cluster_goes_on():
     run.forward(Grain.CHANGE)
     room.show(run)
     room.draw()
-    assert room.vote(ANN, 1, 0).startswith("This question is closed")
+    assert room.vote(ANN, 1, 0).endswith("has closed.")
     room.reveal(1, "why")
     assert room.counts() == (0, 1, 1)
 

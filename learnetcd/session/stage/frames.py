@@ -31,7 +31,7 @@ from learnetcd.session.stage.model import (
 from learnetcd.session.views import ClientView, ClusterView, Mark, MemberView
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.network import Packet
-from learnetcd.simulator.words import message_kind, message_text, payload_text, request_text
+from learnetcd.simulator.words import message_name, message_text, payload_text, request_text
 from learnetcd.simulator.world import World
 
 MAX_ENTRIES = 12
@@ -270,7 +270,7 @@ def _kind_and_label(message: raft.Message) -> tuple[MessageKind, str]:
         case raft.TimeoutNow():
             kind, label = "other", "take over"
         case _:
-            kind, label = "other", message_kind(message)
+            kind, label = "other", message_name(message)
     return kind, label
 
 
