@@ -122,7 +122,9 @@ class RequestOutcomes:
             if other.answered_in < record.asked_in
         )
         stores = (member.v3.store.keys for member in world_queries.living(self.world))
-        newest = max(stores, key=lambda keys: keys.revision)
+        newest = max(stores, key=lambda keys: keys.revision, default=None)
+        if newest is None:
+            return ""  # every member is down, so there is no history to compare with
         keys = key_range(read.key, read.range_end)
         for change in newest.changes(revision + 1, max(before, default=0)):
             if change.kv.key in keys:

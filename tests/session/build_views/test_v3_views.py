@@ -27,6 +27,13 @@ def client(session: Session, number: int = -1) -> Subject:
 # --- the store ------------------------------------------------------------------------------------
 
 
+def test_a_read_is_still_shown_when_every_member_is_down(led: Session):
+    asked(led, "put S1 x=1", "get S1 x")
+    for member in (1, 2, 3):
+        led.act(f"crash S{member}")
+    assert led.view().clients[-1].outcome == "done"
+
+
 def test_a_key_has_its_past_until_compaction_takes_it(led: Session):
     store = asked(led, "put S1 x=1", "put S1 x=2", "delete S1 x", "put S1 x=3")
     (key,) = store.keys
