@@ -68,6 +68,8 @@ class GroupCommit:
             except Exception as error:
                 driver.fail(error)
                 return
+            if driver.sync_delay_s > 0:
+                await trio.sleep(driver.sync_delay_s)
             self._meters.fsync.observe(time.perf_counter() - began)
             if batch > self._synced_batch or snapshots:
                 synced = partial(driver.in_batch, partial(self._synced, batch, snapshots))

@@ -122,6 +122,8 @@ class MemberDriver:
         self.database = V3Database(self)
         self.tokens = tokens or Tokens()
         """The auth tokens that v3 clients present instead of passwords."""
+        self.sync_delay_s = 0.0
+        """Added to each fsync of the WAL (`--slow-disk`)."""
         self._disk_use = disk_use or DiskUse()
         self._group_commit = GroupCommit(self, self.meters)
         self._applier = Applier(self)

@@ -37,6 +37,7 @@ from learnetcd.core.raft.entry import NO_MEMBER
 from learnetcd.core.raft.overrides import OURS, Overrides
 from learnetcd.core.raft.raft import Raft
 from learnetcd.core.raft.roles import Leader
+from learnetcd.duration import duration
 from learnetcd.errors import UserError
 from learnetcd.etcd.api.api import Api, Elsewhere
 from learnetcd.etcd.api.http import LARGEST_FORM
@@ -263,6 +264,7 @@ def assemble(
         meters=facts.meters,
         tokens=Tokens(settings.auth_token_ttl or TTL_S),
     )
+    driver.sync_delay_s = duration(settings.slow_disk) or 0
     local = Local(data.member_id, data.cluster_id, settings.initial_advertise_peer_urls)
     clients_tls, peers_tls = Tls(clients_files(settings)), Tls(peers_files(settings))
     client = HttpClient(PEER_ANSWER_S, settings.peer_routes, peers_tls)

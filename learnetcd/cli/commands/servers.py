@@ -28,7 +28,7 @@ def add_real_cluster_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--tls",
         action="store_true",
-        help="encrypt all connections, with new certificates (needs the extra `tls`)",
+        help="encrypt all connections, with new certificates",
     )
     parser.add_argument(
         "--trace-stream",
@@ -61,6 +61,12 @@ def add_certs_options(parser: ArgumentParser) -> None:
         default=[],
         metavar="USER",
         help="also a certificate for this user (repeatable; also for an existing authority)",
+    )
+    parser.add_argument(
+        "--check", action="store_true", help="show when the certificates in DIR expire"
+    )
+    parser.add_argument(
+        "--renew", action="store_true", help="renew them for a year, with the CA in DIR"
     )
 
 

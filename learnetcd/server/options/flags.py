@@ -299,6 +299,8 @@ FLAGS = (
     Flag(OURS, "trace-stream", SWITCH,
         "Let programs on this machine watch the member, such as `learnetcd tui --attach`."),
     Flag(OURS, "allow-hold", SWITCH, "Let them also stop the member, at one of its gates."),
+    Flag(OURS, "slow-disk", DURATION,
+        "Add this delay to each fsync of the WAL, to practice diagnosing a slow disk."),
     Flag(OURS, "environment-file", TEXT,
         "A file of ETCD_NAME=VALUE lines, read as systemd reads them."),
 

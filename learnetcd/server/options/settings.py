@@ -201,3 +201,5 @@ class Settings:
     """Whether clients may watch the member at work."""
     allow_hold: bool = False
     """Whether watchers may also stop it."""
+    slow_disk: str = "0s"
+    """An artificial delay for each fsync of the WAL."""

@@ -47,6 +47,8 @@ if TYPE_CHECKING:
     from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
 
 DAYS = 365
+AUTHORITY_DAYS = 10 * DAYS
+"""A CA outlives its certificates, so that it can renew them."""
 HERE = ("localhost", "127.0.0.1", "::1")
 """The loopback names and addresses."""
 LONGEST_NAME = 253
@@ -114,7 +116,7 @@ def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> 
         authority = authority_in(folder)
     else:
         everywhere = (*HERE, *hosts)
-        authority = make_authority("learnetcd authority for a class")
+        authority = make_authority("learnetcd authority for a class", AUTHORITY_DAYS)
         made = {
             "ca": authority,
             "server": make_certificate("server", authority, everywhere, ("server",)),
@@ -275,6 +277,11 @@ def make_self_signed(folder: Path, hosts: Sequence[str]) -> tuple[str, str]:
 
 def run(args: Namespace) -> int:
     """Make the certificates, and print the flags that use them."""
+    if getattr(args, "check", False) or getattr(args, "renew", False):
+        require_library()
+        from learnetcd.server.secure import renewal  # it imports the library
+
+        return renewal.run(args)
     folder = Path(args.folder)
     hosts = [host.strip() for host in args.hosts.split(",") if host.strip()]
     users = list(dict.fromkeys(args.client))

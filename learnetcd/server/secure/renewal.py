@@ -1,0 +1,95 @@
+"""`learnetcd certs --check` and `--renew`: find expired certificates, and sign them again.
+
+    $ learnetcd certs pki --check
+    pki/ca.pem      expires 2036-03-01 (in 3,285 days)
+    pki/server.pem  EXPIRED 2027-03-03
+    $ learnetcd certs pki --renew
+
+A renewed certificate keeps its names and its key, and is signed by the same CA. Everyone who
+trusted the old one therefore trusts the new one, and only one file changes.
+
+Source: kubeadm's `certs check-expiration` and `certs renew all`, which also replaces the keys.
+"""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+from cryptography import x509
+from cryptography.exceptions import InvalidSignature
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.serialization import Encoding
+
+from learnetcd.errors import UserError
+from learnetcd.server.secure.certificates import DAYS, Signed, authority_in
+
+
+def certificates_in(folder: Path) -> dict[Path, x509.Certificate]:
+    """Load each `.pem` file that holds a certificate."""
+    found = {}
+    for path in sorted(folder.glob("*.pem")):
+        try:
+            found[path] = x509.load_pem_x509_certificate(path.read_bytes())
+        except OSError as error:
+            raise UserError(f"Cannot read {path}: {error.strerror}.") from None
+        except ValueError:
+            continue  # a private key
+    if not found:
+        raise UserError(f"Found no certificates in {folder}. Expected files such as server.pem.")
+    return found
+
+
+def renew(folder: Path, days: int = DAYS) -> None:
+    """Give every certificate that the folder's CA signed a new expiry date, `days` from now."""
+    authority, now = authority_in(folder), datetime.now(UTC)
+    if authority.certificate.not_valid_after_utc < now:
+        raise UserError(
+            f"{folder / 'ca.pem'} has expired, so nothing that it signs would be trusted. "
+            "Create a new CA in another folder."
+        )
+    for path, old in certificates_in(folder).items():
+        if old == authority.certificate or not is_signed_by(old, authority):
+            continue
+        builder = x509.CertificateBuilder(
+            issuer_name=old.issuer,
+            subject_name=old.subject,
+            public_key=old.public_key(),
+            serial_number=x509.random_serial_number(),
+            extensions=list(old.extensions),
+        )
+        builder = builder.not_valid_before(now + timedelta(days=min(days, 0) - 1))
+        builder = builder.not_valid_after(now + timedelta(days=days))
+        # A running server reads the file at each handshake, so it must never be half written.
+        new = path.with_suffix(".new")
+        try:
+            new.write_bytes(builder.sign(authority.key, hashes.SHA256()).public_bytes(Encoding.PEM))
+            new.replace(path)
+        except OSError as error:
+            raise UserError(f"Cannot write {path}: {error.strerror}.") from None
+
+
+def is_signed_by(certificate: x509.Certificate, authority: Signed) -> bool:
+    """Whether this CA issued the certificate."""
+    try:
+        certificate.verify_directly_issued_by(authority.certificate)
+    except (ValueError, TypeError, InvalidSignature):
+        return False
+    return True
+
+
+def run(args: Namespace) -> int:
+    """Renew the certificates if asked to, and print when each one expires."""
+    if args.hosts or args.client:
+        raise UserError("--check and --renew use existing certificates: omit --hosts and --client.")
+    folder, now = Path(args.folder), datetime.now(UTC)
+    if args.renew:
+        renew(folder)
+    ends = {str(path): one.not_valid_after_utc for path, one in certificates_in(folder).items()}
+    for name, end in ends.items():
+        left = round((end - now) / timedelta(days=1))
+        date = f"{end:%Y-%m-%d}"
+        state = f"EXPIRED {date}" if end < now else f"expires {date} (in {left:,} days)"
+        print(f"{name:{max(map(len, ends))}}  {state}")
+    return 0
