@@ -12,6 +12,7 @@ from tests.lectures.giving import begun, rehearsed
 
 ANSWERS = {
     "election": "BAA",
+    "kubernetes": ["the Deployment", "2", "no, it fails", "a, b and c"],
     "majority": "BB",
     "one-write": "BC",
     "split-vote": "CAB",

@@ -85,3 +85,34 @@ def test_the_first_command_that_fails_is_told():
         assert servers.complaint.startswith("Command 1 failed: rm: cannot remove 'nothing'")
     with Servers("learnetcd ctl get x") as servers:
         assert servers.complaint == "Command 1 failed: no server runs that it could ask."
+
+
+# --- looking at the servers -----------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("text", "complaint"),
+    [
+        ("curl", "curl takes one URL"),
+        ("curl -o out http://127.0.0.1:2379/metrics", "curl takes one URL"),
+        ("curl http://127.0.0.1:2379/metrics | wc", "curl takes one URL"),
+        ("curl http://127.0.0.1:2379/metrics | grep '('", "not a valid pattern"),
+        ("learnetcd certs ../pki --renew", "Use files of the exercise"),
+    ],
+)
+def test_curl_and_certs_take_only_what_an_exercise_needs(text: str, complaint: str):
+    with pytest.raises(UserError, match=complaint):
+        Servers(text)
+
+
+def test_curl_shows_the_metrics_of_a_slow_disk_and_reads_only_from_running_servers():
+    text = (
+        "curl -s http://127.0.0.1:2379/metrics | grep 'wal_fsync.*le=\"(0.032|.Inf)\"'\n"
+        "stop m1\n"
+        "curl http://127.0.0.1:2379/metrics"
+    )
+    with Servers(text, before="learnetcd serve --name m1 --slow-disk 40ms") as servers:
+        command, fast, total = servers.transcript.splitlines()
+        assert command.startswith("$ curl http://127.0.0.1:2379/metrics")
+        assert int(fast.split()[-1]) == 0 < int(total.split()[-1])
+        assert servers.complaint.startswith("Command 3 failed: expected a path on a running server")

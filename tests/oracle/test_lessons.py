@@ -24,6 +24,9 @@ AGAIN = "# Ctrl+C in the first terminal, and the same command again."
 STOP = "# Ctrl+C in the first terminal."
 START = "# The same command again."
 MORE_SNAPSHOTS = "# Ctrl+C in the first terminal, and the same command with --snapshot-count=5."
+SMALL_QUOTA = (
+    "# Ctrl+C in the first terminal, and the same command with --quota-backend-bytes=2000000."
+)
 REFUSED = "# The same command again: it refuses to start."
 FOLLOWERS_AGAIN = "# In two more terminals: the followers again, as the first terminal says."
 SECOND_MEMBER = "# In a second terminal: the new member."
@@ -82,6 +85,7 @@ def alone(command: tuple[str, ...], folder: Path) -> Iterator[FirstTerminal]:
         START: again,
         REFUSED: refused,
         MORE_SNAPSHOTS: lambda: again("--snapshot-count=5"),
+        SMALL_QUOTA: lambda: again("--quota-backend-bytes=2000000"),
         SECOND_MEMBER: join,
     }
 

@@ -7,7 +7,8 @@
     ? cache has pod web-1
 
 The member is the one that the apiserver is connected to. Unlike a client command, each of these
-runs the cluster until it has finished. An API error stops the scene, unless `fails:` predicts it.
+runs the cluster until it has finished. An API error stops the scene, unless `fails:` names it
+or says `maybe`.
 """
 
 from __future__ import annotations
@@ -55,10 +56,10 @@ def _command(read: Callable[[Found], Operation]) -> Reader:
             try:
                 operation(ApiServer(etcd))
             except (ApiError, controllers.LeaseLost) as error:
-                if (name := type(error).__name__) != expected:
+                if expected not in (name := type(error).__name__, "maybe"):
                     raise UserError(f"{error}. If you expect this, add fails:{name}.") from None
             else:
-                if expected:
+                if expected not in (None, "maybe"):
                     raise UserError(f"Expected it to fail with {expected}, but it succeeded.")
             return etcd.decisions
 

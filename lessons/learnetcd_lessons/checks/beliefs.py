@@ -46,4 +46,8 @@ BELIEFS = {
     "M36": "A member counts toward the cluster size only while it is running.",
     "M37": "A condition that I checked still holds when I act on it.",
     "M38": "A queue can guarantee that each job runs exactly once.",
+    "M60": "When kubectl reports success, Kubernetes has carried out the request.",
+    "M61": "After a restore, clients notice that the store has gone back in time.",
+    "M62": "Deleting keys frees space in the database.",
+    "M63": "If writes are fast, every member is healthy.",
 }

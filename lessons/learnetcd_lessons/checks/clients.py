@@ -146,6 +146,11 @@ def first_mistake(
 ) -> tuple[str, Run | None]:
     """Run a program in each scenario; return its first mistake and that run, or ("", None)."""
     for weather in exercise.weathers:
+        if exercise.play is not None:
+            mistake, failed = exercise.play(weather, program)
+            if mistake:
+                return f"{weather.name}: {mistake}", failed
+            continue
         client = Client(weather)
         try:
             result = program(client, ME)

@@ -120,6 +120,12 @@ class ClientProgram(Code):
     weathers: tuple[Weather, ...] = ()
     judge: Callable[[Run, object], str] | None = None
     """Takes the whole run and the program's result; returns a sentence about a mistake, or ""."""
+    play: Callable[[Weather, Callable[..., object]], tuple[str, Run | None]] | None = field(
+        default=None, kw_only=True
+    )
+    """Replaces `judge` for a program that uses another client, such as the apiserver. It runs the
+    program in one scenario, and returns the mistake and its run, or ("", None).
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -200,6 +206,8 @@ class Commands(Exercise):
     """Setup commands that run before the learner's."""
     spoil: Callable[[Path], None] | None = None
     """Corrupts files in the exercise's folder after `before` has run."""
+    prepare: Callable[[Servers], None] | None = field(default=None, kw_only=True)
+    """Causes the incident on the running servers, just before the learner's commands."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,7 +25,7 @@ FLAGS_OF_OTHERS = ("config-file", "environment-file", "discovery", "proxy")
 DESTINATION_FLAGS = ("--endpoints", "--discovery", "-d")
 """The etcdctl flags that choose a server."""
 VERBS = {"backup", "restore", "member", "cluster-health", "set", "mk", "update", "rm", "get", "ls"}
-V3_VERBS = {"put", "get", "del", "member", "endpoint", "snapshot", "compaction"}
+V3_VERBS = {"put", "get", "del", "member", "endpoint", "snapshot", "compaction", "defrag", "alarm"}
 SPELLINGS = {
     ("ETCDCTL_API=2", "etcdctl"): ("learnetcd", "ctl"),
     ("ETCDCTL_API=2", "learnetcd", "ctl"): ("learnetcd", "ctl"),
@@ -113,7 +113,9 @@ def words_of(line: str) -> list[str]:
             words = with_defaults(words)
         case ["learnetcd", "ctl", verb, *_] if verb in VERBS:
             pass
-        case ["stop", _]:
+        case ["curl", *rest]:
+            words = checked_curl(rest)
+        case ["learnetcd", "certs", _, *_] | ["stop", _]:
             pass
         case [command, *_] if command in FILES:
             pass
@@ -121,8 +123,8 @@ def words_of(line: str) -> list[str]:
             raise UserError(
                 "A command begins with 'learnetcd serve', with 'etcdctl' (v3) and one of "
                 f"{', '.join(sorted(V3_VERBS))}, with 'learnetcd ctl' (v2) and one of "
-                f"{', '.join(sorted(VERBS))}, or with stop, cp, mv or rm; found "
-                f"{' '.join(words[:3])!r}."
+                f"{', '.join(sorted(VERBS))}, or with 'learnetcd certs', curl, stop, cp, mv or rm; "
+                f"found {' '.join(words[:3])!r}."
             )
     for word in words:
         for host, pair in ADDRESS.findall(word):
@@ -133,6 +135,21 @@ def words_of(line: str) -> list[str]:
         if ELSEWHERE.search(word):
             raise UserError(f"Use files of the exercise, by names such as m1.etcd; found {word}.")
     return words
+
+
+def checked_curl(arguments: Sequence[str]) -> list[str]:
+    """Return a `curl` command without its harmless flags, or raise `UserError`."""
+    match [word for word in arguments if word not in ("-s", "-E")]:
+        case [url] | [url, "|", "grep", _] as words if url.startswith("http://"):
+            try:
+                re.compile(words[-1])
+            except re.error as error:
+                raise UserError(f"{words[-1]!r} is not a valid pattern: {error}.") from None
+            return ["curl", *words]
+    raise UserError(
+        "In an exercise, curl takes one URL and an optional filter, as in "
+        f"curl http://127.0.0.1:2379/metrics | grep fsync; found {' '.join(arguments)!r}."
+    )
 
 
 def with_defaults(words: Sequence[str]) -> list[str]:

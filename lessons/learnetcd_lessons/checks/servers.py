@@ -3,6 +3,8 @@
     learnetcd serve --name m1 ...       starts a server in the background
     learnetcd ctl member remove $m3     is sent to the first server; $m3 is the ID of member m3
     etcdctl put x 1                     the same with the v3 API; `learnetcd ctl` executes it
+    curl URL | grep WORD                shows a page of a running server, such as /metrics
+    learnetcd certs pki --check         works on certificates
     stop m1                             stops a server
     cp, mv, rm                          operate on the files
 
@@ -13,7 +15,7 @@ Everything happens in a temporary folder, and the ports in the text are replaced
 avoid conflicts with other programs. All processes are stopped at the end of the `with` block, even
 after an error.
 
-Left out: a shell. Pipes and variables in a command are ordinary words.
+Left out: a shell. Other pipes and variables in a command are ordinary words.
 """
 
 from __future__ import annotations
@@ -26,10 +28,11 @@ import subprocess
 import sys
 import time
 import urllib.request
-from base64 import b64decode, b64encode
+from base64 import b64decode
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
+from http.client import HTTPException
 from pathlib import Path
 from tempfile import NamedTemporaryFile, TemporaryDirectory
 from types import TracebackType
@@ -40,6 +43,7 @@ from learnetcd.etcd.disk.real_files import RealFiles
 from learnetcd.etcd.disk.recovery import Recovered, recover
 from learnetcd.server.options.setting_sources import from_command_line
 from learnetcd_lessons.checks import server_commands
+from learnetcd_lessons.checks.server_requests import DIRECT, curl, v3
 
 TIMEOUT_S = 40
 """How long to wait for the servers to agree. On an idle machine, they take three seconds."""
@@ -47,7 +51,8 @@ NOT_READY = ("no leader", "not capable", "etcdserver: unhealthy cluster", "in sy
 """Excerpts of the errors that go away once the cluster is ready."""
 OFFLINE = (["backup"], ["restore"], ["snapshot", "restore"], ["snapshot", "status"])
 """The client commands that work on files, without a server."""
-DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+LONGEST_OUTPUT = 2_000
+"""How many characters of one command's output are shown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,21 +74,31 @@ class Servers:
     """The processes and files of some commands, until the end of a `with` block."""
 
     def __init__(
-        self, text: str, before: str = "", spoil: Callable[[Path], None] | None = None
+        self,
+        text: str,
+        before: str = "",
+        spoil: Callable[[Path], None] | None = None,
+        prepare: Callable[[Servers], None] | None = None,
     ) -> None:
         """Parse the commands.
 
         `before` holds the exercise's setup commands, and `spoil` corrupts the resulting files.
+        `prepare` may then use the running servers.
         """
         self._ports = server_commands.Ports()
         self._before, self._commands = server_commands.read(self._ports, before, text)
-        self._spoil = spoil
+        self._spoil, self._prepare = spoil, prepare
+        self._output = ""
         self._ending = ExitStack()
         self.running: list[Server] = []
         """In the order in which they were started."""
         self.folder = Path()
         self.complaint = ""
         """The error message of the first command that failed."""
+        self.transcript = ""
+        """What the learner's commands printed."""
+        self.notes: dict[str, Any] = {}
+        """What `prepare` leaves for the judge."""
 
     def __enter__(self) -> Servers:
         """Execute the commands, stopping at the first failure."""
@@ -95,8 +110,14 @@ class Servers:
                 assert not trouble, f"{shlex.join(words)}: {trouble}"
             if self._spoil is not None:
                 self._spoil(self.folder)
+            if self._prepare is not None:
+                self._wait_for_health()
+                self._prepare(self)
             for number, words in enumerate(self._commands, 1):
-                if trouble := self._do(words):
+                self._output = ""
+                trouble = self._do(words)
+                self._add_to_transcript(words)
+                if trouble:
                     self.complaint = f"Command {number} failed: {self._ports.as_written(trouble)}"
                     break
             self._ending = stack.pop_all()
@@ -119,10 +140,10 @@ class Servers:
 
     def v3_value(self, number: int, key: str) -> str | None:
         """Read a v3 key from one server's own store; raise `OSError` if there is no response."""
-        body = {"key": b64encode(key.encode()).decode(), "serializable": True}
-        url = f"{self.running[number].url}/v3/kv/range"
-        with DIRECT.open(url, json.dumps(body).encode(), timeout=5) as response:
-            found = json.load(response).get("kvs", ())
+        response = v3(self.running[number].url, "kv/range", key=key.encode(), serializable=True)
+        if "error" in response:
+            raise OSError(response["error"])
+        found = response.get("kvs", ())
         return b64decode(found[0].get("value", "")).decode(errors="replace") if found else None
 
     def members(self, number: int = 0) -> list[dict[str, Any]]:
@@ -133,10 +154,14 @@ class Servers:
 
     def ctl(self, *words: str, api: int = 2) -> tuple[int, str]:
         """Run a `learnetcd ctl` command, and return its exit code and output."""
+        return self._learnetcd(["ctl", *words], api)
+
+    def _learnetcd(self, words: Sequence[str], api: int = 2) -> tuple[int, str]:
         with NamedTemporaryFile("r", prefix="learnetcd-ctl-", errors="replace") as said:
-            process = begin(["ctl", *words], self.folder, Path(said.name), api)
+            process = begin(words, self.folder, Path(said.name), api)
             try:
-                return process.wait(TIMEOUT_S), said.read()
+                code, self._output = process.wait(TIMEOUT_S), said.read()
+                return code, self._output
             except subprocess.TimeoutExpired:
                 end(process)
                 return 1, f"it has not ended after {TIMEOUT_S} s."
@@ -173,6 +198,10 @@ class Servers:
                 return self._client(command, api=2)
             case ["etcdctl", *command]:
                 return self._client(command, api=3)
+            case ["learnetcd", "certs", *_]:
+                return trouble_of(*self._learnetcd(words[1:]))
+            case ["curl", url, *pipe]:
+                return self._curl(url, pipe[-1] if pipe else "")
             case ["stop", name]:
                 return self._stop(name)
             case _:
@@ -186,6 +215,24 @@ class Servers:
             self._wait_for_health()
             endpoints = ["--endpoints", self.running[0].url]
         return self._ask_again([*endpoints, *self._with_ids(command)], api)
+
+    def _curl(self, url: str, pattern: str) -> str:
+        url = url.replace("//localhost:", "//127.0.0.1:")
+        known = [server.url.replace("//localhost:", "//127.0.0.1:") for server in self.running]
+        if not any(url.startswith(f"{one}/") for one in known):
+            return f"expected a path on a running server ({', '.join(known) or 'there is none'})."
+        self._wait_for_health()
+        try:
+            self._output = curl(url, pattern)
+        except (OSError, ValueError, HTTPException) as error:
+            return str(error)
+        return ""
+
+    def _add_to_transcript(self, words: Sequence[str]) -> None:
+        if output := self._output.strip():
+            if len(output) > LONGEST_OUTPUT:
+                output = f"{output[:LONGEST_OUTPUT]}\n(The rest is not shown.)"
+            self.transcript += self.as_written(f"$ {' '.join(words)}\n{output}\n")
 
     def _start(self, flags: Sequence[str]) -> str:
         given = from_command_line(flags)
@@ -236,7 +283,8 @@ class Servers:
 
     def _wait_for_health(self) -> None:
         """Wait for a healthy majority. If none forms, the next command reports the error."""
-        self.wait(lambda: "".join(str(self.ask(n, "/health")) for n in range(len(self.running))))
+        path = "/health?exclude=NOSPACE"
+        self.wait(lambda: "".join(str(self.ask(n, path)) for n in range(len(self.running))))
 
     def _with_ids(self, words: Sequence[str]) -> list[str]:
         """Replace `$m3` by the id of the member m3."""

@@ -96,12 +96,14 @@ def judge_exercise(chapter: Chapter, exercise: Exercise, path: Path) -> Exercise
 def judge_commands(exercise: Commands, path: Path) -> ExerciseResult:
     """Execute a file's commands, and query the servers."""
     try:
-        servers = Servers(read_text(path, "command file"), exercise.before, exercise.spoil)
+        text = read_text(path, "command file")
+        servers = Servers(text, exercise.before, exercise.spoil, exercise.prepare)
     except UserError as error:
         return ExerciseResult(False, str(error))
     with servers:
         complaint = servers.complaint or exercise.judge(servers)
-    return ExerciseResult(not complaint, complaint or "The servers respond as expected.")
+    sentence = complaint or "The servers respond as expected."
+    return ExerciseResult(not complaint, sentence, printed=servers.transcript)
 
 
 # --- runs -----------------------------------------------------------------------------------------

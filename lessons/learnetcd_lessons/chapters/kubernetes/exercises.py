@@ -1,0 +1,374 @@
+"""The exercises of chapter 20: a controller, an informer, and what etcd's failures do to them."""
+
+from __future__ import annotations
+
+from learnetcd_lessons.chapters.kubernetes.judges import play_controller, play_informer
+from learnetcd_lessons.checks.exercise import (
+    ClientProgram,
+    Hints,
+    Option,
+    Predict,
+    Quiz,
+    Right,
+    Round,
+    Statement,
+    Weather,
+    Wrong,
+)
+from learnetcd_lessons.content.chapter import read_chapter
+
+ETCD = "profile etcd-3.5"
+ALONE = f"members S1; {ETCD}"
+
+# --- conflicts ------------------------------------------------------------------------------------
+
+WEB = "elect S1; kubectl S1 create deployment web replicas=2 image=v1"
+SCALED = f"{WEB}; kubectl S1 patch deployment web replicas=5"
+
+
+def deployments(*states: tuple[int, str]) -> tuple[Option, ...]:
+    """Return one option for each possible state of the Deployment."""
+    return tuple(
+        Option(
+            f"{count} replicas of {image}", f"S1 has deployment web replicas={count} image={image}"
+        )
+        for count, image in states
+    )
+
+
+AFTER_SCALING = deployments((2, "v2"), (5, "v1"), (5, "v2"))
+
+WHICH_WRITE = Predict(
+    name="which_write",
+    number=1,
+    title="Predict the conflicts",
+    task="""
+In each run, the Deployment `web` was created at revision 2, with 2 replicas of the image `v1`. A
+script read it then, and now wants to change the image to `v2`. What does etcd hold at the end?
+
+`replace` is the command for an update, and `fails:maybe` lets the run continue after an error.
+""",
+    hints=Hints(
+        question="Does the request name a resourceVersion? If so, has this object's key been "
+        "written since that revision?",
+        rule="Kubernetes API concepts, Updates to existing resources: an update is rejected with "
+        "409 Conflict if its resourceVersion differs from that of the stored object.",
+        near="An update replaces every field, and a patch only those that it names. A write to "
+        "another key, or one that changes nothing, leaves the mod revision as it was.",
+    ),
+    rounds=(
+        Round(
+            "An autoscaler has raised the replicas to 5. The script sends its whole copy, with the "
+            "resourceVersion that it read.",
+            AFTER_SCALING,
+            setup=ALONE,
+            start=SCALED,
+            then="kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
+            "fails:maybe",
+            why="the autoscaler's write moved the object to version 3, so the update is rejected",
+        ),
+        Round(
+            "An autoscaler has raised the replicas to 5. The script sends a patch.",
+            AFTER_SCALING,
+            setup=ALONE,
+            start=SCALED,
+            then="kubectl S1 patch deployment web image=v2 fails:maybe",
+            why="the apiserver applies a patch to the current version of the object",
+        ),
+        Round(
+            "An autoscaler has raised the replicas to 5, and the script's update was rejected. The "
+            "script looks up the new resourceVersion and sends its old copy with that number.",
+            AFTER_SCALING,
+            setup=ALONE,
+            start=SCALED,
+            then="kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:3 "
+            "fails:maybe",
+            why="the version matches, and nothing tells the apiserver that the rest is stale",
+        ),
+        Round(
+            "Nobody has touched the Deployment, but two new Pods have taken the store to revision "
+            "4. The script sends its whole copy.",
+            deployments((2, "v1"), (2, "v2")),
+            setup=ALONE,
+            start=f"{WEB}; kubectl S1 create pod a; kubectl S1 create pod b",
+            then="kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
+            "fails:maybe",
+            why="the comparison is with the mod revision of this key, not the store's revision",
+        ),
+        Round(
+            "An autoscaler has raised the replicas to 5 and lowered them to 2 again. The script "
+            "sends its whole copy.",
+            deployments((2, "v1"), (2, "v2")),
+            setup=ALONE,
+            start=f"{SCALED}; kubectl S1 patch deployment web replicas=2",
+            then="kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
+            "fails:maybe",
+            why="the apiserver compares versions rather than contents, and the version is now 4",
+        ),
+    ),
+)
+
+
+def replica_set(replicas: int, pods: int) -> str:
+    """Return the commands that create the ReplicaSet `web`, its Pods, and an unrelated Pod."""
+    return "; ".join(
+        [
+            "elect S1; kubectl S1 create pod db-1 owner=db",
+            f"kubectl S1 create replicaset web replicas={replicas} image=v1",
+            *(f"kubectl S1 create pod web-{n + 1} image=v0 owner=web" for n in range(pods)),
+        ]
+    )
+
+
+NEW_LEADER = "crash S1; run until leader; settle"
+
+RECONCILE = ClientProgram(
+    name="reconcile",
+    number=2,
+    title="A controller that survives conflicts",
+    task="""
+Write the ReplicaSet controller, `reconcile(api, name)`. When it returns, the ReplicaSet must own
+exactly `replicas` Pods, and its `status_replicas` must report that number. Leave other Pods alone,
+and do not replace Pods that are already running.
+
+You are not the only writer. While your function runs, a user may edit the ReplicaSet or delete a
+Pod, and the controller's previous instance may still be creating Pods. A request may also time out.
+Never undo the user's changes, and return only once the Pods match the latest of them.
+
+The stub lists the methods of `api`.
+""",
+    hints=Hints(
+        question="When a request fails, which of the things that you read earlier can you still "
+        "rely on?",
+        rule="Kubernetes API conventions, Concurrency control and consistency: after a conflict, "
+        "the client must get the object again, apply its changes afresh, and try again.",
+        near="Put everything inside one loop: read the ReplicaSet, list the Pods, create or delete "
+        "the difference, and update the status. Return after the update, and start over after any "
+        "of the three errors.",
+    ),
+    our_code=("learnetcd.simulator.kubernetes.controllers:sync_replica_set",),
+    play=play_controller,
+    weathers=(
+        Weather("Scaling up from 1 Pod to 3", replica_set(3, pods=1)),
+        Weather("Scaling down from 3 Pods to 1", replica_set(1, pods=3)),
+        Weather(
+            "The user scales from 2 to 4 just before your update",
+            replica_set(2, pods=0),
+            (("before update 1", "kubectl S2 patch replicaset web replicas=4"),),
+        ),
+        Weather(
+            "The user edits the ReplicaSet before each of your first three updates",
+            replica_set(2, pods=0),
+            (
+                ("before update 1", "kubectl S2 patch replicaset web replicas=3"),
+                ("before update 2", "kubectl S2 patch replicaset web replicas=1 image=v2"),
+                ("before update 3", "kubectl S2 patch replicaset web replicas=2"),
+            ),
+        ),
+        Weather(
+            "Your first write is committed, but its response is lost",
+            replica_set(2, pods=0),
+            (("during write 1", "cancel c{id}; settle"),),
+        ),
+        Weather(
+            "The leader crashes before it replicates your first write",
+            replica_set(2, pods=0),
+            (("during write 1", f"cut 1|23; {NEW_LEADER}"),),
+        ),
+        Weather(
+            "The user deletes a Pod just before you do",
+            replica_set(1, pods=3),
+            (("before delete 1", "kubectl S2 delete pod {name}"),),
+        ),
+        Weather(
+            "The previous instance creates the Pods just after your list",
+            replica_set(2, pods=0),
+            (("after list 1", "controller S2 replicaset web"),),
+        ),
+    ),
+)
+
+# --- list and watch -------------------------------------------------------------------------------
+
+
+def kubectl(*commands: str) -> str:
+    """Return the scene commands for another client's requests."""
+    return "; ".join(f"kubectl S2 {command}" for command in commands)
+
+
+PODS = f"elect S1; {kubectl('create pod a', 'create pod b', 'create pod c')}"
+COMPACT = "apiserver S2 compact; apiserver S2 compact; settle"
+
+INFORM = ClientProgram(
+    name="inform",
+    number=3,
+    title="An informer that misses nothing",
+    task="""
+Write `inform(api, handle)`, which runs forever and calls `handle(type, pod)` for each change to a
+Pod. The type is `"ADDED"`, `"MODIFIED"` or `"DELETED"`, and Pods that exist at the start count as
+added.
+
+Report every change exactly once and in order, even if a Pod lives for only a moment. A watch can
+close at any time. If the changes that you need have been compacted, report their net effect
+instead, so that the handler still ends up with exactly the Pods that exist.
+
+The stub lists the methods of `api`. The check stops your function when there is nothing left to
+report.
+""",
+    hints=Hints(
+        question="After a new list, how can you tell that a Pod was deleted while you were away?",
+        rule="Kubernetes API concepts, Efficient detection of changes: a disconnected client "
+        "resumes from the last resourceVersion it received. After 410 Gone, it lists again and "
+        "watches from the resourceVersion of that list.",
+        near="Keep a dictionary of the Pods that you have reported, and the last resourceVersion. "
+        "An outer loop lists, and reports how the list differs from the dictionary. An inner loop "
+        "keeps watching, and updates both with each event, until Gone is raised.",
+    ),
+    play=play_informer,
+    weathers=(
+        Weather(
+            "Pods change while your watch is open",
+            f"{PODS}; {kubectl('create pod old', 'delete pod old')}",
+            (("during watch 1", kubectl("create pod d", "patch pod a image=v2", "delete pod b")),),
+        ),
+        Weather(
+            "A Pod comes and goes between your list and your watch",
+            PODS,
+            (("after list 1", kubectl("create pod job", "delete pod job")),),
+        ),
+        Weather(
+            "Pods change after your watch has closed",
+            PODS,
+            (
+                ("during watch 1", kubectl("create pod d", "delete pod a")),
+                ("after watch 1", kubectl("create pod job", "delete pod job")),
+            ),
+        ),
+        Weather(
+            "The member that serves your watch crashes",
+            PODS,
+            (
+                (
+                    "during watch 1",
+                    f"{NEW_LEADER}; {kubectl('create pod job', 'delete pod job')}",
+                ),
+            ),
+        ),
+        Weather(
+            "The history is compacted while you are disconnected",
+            PODS,
+            (
+                (
+                    "after watch 1",
+                    f"{kubectl('delete pod a', 'patch pod b image=v2', 'create pod d')}; {COMPACT}",
+                ),
+                ("after list 2", kubectl("create pod job", "delete pod job")),
+            ),
+        ),
+        Weather(
+            "The history is compacted twice, with events before and in between",
+            PODS,
+            (
+                ("during watch 1", kubectl("delete pod a", "create pod d", "patch pod b image=v2")),
+                ("after watch 1", f"{kubectl('delete pod d', 'create pod e')}; {COMPACT}"),
+                ("after watch 2", f"{kubectl('delete pod e')}; {COMPACT}"),
+            ),
+        ),
+    ),
+)
+
+# --- quizzes --------------------------------------------------------------------------------------
+
+WHAT_CREATED_MEANS = Quiz(
+    name="what_created_means",
+    question="`kubectl create` prints `deployment.apps/web created`. What is guaranteed at that "
+    "moment?",
+    options=(
+        Right(
+            "The Deployment's key is committed in etcd.",
+            why="the apiserver responds after one transaction, and controllers do the rest later",
+        ),
+        Wrong(
+            "The Deployment, its ReplicaSet and its Pods are committed in etcd.",
+            belief="M60",
+            refuted_by="deployment-to-pods",
+            because="When kubectl has its response, the store holds one key and no Pods.",
+        ),
+        Wrong(
+            "The Deployment controller has accepted the Deployment.",
+            belief="M60",
+            refuted_by="deployment-to-pods",
+            because="kubectl has its response before any controller has run.",
+        ),
+    ),
+)
+
+AFTER_A_RESTORE = Quiz(
+    name="after_a_restore",
+    question="etcd was at revision 9,000 and is restored from a snapshot of revision 7,000. An "
+    "apiserver reconnects and resumes its watch at 9,001. What happens?",
+    options=(
+        Right(
+            "The watch is accepted, and skips the next 2,000 changes.",
+            why="etcd allows a watch to start at a future revision, and waits for that revision",
+        ),
+        Wrong(
+            "The watch fails with 410 Gone, and the apiserver lists again.",
+            belief="M61",
+            refuted_by="stale-after-restore",
+            because="Only revisions that are too old are rejected. This watch opens normally.",
+        ),
+        Wrong(
+            "The watch delivers events that undo the lost changes.",
+            belief="M15",
+            refuted_by="stale-after-restore",
+            because="The restored store knows nothing of Pods b and c, so it never deletes them.",
+        ),
+    ),
+)
+
+SECOND_NODE = Quiz(
+    name="second_node",
+    question="For safety, you grow a control plane from one node to two, each with an etcd voter. "
+    "The new node then fails. What still works?",
+    options=(
+        Right(
+            "Running Pods keep running, but the API can neither write nor read from etcd.",
+            why="both writes and linearizable reads need a quorum, which is now two of two",
+        ),
+        Wrong(
+            "Everything, because the first node worked alone before.",
+            belief="M36",
+            refuted_by="second-node",
+            because="S2 counts from the moment it is added, and S1 alone is no longer a majority.",
+        ),
+        Wrong(
+            "Everything, once you have removed the failed member.",
+            belief="M9",
+            refuted_by="second-node",
+            because="The removal is a log entry, and cannot be committed without S2.",
+        ),
+    ),
+)
+
+CHAPTER = read_chapter(
+    __name__,
+    summary="Trace a Kubernetes request down to etcd, write a controller and an informer, and "
+    "recognize the ways in which etcd takes a control plane down.",
+    exercises=(WHICH_WRITE, RECONCILE, INFORM),
+    quizzes=(WHAT_CREATED_MEANS, AFTER_A_RESTORE, SECOND_NODE),
+    statements=(
+        Statement(
+            "A resourceVersion is an etcd revision, and makes an update a compare-and-swap.",
+            "update-conflict",
+        ),
+        Statement(
+            "A watcher resumes from its last revision, and must list again if that is compacted.",
+            "too-old",
+        ),
+        Statement(
+            "A restore that reuses revisions corrupts caches without causing any error.",
+            "stale-after-restore",
+        ),
+    ),
+)

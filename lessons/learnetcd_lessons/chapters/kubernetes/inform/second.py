@@ -1,0 +1,36 @@
+"""One loop, in which lists and events pass through the same function.
+
+Because that function derives each type from the cache, it also drops duplicates.
+"""
+
+from collections.abc import Callable
+
+from learnetcd_lessons.checks.kubernetes import ApiObject, ApiServer, Gone
+
+
+def inform(api: ApiServer, handle: Callable[[str, ApiObject], None]) -> None:
+    """Use a version of None to mean that a list is due."""
+    known: dict[str, ApiObject] = {}
+
+    def observe(name: str, pod: ApiObject | None) -> None:
+        before = known.pop(name, None)
+        if pod:
+            known[name] = pod
+        if pod and pod != before:
+            handle("MODIFIED" if before else "ADDED", pod)
+        elif before and not pod:
+            handle("DELETED", before)
+
+    version = None
+    while True:
+        if version is None:
+            items, version = api.list("Pod")
+            listed = {pod.name: pod for pod in items}
+            for name in sorted(known | listed):
+                observe(name, listed.get(name))
+        try:
+            for kind, pod in api.watch("Pod", version):
+                observe(pod.name, None if kind == "DELETED" else pod)
+                version = pod.resource_version
+        except Gone:
+            version = None

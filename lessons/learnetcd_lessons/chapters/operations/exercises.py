@@ -1,0 +1,230 @@
+"""The exercises of chapter 19: four incidents on real servers, and the metric that warns of one."""
+
+from __future__ import annotations
+
+from math import inf
+from types import ModuleType
+
+from learnetcd_lessons.chapters.operations import incidents
+from learnetcd_lessons.checks.exercise import Code, Commands, Hints, Quiz, Right, Statement, Wrong
+from learnetcd_lessons.checks.verdict import mismatch
+from learnetcd_lessons.content.chapter import read_chapter
+
+# --- metrics --------------------------------------------------------------------------------------
+
+BOUNDS = (0.002, 0.008, 0.032, 0.128, inf)
+NONE_YET = (0, 0, 0, 0, 0)
+A_GOOD_WEEK = (900_000, 999_000, 1_000_000, 1_000_000, 1_000_000)
+
+SCRAPES = (
+    (NONE_YET, (1000, 1000, 1000, 1000, 1000), 0.002),
+    (NONE_YET, (600, 980, 995, 1000, 1000), 0.032),
+    (NONE_YET, (500, 990, 990, 1000, 1000), 0.008),
+    (NONE_YET, (9, 9, 9, 10, 10), 0.128),
+    (A_GOOD_WEEK, (900_010, 999_020, 1_000_050, 1_000_200, 1_000_200), 0.128),
+    ((0, 0, 10, 500, 500), (1000, 1000, 1010, 1500, 1500), 0.002),
+    (NONE_YET, (50, 60, 70, 80, 100), inf),
+    (A_GOOD_WEEK, A_GOOD_WEEK, None),
+)
+"""The counts of two scrapes, and the 99th percentile of the time between them."""
+
+
+def check_p99(module: ModuleType) -> str:
+    """Describe the first pair of scrapes for which the function is wrong."""
+    for first, second, expected in SCRAPES:
+        earlier, later = (dict(zip(BOUNDS, one, strict=True)) for one in (first, second))
+        if (result := module.p99(dict(earlier), dict(later))) != expected:
+            return mismatch(f"p99({earlier}, {later})", result, expected)
+    return ""
+
+
+P99 = Code(
+    name="p99",
+    number=1,
+    title="The 99th percentile",
+    task="""
+Write `p99(earlier, later)`. Each argument is one scrape of the fsync histogram: a dictionary from a
+bucket's upper bound, in seconds, to its count. The bounds are in increasing order, and the last is
+`math.inf`.
+
+Consider only the fsyncs between the two scrapes. Return the smallest bound that covers at least 99%
+of them, or `None` if there were none.
+""",
+    hints=Hints(
+        question="Which bucket counts every fsync, however long it took?",
+        rule="Prometheus, Metric types: a histogram's buckets are cumulative counters. Each "
+        "includes all smaller buckets, and all observations since the process started.",
+        near="Subtract the earlier count from the later one in each bucket. The last difference is "
+        "the total. Find the first bucket whose difference reaches 99% of it, without adding "
+        "buckets up.",
+    ),
+    check=check_p99,
+)
+
+SLOW_DISK = Commands(
+    name="slow_disk",
+    number=2,
+    title="Find the slow disk",
+    task="""
+The members m1, m2 and m3 serve clients on ports 2379, 2381 and 2383 of 127.0.0.1. One of them has a
+failing disk. Find it, and take it out of the cluster so that its machine can be replaced.
+
+Work in two rounds. First write commands that only look, and read their output in the check's
+feedback. Then add the repair. `etcdctl` uses the v3 API and talks to m1, and `$m1`, `$m2` and `$m3`
+stand for the members' IDs.
+""",
+    hints=Hints(
+        question="Does a member's /metrics page say anything about the disks of the others?",
+        rule="etcd documentation, Metrics: etcd_disk_wal_fsync_duration_seconds is the latency of "
+        "this member's own fsyncs. High latencies often indicate a disk problem.",
+        near="Fetch the metrics from each of the three ports and filter for wal_fsync. On one "
+        "member, the small buckets are empty. Remove that member as you did in chapter 14.",
+    ),
+    judge=incidents.slow_member_is_removed,
+    before=incidents.SLOW_CLUSTER,
+    prepare=incidents.send_traffic,
+)
+
+# --- repairs --------------------------------------------------------------------------------------
+
+NO_SPACE = Commands(
+    name="no_space",
+    number=3,
+    title="Recover from NOSPACE",
+    task="""
+A cluster of three members has a quota of 1 MB and rejects every write. Make it accept writes again,
+with room to spare on every member. Do not delete any keys or restart any member.
+
+`etcdctl` uses the v3 API and talks to m1. There is no shell, so look up any number that you need
+with one command, read it in the check's feedback, and type it into the next.
+""",
+    hints=Hints(
+        question="Which of the three steps go through the Raft log, and which affects only the "
+        "member that you ask?",
+        rule="etcd documentation, Maintenance: defragmentation is issued per member and is not "
+        "replicated. Name all members as endpoints, or use the --cluster flag.",
+        near="Read the revision from the endpoint status and compact to it. Then defragment with "
+        "the flag that reaches every member, and finally disarm the alarm.",
+    ),
+    judge=incidents.space_is_reclaimed,
+    before=incidents.FULL_CLUSTER,
+    prepare=incidents.fill_database,
+)
+
+CERTIFICATE = Commands(
+    name="certificate",
+    number=4,
+    title="Replace the expired certificates",
+    task="""
+The member m1 requires TLS with client certificates, and nobody can connect. Its own certificate and
+the CA are in the folder `pki`. The shop application reads its files from the folder `shop`. Other
+clients run on machines that you cannot reach tonight.
+
+Get every client working again without restarting m1. You can use `learnetcd certs`, `cp`, `mv` and
+`rm`. The check's feedback shows what your commands print.
+""",
+    hints=Hints(
+        question="Each side of a connection presents a certificate. Which copy does each one read?",
+        rule="etcd documentation, Transport security model: certificates are reloaded for every "
+        "client connection, so they can be replaced while the server is running.",
+        near="Check both folders. Renewing needs the CA's key, which only `pki` has. After that, "
+        "the shop still holds an old copy of one file.",
+    ),
+    judge=incidents.clients_can_connect,
+    before=incidents.TLS_SERVER,
+    prepare=incidents.expire_certificates,
+)
+
+RECOVER = Commands(
+    name="recover",
+    number=5,
+    title="Restore without confusing the watchers",
+    task="""
+A cleanup job has deleted every key under `orders/`, and the history has been compacted since. The
+cluster is a single member, m1, which is still running on the data directory `m1.etcd`. You have
+three hourly snapshots: `0300.db`, `0400.db` and `0500.db`.
+
+Bring back as many orders as possible, and make sure that every watcher finds out that its cache is
+invalid. `stop m1` stops the member, and `learnetcd serve --name m1` starts it. `etcdctl` uses the
+v3 API.
+""",
+    hints=Hints(
+        question="Was the newest snapshot taken before or after the deletion?",
+        rule="etcd documentation, Disaster recovery: restore with a revision bump, so that "
+        "revisions never decrease, and mark them compacted, so that watchers are canceled.",
+        near="Compare the number of keys in the three files. Stop the member and move its data "
+        "directory aside. Restore into m1.etcd with both flags and a generous bump, then start it.",
+    ),
+    judge=incidents.orders_are_restored,
+    before="learnetcd serve --name m1",
+    prepare=incidents.delete_orders,
+)
+
+# --- quizzes --------------------------------------------------------------------------------------
+
+ONE_SLOW_FOLLOWER = Quiz(
+    name="one_slow_follower",
+    question="In a cluster of three, one follower's fsyncs now take 400 ms instead of 2 ms. What "
+    "do the leader's clients notice?",
+    options=(
+        Right(
+            "Nothing, until one of the other two members goes down.",
+            why="the two healthy members form a quorum without it, but neither can be spared",
+        ),
+        Wrong(
+            "Every write takes at least 400 ms.",
+            belief="M19",
+            refuted_by="hidden-slow-disk",
+            because="The first write is acknowledged long before S3 has synced it.",
+        ),
+        Wrong(
+            "Nothing, even if another member goes down.",
+            belief="M63",
+            refuted_by="hidden-slow-disk",
+            because="Once S2 is down, a write is still waiting for S3 after 400 ms.",
+        ),
+    ),
+)
+
+DELETE_EVERYTHING = Quiz(
+    name="delete_everything",
+    question="The database has reached its quota, and you delete half of the keys. What happens to "
+    "the size of the database file?",
+    options=(
+        Right(
+            "It stays the same or grows.",
+            why="a deletion adds a tombstone, and the old versions remain in the history",
+        ),
+        Wrong(
+            "It shrinks by about half.",
+            belief="M62",
+            refuted_by="out-of-space",
+            because="The only key is deleted, and the file grows.",
+        ),
+        Wrong(
+            "It shrinks at the next compaction.",
+            belief="M62",
+            refuted_by="out-of-space",
+            because="After the compaction, the file is as large as before and writes still fail.",
+        ),
+    ),
+)
+
+CHAPTER = read_chapter(
+    __name__,
+    summary="Read etcd's metrics, and repair a slow disk, a full database, an expired certificate "
+    "and a bad deletion on real servers.",
+    exercises=(P99, SLOW_DISK, NO_SPACE, CERTIFICATE, RECOVER),
+    quizzes=(ONE_SLOW_FOLLOWER, DELETE_EVERYTHING),
+    statements=(
+        Statement("A quorum hides a slow member until that member is needed.", "hidden-slow-disk"),
+        Statement(
+            "Recovering from NOSPACE takes three steps: compact, defragment and disarm.",
+            "out-of-space",
+        ),
+        Statement(
+            "A plain restore reuses revisions, so watchers miss changes without an error.",
+            "revision-reused",
+        ),
+    ),
+)

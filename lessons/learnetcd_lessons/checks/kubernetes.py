@@ -1,0 +1,158 @@
+"""Run a learner's informer or controller against the simulated apiserver while faults occur.
+
+A scenario (`Weather`) attaches scene commands to moments of the program's run:
+
+    after list 1        the first list has been read
+    during watch 1      the first watch is open
+    after watch 1       the first watch has closed
+    before update 2     the second update or patch is about to be sent
+    before delete 1     the first delete is about to be sent; `{name}` is the object's name
+    during write 1      etcd has received the first transaction; `{id}` is the request's ID
+
+The program therefore meets each fault at the same point in every check.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator
+
+from learnetcd.core.member.api_v3.v3_request import Logged, Unlogged
+from learnetcd.core.wire.rpcpb.kv import TxnRequest
+from learnetcd.errors import UserError
+from learnetcd.simulator.kubernetes.apiserver import PAGE_SIZE, ApiServer, ObjectList, WatchEvent
+from learnetcd.simulator.kubernetes.connection import Connection
+from learnetcd.simulator.kubernetes.errors import ApiError, Conflict, Gone, NotFound, Timeout
+from learnetcd.simulator.kubernetes.objects import ApiObject
+from learnetcd.simulator.language import acts
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.world import World
+from learnetcd_lessons.checks.exercise import Weather
+from learnetcd_lessons.checks.run import Run
+
+__all__ = ["ApiObject", "ApiServer", "Conflict", "Gone", "NotFound", "Timeout", "start_apiserver"]
+
+SETUP = Setup(profile="etcd-3.5")
+MOST_REQUESTS = 80
+"""A program that sends more requests than this is assumed to be looping."""
+
+
+class Stop(BaseException):
+    """Ends the program, even inside `except Exception`. Its text is the mistake, if any."""
+
+
+class FaultyConnection(Connection):
+    """A connection to a cluster in which a scenario's commands run at their moments."""
+
+    def __init__(self, weather: Weather) -> None:
+        """Start the cluster."""
+        super().__init__(World(SETUP))
+        self.pending = dict(weather.meanwhile)
+        self.executed: list[str] = []
+        self._counts = Counter[str]()
+        self.execute(weather.start)
+
+    def execute(self, commands: str) -> None:
+        """Run semicolon-separated scene commands."""
+        for command in filter(None, commands.split("; ")):
+            for decision in acts.parse(command).plan(self.world):
+                self.decide(decision)
+            self.executed.append(command)
+
+    def reach(self, moment: str, **names: object) -> None:
+        """Count a moment, and run the commands that are attached to it."""
+        self._counts[moment] += 1
+        self.execute(self.pending.pop(f"{moment} {self._counts[moment]}", "").format(**names))
+
+    def send(self, request: Logged | Unlogged) -> int:
+        """Send one of the program's requests."""
+        self._counts["request"] += 1
+        if self._counts["request"] > MOST_REQUESTS:
+            raise Stop(f"your program was stopped after {MOST_REQUESTS} requests.")
+        request_id = super().send(request)
+        if isinstance(request, TxnRequest):
+            self.reach("during write", id=request_id)
+        return request_id
+
+
+class FaultyApiServer(ApiServer):
+    """The apiserver that a learner's program is given."""
+
+    etcd: FaultyConnection
+
+    def __init__(self, weather: Weather) -> None:
+        """Start the cluster."""
+        super().__init__(FaultyConnection(weather))
+        self.unavailable_through = 0
+        """The program had no way to see the individual changes up to this revision."""
+        self._must_list = True
+
+    def list(self, kind: str, page_size: int = PAGE_SIZE) -> ObjectList:
+        """Return all objects of a kind."""
+        found = super().list(kind, page_size)
+        if self._must_list:
+            self.unavailable_through, self._must_list = found.resource_version, False
+        self.etcd.reach("after list")
+        return found
+
+    def watch(self, kind: str, resource_version: int) -> Iterator[WatchEvent]:
+        """Yield the changes after a resourceVersion. Stop the program if no more will come."""
+        if resource_version < self.unavailable_through:
+            raise Stop(
+                f"you watched from resourceVersion {resource_version}, but your list is from "
+                f"{self.unavailable_through}. The changes in between are already in the list, and "
+                "may have been compacted."
+            )
+        events, executed = super().watch(kind, resource_version), len(self.etcd.executed)
+        self.etcd.reach("during watch")
+        try:
+            yield from events
+        except Gone:
+            self._must_list = True
+            raise
+        self.etcd.reach("after watch")
+        more_to_come = any(moment.startswith("after watch") for moment in self.etcd.pending)
+        if len(self.etcd.executed) == executed and not more_to_come:
+            raise Stop
+
+    def update(self, item: ApiObject) -> ApiObject:
+        """Replace a whole object, unless it has changed since `item.resource_version`."""
+        self.etcd.reach("before update")
+        return super().update(item)
+
+    def patch(self, kind: str, name: str, **fields: int | str) -> ApiObject:
+        """Set some fields of an object, whatever its version is."""
+        self.etcd.reach("before update")
+        return super().patch(kind, name, **fields)
+
+    def delete(self, kind: str, name: str) -> ApiObject:
+        """Delete an object."""
+        self.get(kind, name)  # a fault can refer only to an object that exists
+        self.etcd.reach("before delete", name=name)
+        return super().delete(kind, name)
+
+
+def start_apiserver() -> ApiServer:
+    """Return an apiserver on a new, healthy cluster of three members."""
+    etcd = Connection(World(SETUP))
+    for decision in acts.parse("elect S1").plan(etcd.world):
+        etcd.decide(decision)
+    return ApiServer(etcd)
+
+
+def play(
+    weather: Weather,
+    program: Callable[[ApiServer], object],
+    judge: Callable[[FaultyApiServer], str],
+) -> tuple[str, Run | None]:
+    """Run a program in a scenario. Return its mistake and the run, or ("", None)."""
+    api, mistake = FaultyApiServer(weather), ""
+    try:
+        program(api)
+    except (Stop, UserError) as stop:
+        mistake = str(stop)
+    except ApiError as error:
+        mistake = f"your program did not handle {error}."
+    api.etcd.execute("settle")
+    mistake = mistake or judge(api)
+    return (mistake, Run(SETUP, api.etcd.decisions)) if mistake else ("", None)

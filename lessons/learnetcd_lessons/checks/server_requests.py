@@ -1,0 +1,46 @@
+"""HTTP requests to the servers of an exercise: a judge's v3 calls, and a learner's `curl`.
+
+    v3(url, "kv/put", key=b"x", value=b"1")         a call to the JSON gateway
+    curl(url + "/metrics", "fsync")                 curl URL | grep fsync
+
+Both are written in Python, so that the exercises need no other program.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import urllib.error
+import urllib.request
+from base64 import b64encode
+from typing import Any
+
+DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+TIMEOUT_S = 20
+
+
+def v3(url: str, method: str, **fields: object) -> dict[str, Any]:
+    """Call a v3 method. If it is rejected, the response has the field `error`."""
+    body = {
+        name: b64encode(value).decode() if isinstance(value, bytes) else value
+        for name, value in fields.items()
+    }
+    response: dict[str, Any] = json.loads(fetch(f"{url}/v3/{method}", json.dumps(body).encode()))
+    return response
+
+
+def curl(url: str, pattern: str = "") -> str:
+    """Return the lines of a page that match a pattern."""
+    lines = fetch(url).splitlines()
+    return "\n".join(line for line in lines if re.search(pattern, line))
+
+
+def fetch(url: str, body: bytes | None = None) -> str:
+    """Return a response's body, whatever its status is; raise `OSError` if there is none."""
+    try:
+        with DIRECT.open(url, body, timeout=TIMEOUT_S) as response:
+            content: bytes = response.read()
+    except urllib.error.HTTPError as error:
+        with error:
+            content = error.read()
+    return content.decode(errors="replace")
