@@ -29,7 +29,8 @@ from learnetcd.server.local.local_member import (
     free_addresses,
     local_members,
 )
-from learnetcd_lessons.checks.servers import DIRECT, asked, begin_any, end, environment
+from learnetcd_lessons.checks.server_requests import DIRECT
+from learnetcd_lessons.checks.servers import asked, begin_any, end, environment
 from learnetcd_lessons.checks.verdict import ExerciseResult
 
 TIMEOUT_S = 60

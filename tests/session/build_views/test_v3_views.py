@@ -28,7 +28,7 @@ def client(session: Session, number: int = -1) -> Subject:
 
 
 def test_a_read_is_still_shown_when_every_member_is_down(led: Session):
-    asked(led, "put S1 x=1", "get S1 x")
+    asked(led, "put S1 x=1", "get S1 x serializable")
     for member in (1, 2, 3):
         led.act(f"crash S{member}")
     assert led.view().clients[-1].outcome == "done"

@@ -63,7 +63,7 @@ def missing_orders(servers: Servers) -> list[str]:
 
 def restarted(servers: Servers) -> bool:
     """Whether the learner stopped or started a server."""
-    return servers.running != servers.notes["running"]
+    return servers.running != list(servers.notes["running"])
 
 
 # --- a slow disk ----------------------------------------------------------------------------------
