@@ -21,7 +21,7 @@ require = @command -v $(1) >/dev/null || { echo "make $@ needs $(1), which is no
  On Debian: apt-get install $(2)"; exit 1; }
 
 .PHONY: help tui lab units test test-all tests quick-tests slow-tests lint types spelling javascript
-.PHONY: lab-test oracle determinism fast fast-test wheel long format picture hooks constraints clean
+.PHONY: kubernetes-test lab-test oracle determinism fast fast-test wheel long format picture hooks constraints clean
 .NOTPARALLEL:
 
 help:
@@ -35,6 +35,7 @@ help:
 	@echo "make tests        run selected tests: ARGS='tests/FILE.py -k WORD'"
 	@echo "make oracle       compare with etcd's own programs (needs etcd 3.4, zsh, fish and npm)"
 	@echo "make lab-test     test notebooks and web pages in a browser (needs chromium and npm)"
+	@echo "make kubernetes-test  run the real Kubernetes programs on learnetcd (see docs/kubernetes.md)"
 	@echo "make javascript   lint and type-check the JavaScript modules (needs npm)"
 	@echo "make determinism  check that recordings replay byte for byte (PYTHON=python3.13 to choose)"
 	@echo "make fast-test    check that the compiled core behaves like the plain source"
@@ -105,6 +106,11 @@ oracle: $(VENV)/installed-dev
 	@etcd --version | grep -q '^etcd Version: 3\.4\.' || { echo "make oracle needs etcd 3.4, as in\
 	 Debian 12, but found: $$(etcd --version | head -1)"; exit 1; }
 	$(PYTEST) -n 5 tests/oracle $(ARGS)
+
+kubernetes-test: $(VENV)/installed-dev
+	@for program in kube-apiserver kube-controller-manager kubectl kubeadm; do\
+	 command -v $$program >/dev/null || { echo "make $@ needs $$program: see docs/kubernetes.md"; exit 1; }; done
+	$(PYTEST) -n 0 tests/real_kubernetes $(ARGS)
 
 # Tests marked `plain` replace a part of the core, so they cannot run on the compiled one.
 fast-test: $(VENV)/installed-dev fast

@@ -21,6 +21,7 @@ SYSTEM_PROGRAMS = {"chromium", "curl", "etcd", "etcdctl", "node", "npm", "pgrep"
 
 SLOW = (
     # These have make targets of their own.
+    "real_kubernetes/",
     "lab/",
     "oracle/",
     # These need a system package.

@@ -16,6 +16,7 @@ Left out: the order of the user's moves, which `navigation` keeps for *undo*.
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from learnetcd.session.build_views.narration import Story
 from learnetcd.simulator.class_vote import ClassVote
@@ -77,6 +78,16 @@ Beginning = Origin
 """Its old name, for programs that import it."""
 
 
+class Background(NamedTuple):
+    """The latest steps that real members took by themselves, to serve background requests."""
+
+    after: int = 0
+    """The user's last step before them, or 0 if there was none."""
+    last: int = 0
+    waiting: frozenset[int] = frozenset()
+    """The ids of the background requests that have not been admitted yet."""
+
+
 def begin(setup: Setup, beginning: Origin) -> History:
     """Start a history from a setup, and run its origin's commands."""
     timeline = Timeline(setup, Judge())
@@ -99,6 +110,8 @@ class History:
         """The recording that is being replayed incrementally."""
         self.class_votes: tuple[ClassVote, ...] = ()
         """The class votes taken on the first branch."""
+        self.opening = 0
+        """The steps up to this one only set the scene, so the stage makes no beats of them."""
         self._times: dict[int, int] = {}
         self.story = Story(timeline)
         self._stops: dict[str, Stops] = {}

@@ -27,7 +27,7 @@ from learnetcd.session.explain.subjects import Explanation, Subject
 from learnetcd.session.lock import locked
 from learnetcd.session.navigation import SLICE, Reached
 from learnetcd.session.queries import Queries
-from learnetcd.session.run_tree import History, Origin, begin
+from learnetcd.session.run_tree import Background, History, Origin, begin
 from learnetcd.session.student_code.adapters import with_student_code
 from learnetcd.session.student_code.file import StudentCode
 from learnetcd.simulator.decisions import Decision
@@ -181,6 +181,16 @@ class Session(Queries):
     def invitation(self) -> tuple[str, ...]:
         """Commands that query the members from another terminal. Empty for a simulation."""
         return ()
+
+    @property
+    def background(self) -> Background | None:
+        """What the members did without the user's steps; None unless they have a filter."""
+        return None
+
+    @property
+    def countdown(self) -> str:
+        """How long a real client will keep waiting; empty if that is unknown."""
+        return ""
 
     def full(self) -> Session:
         """Return this session. A read-only one (`read_only`) reports why it can't be stepped."""

@@ -11,6 +11,7 @@ import contextlib
 import locale
 import os
 import re
+import signal
 import sys
 import time
 from collections.abc import Callable, Sequence
@@ -62,6 +63,33 @@ def run(args: argparse.Namespace) -> int:
         )
     finally:
         session.close()
+
+
+def run_kubernetes(args: argparse.Namespace) -> int:
+    """`learnetcd kubernetes`: start a control plane on stepped members, and show them."""
+    from learnetcd.server.local.control_plane import find_programs
+    from learnetcd.session.real.kubernetes import KubernetesSession
+    from learnetcd_tui.recovery import EXIT_CODES
+
+    find_programs()
+    if not args.narrate and not has_screen():
+        raise UserError("This command needs a terminal. For text only, add --narrate.")
+    for number, code in EXIT_CODES.items():  # until the TUI handles them
+        signal.signal(number, partial(exit_on_signal, code))
+    print("Starting three members and Kubernetes, which takes about 15 s ...", file=sys.stderr)
+    wall_ms = time.time_ns() // 1_000_000
+    with contextlib.closing(KubernetesSession(args.stop_at or (), wall_ms=wall_ms)) as session:
+        session.make_ready()
+        if args.narrate:
+            return run_narrated(session)
+        return run_on_screen(
+            session, light=args.light, view=args.view, animates=not args.no_animation
+        )
+
+
+def exit_on_signal(code: int, *_: object) -> None:
+    """Exit through the usual cleanup."""
+    raise SystemExit(code)
 
 
 def has_screen() -> bool:
@@ -138,6 +166,8 @@ def refuse_what_does_not_go_together(args: argparse.Namespace) -> None:
     """Reject conflicting options with a message that says what to do."""
     others = ["scene", "recording", "live", "members", "profile", "seed", "size", "data", "step"]
     others += ["own", "proxy"]
+    if getattr(args, "stop_at", None) and not args.live:
+        raise UserError("--stop-at is for real members: add --live.")
     if args.attach and (wrong := [name for name in others if getattr(args, name)]):
         raise UserError(
             f"--{wrong[0]} cannot be used with --attach, because those servers are already running."
@@ -162,6 +192,7 @@ def refuse_what_does_not_go_together(args: argparse.Namespace) -> None:
 
 def open_live(args: argparse.Namespace) -> Session:
     """Start real members in their data directory."""
+    from learnetcd.session.real.filtered import FilteredSession
     from learnetcd.session.real.live import (
         LiveSession,  # the simulator needs neither sockets nor trio
     )
@@ -174,7 +205,11 @@ def open_live(args: argparse.Namespace) -> Session:
         raise unknown_name("profile", profile, PROFILES)
     seed = wall_ms if args.seed is None else args.seed
     size = args.size if scene is None or args.size else len(scene.setup.members)
-    session = LiveSession(
+    stop_at = getattr(args, "stop_at", None)
+    start: Callable[..., LiveSession] = (
+        partial(FilteredSession, stop_at=stop_at) if stop_at else LiveSession
+    )
+    session = start(
         size,
         args.data,
         seed=seed,

@@ -50,8 +50,24 @@ def add_tui_options(parser: ArgumentParser) -> None:
         help="--live: also run a proxy before them, with a port of its own",
     )
     parser.add_argument(
+        "--stop-at",
+        action="append",
+        metavar="PREFIX",
+        help="--live: only writes under this key prefix wait for your steps (repeatable)",
+    )
+    parser.add_argument(
         "--step", type=int, metavar="N", help="--recording: open it at this step instead of its end"
     )
+    add_look_options(parser)
+    add_own_option(parser)
+    parser.add_argument(
+        "--own-at", metavar="S1,S2", help="--own: only in these members (default: in all)"
+    )
+    parser.set_defaults(lessons="learnetcd_lessons.terminal.menu:lessons")
+
+
+def add_look_options(parser: ArgumentParser) -> None:
+    """Add the options for the appearance of the TUI."""
     parser.add_argument("--light", action="store_true", help="dark text on a light background")
     parser.add_argument(
         "--view",
@@ -59,11 +75,22 @@ def add_tui_options(parser: ArgumentParser) -> None:
         help="the simple picture or the detailed view (default: the one you last chose with I)",
     )
     parser.add_argument("--no-animation", action="store_true", help="show each beat at once")
-    add_own_option(parser)
+
+
+def add_kubernetes_options(parser: ArgumentParser) -> None:
+    """Add the options of `learnetcd kubernetes`."""
     parser.add_argument(
-        "--own-at", metavar="S1,S2", help="--own: only in these members (default: in all)"
+        "--stop-at",
+        action="append",
+        metavar="PREFIX",
+        help="only writes under this key prefix wait for your steps (repeatable; default: "
+        "ConfigMaps, Secrets, Deployments, ReplicaSets and Pods in the namespace default)",
     )
-    parser.set_defaults(lessons="learnetcd_lessons.terminal.menu:lessons")
+    parser.add_argument(
+        "--narrate", action="store_true", help="text only: read keys from stdin, one per line"
+    )
+    add_look_options(parser)
+    parser.set_defaults(view="stage")
 
 
 def add_lab_options(parser: ArgumentParser) -> None:
@@ -173,6 +200,22 @@ the detailed view, and F1 for all keys.
 """,
         work="learnetcd_tui.main:run",
         add_options=add_tui_options,
+    ),
+    Command(
+        words="kubernetes",
+        summary="run Kubernetes on three members, and step through kubectl's writes",
+        story="""\
+Starts three members, kube-apiserver and kube-controller-manager on this machine. When
+you create an object with kubectl in another terminal, it waits until you have stepped
+through its commit. The Kubernetes programs must be on PATH; if they are not, this
+command explains how to install them. It does not use or change ~/.kube.
+""",
+        examples="""\
+  learnetcd kubernetes
+  learnetcd kubernetes --stop-at /registry/pods/    stop only when a Pod is written
+""",
+        work="learnetcd_tui.main:run_kubernetes",
+        add_options=add_kubernetes_options,
     ),
     Command(
         words="lesson",

@@ -33,9 +33,13 @@ Address = tuple[str, str, str]
 """Name, client URL, peer URL."""
 
 
-def settings_in(folder: Path, size: int | None, profile: str) -> list[Settings]:
+def settings_in(
+    folder: Path, size: int | None, profile: str, *, usual_ports: bool = True
+) -> list[Settings]:
     """The settings of all members: those of an existing folder, or new ones."""
-    addresses = read_addresses(folder) or new_addresses(folder, 3 if size is None else size)
+    addresses = read_addresses(folder) or new_addresses(
+        folder, 3 if size is None else size, usual_ports=usual_ports
+    )
     if size is not None and size != len(addresses):
         raise UserError(
             f"The cluster in {folder} has {len(addresses)} members, not {size}. "
@@ -80,12 +84,13 @@ def read_addresses(folder: Path) -> list[Address]:
         raise UserError(f"{path} can't be read: {error}.") from None
 
 
-def new_addresses(folder: Path, size: int) -> list[Address]:
+def new_addresses(folder: Path, size: int, *, usual_ports: bool = True) -> list[Address]:
     """Choose ports for a new cluster, and write them into the folder."""
     if not 1 <= size <= MOST_MEMBERS:
         raise UserError(f"A cluster has 1 to {MOST_MEMBERS} members, not {size}.")
     usual = [port for place in range(size) for port in (2379 + 10_000 * _nth(place), 0)]
-    ports = free_ports([port or usual[place - 1] + 1 for place, port in enumerate(usual)])
+    usual = [port or usual[place - 1] + 1 for place, port in enumerate(usual)]
+    ports = free_ports(usual) if usual_ports else any_free_ports(len(usual))
     urls = [f"http://127.0.0.1:{port}" for port in ports]
     addresses = [(f"S{place + 1}", urls[2 * place], urls[2 * place + 1]) for place in range(size)]
     try:
@@ -108,6 +113,13 @@ def free_ports(wished: list[int]) -> list[int]:
         for port in wished:
             opened.enter_context(socket.create_server(("127.0.0.1", port)))
         return wished
+    return any_free_ports(len(wished))
+
+
+def any_free_ports(count: int) -> list[int]:
+    """Return ports that the system chooses."""
     with ExitStack() as opened:
-        servers = [opened.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in wished]
+        servers = [
+            opened.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)
+        ]
         return [server.getsockname()[1] for server in servers]

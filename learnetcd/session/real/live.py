@@ -69,6 +69,7 @@ class LiveSession(LiveStepping):
         profile: str = "etcd-3.3",
         scene: Scene | None = None,
         proxy: bool = False,
+        usual_ports: bool = True,
         wall_ms: int,
     ) -> None:
         """Start members in `folder` or a temporary directory, optionally with a proxy."""
@@ -78,6 +79,7 @@ class LiveSession(LiveStepping):
         if folder is None:
             self._lent = LentFolder()
             folder = self._lent.path
+        self.folder = Path(folder)
         self._at_the_door = []
         self._seen_door: list[int] = []
         self._seen_proxy: ProxyView | None = None
@@ -85,7 +87,7 @@ class LiveSession(LiveStepping):
         self._is_view_stale = False
         self._trouble = ""
         try:
-            settings = settings_in(Path(folder), size, profile)
+            settings = settings_in(Path(folder), size, profile, usual_ports=usual_ports)
         except UserError:
             self._give_back_folder()
             raise

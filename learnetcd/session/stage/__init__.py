@@ -3,7 +3,7 @@
 The terminal and the browser draw the same beats, which are computed from the session's real run.
 
 Modules, in reading order: `model`, `frames`, `steps`, `spans`, `captions`, `reasons`, `scripts`,
-`beats`, `stage`.
+`beats`, `foreground`, `stage`.
 """
 
 from learnetcd.session.stage.model import (

@@ -19,6 +19,7 @@ from learnetcd.core.tracing import (
 )
 from learnetcd.core.tracing import replication as log
 from learnetcd.session.stage.frames import (
+    OBJECT_WRITE,
     client_of,
     clip,
     entry_text,
@@ -34,6 +35,8 @@ from learnetcd.session.stage.steps import Step
 from learnetcd.simulator import decisions, world_queries
 from learnetcd.simulator.sentences import event_sentence
 from learnetcd.simulator.world import World
+
+OBJECT_NOUNS = {"create": "the new", "update": "the update of", "delete": "the deletion of"}
 
 MESSAGE_NOUNS = {
     "vote-request": "vote request",
@@ -397,4 +400,6 @@ def _entries(world: World, member: int, first: int, last: int) -> str:
     if raft_log is None or not raft_log.first_index <= first <= raft_log.last_index:
         return f"entry {first}"
     text = entry_text(raft_log.entries(first, first)[0])
+    if match := OBJECT_WRITE.fullmatch(text):
+        return text.replace(match[1], OBJECT_NOUNS[match[1]], 1)
     return "the no-op" if text == "no-op" else clip(text)

@@ -11,10 +11,13 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations
 
+from learnetcd.core.kubernetes.writes import write_in
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import ClusterRequest, KeyRequest, Method, V3Answer
 from learnetcd.core.raft import messages as raft
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import TxnRequest, TxnResponse
 from learnetcd.session.build_views.cluster_view import Painter, result_text
 from learnetcd.session.stage.model import (
     Client,
@@ -288,10 +291,25 @@ def client_of(record: ClientRecord) -> Client:
     response = result_text(record)
     if state == "unknown":
         response = "no response"
+    elif outcome := _outcome_of_object_write(record):
+        state, response = outcome
     elif state == "ok" and (not has_content or request_text(request).startswith("v3 put")):
         response = "OK"
     text = request_text(request).removeprefix("v3 ")
     return Client(record.request_id, record.member, text, state, response)
+
+
+def _outcome_of_object_write(record: ClientRecord) -> tuple[ClientState, str] | None:
+    """What a transaction's branch means to kube-apiserver."""
+    request = record.request.message if isinstance(record.request, V3Request) else None
+    response = record.answer.response if isinstance(record.answer, V3Answer) else None
+    if not isinstance(request, TxnRequest) or not isinstance(response, TxnResponse):
+        return None
+    if (write := write_in(request)) is None or response.header is None:
+        return None
+    if response.succeeded:
+        return "ok", f"OK, resourceVersion {response.header.revision}"
+    return "failed", "already exists" if write.verb == "create" else "conflict"
 
 
 def client_of_view(view: ClientView, member: int = 0) -> Client:

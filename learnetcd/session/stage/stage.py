@@ -23,6 +23,7 @@ from learnetcd.session.session import Grain, Session
 from learnetcd.session.stage import scripts
 from learnetcd.session.stage.beats import beat_of, still_beat
 from learnetcd.session.stage.captions import Words, opening_words, shorten, words_of
+from learnetcd.session.stage.foreground import Foreground
 from learnetcd.session.stage.frames import (
     client_of_view,
     frame_of,
@@ -109,6 +110,7 @@ class Stage:
         self.session = session
         self._opening = opening
         self._outline: _Outline | None = None
+        self._foreground = Foreground()
 
     @staticmethod
     def open(scene: str) -> Stage:
@@ -138,6 +140,9 @@ class Stage:
                 beat = self._beat(outline, origin, number)
             else:  # another view stopped in the middle of this beat
                 beat = _partial_beat(outline, outline.parts[number - 1].span.before, step)
+            if background := session.background:
+                beat = self._foreground.of(beat, background)
+                waiting = tuple(one for one in waiting if one.id not in background.waiting)
             admitted = session.history.timeline.world.clients
             if queued := [client for client in waiting if admitted.get(client.id) is None]:
                 names = {member.name: member.id for member in beat.after.members}
@@ -226,11 +231,15 @@ class Stage:
 
     def _update(self, session: Session) -> tuple[_Outline, World]:
         history = session.history
+        if (background := session.background) and (
+            self._outline is None or self._outline.opening < background.last
+        ):  # background steps get no beats
+            self._outline = _Outline(history, background.last)
         if self._outline is None or self._outline.history is not history:
             opening = (
                 history.timeline.step
                 if session.is_live
-                else min(self._opening, history.timeline.length)
+                else min(self._opening or history.opening, history.timeline.length)
             )
             if history.beginning.acts:
                 opening = begin(history.timeline.setup, history.beginning).timeline.length

@@ -24,7 +24,7 @@ from learnetcd_tui.picture import Picture
 SHOWN = 200
 """The maximum number of keys that can be scrolled through."""
 MOST_WATCHERS = 5
-"""The watchers that were just notified come first."""
+"""The watchers that were just notified come first, marked with a star."""
 TWO_COLUMNS = (70, 30)
 """Two columns are used from this width upward, and below this height."""
 CLOCK = 6
@@ -128,11 +128,15 @@ def draw_others(store: V3StoreView, picture: Picture, width: int) -> list[Line]:
     whole = Target("member", picture.member)
     lines = [line for lease in store.leases for line in draw_lease(lease, picture, width)]
     lines += [
-        Line(fit(f" {watcher}", width), "candidate", Target("client", index=watcher.id))
+        Line(
+            fit(f"{'*' if watcher.is_woken else ' '}{watcher}", width),
+            "candidate",
+            Target("client", index=watcher.id),
+        )
         for watcher in store.watchers[:MOST_WATCHERS]
     ]
-    if others := store.watchers[MOST_WATCHERS:]:
-        lines.append(Line(f" and {count(len(others), 'other watcher')}", "dim", whole))
+    if hidden := store.watchers[MOST_WATCHERS:]:
+        lines.append(Line(f" and {count(len(hidden), 'other watcher')}", "dim", whole))
     lines += [Line(fit(f" {one}", width), "dim", whole) for one in store.accounts]
     if store.branch:
         lines.append(Line(f" last transaction: {store.branch} branch", "strong", whole))

@@ -108,9 +108,13 @@ class Player:
             return "These servers run on their own. Press I for their events." * session.is_live
         if session.is_live:
             if any(client.state == "waiting" for client in view.beat.after.clients):
-                return "A client is waiting. Press → to step its request."
+                who = session.countdown or "A client is waiting."
+                return f"{who} Press → to step its request."
+            if session.background and view.beat.after.clients:
+                return "Press ← to step back through this write, with no time limit."
             is_new = session.invitation and not view.beat.after.clients
-            return f"In another terminal: {session.invitation[0]}" if is_new else ""
+            gap = "\n" if session.background else " "  # so that the command can be copied whole
+            return f"In another terminal:{gap}{session.invitation[0]}" if is_new else ""
         if view.number == 0:
             if view.at_end and session.script():
                 return "Press r to load this scene's script, or → to let the cluster run."
@@ -131,7 +135,14 @@ class Player:
         self.move(self.stage.next)
 
     def back(self) -> None:
-        """Go to the previous beat."""
+        """Go to the previous beat. For real members with a filter, that opens their past."""
+        session = self.controller.session
+        if isinstance(session, Session) and session.background:
+            self.controller.do("past")
+            notice = self.controller.notice
+            self.move(self.stage.back)
+            self.controller.notice = self.controller.notice or notice
+            return
         self.move(self.stage.back)
 
     def first(self) -> None:

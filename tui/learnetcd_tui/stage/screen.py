@@ -98,7 +98,7 @@ def _text(picture: Picture, state: StageState, width: int, height: int) -> list[
 
 
 def _rows(text: str, width: int, style: str) -> list[Line]:
-    return [Line(row, style) for row in wrap(text, width)]
+    return [Line(row, style) for part in text.split("\n") for row in wrap(part, width)]
 
 
 def _question(picture: Picture, width: int) -> list[Line]:

@@ -1,0 +1,253 @@
+"""Filtered live sessions: only writes under chosen key prefixes wait for the user's steps.
+
+    session = FilteredSession(stop_at=["/jobs/"], wall_ms=...)
+    get /jobs/7, put /heartbeat     background requests: the cluster serves them by itself
+    put /jobs/7                     a stopped write: it waits at the gate until the user steps
+
+A busy client sends requests faster than anyone can step them. Here, its background requests are
+served in *passes*: a pass admits those that are waiting and runs the cluster until they have
+responses. No pass begins while the user is in the middle of something, so the steps of a stopped
+write are not mixed with others.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from math import ceil
+from pathlib import Path
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.inputs import RequestSubmitted
+from learnetcd.core.member.request import KeyRequest, Method, Request
+from learnetcd.core.mvcc.key_range import KeyRange, end_of_prefix, key_range
+from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, TxnRequest
+from learnetcd.errors import UserError
+from learnetcd.server.stepped.ticker import Ticker
+from learnetcd.session.lock import locked
+from learnetcd.session.real.live import LiveSession
+from learnetcd.session.run_tree import Background
+from learnetcd.session.session import Session
+from learnetcd.session.views import ClusterView
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Submit
+from learnetcd.simulator.language.scene_file import Scene
+from learnetcd.text import text_to_bytes
+
+GRACE_S = 5.0
+"""While messages are in flight, a pass waits this long after the user's last step."""
+LONGEST_PASS = 400
+"""A pass holds the session's lock, so it pauses after this many steps."""
+MOST_ADMITTED = 32
+
+
+class FilteredSession(LiveSession):
+    """Real members that serve background requests by themselves."""
+
+    client_name = "The client"
+    client_timeout_s = 0
+    """How long the client waits for a write, if that is known."""
+
+    def __init__(
+        self,
+        size: int | None = None,
+        folder: str | Path | None = None,
+        *,
+        stop_at: Sequence[str],
+        seed: int = 1,
+        profile: str = "etcd-3.3",
+        scene: Scene | None = None,
+        proxy: bool = False,
+        usual_ports: bool = True,
+        wall_ms: int,
+    ) -> None:
+        """Start the members. Passes begin with `make_ready`."""
+        self.stop_at = tuple(stop_at)
+        """The prefixes. While there are none, every request is a background request."""
+        self._ticker = Ticker(self.tick)
+        self._is_ready = self._is_closed = False
+        self._background = Background()
+        self._in_pass: set[int] = set()
+        """The admitted background requests that have no response yet."""
+        self._arrived_s: dict[int, float] = {}
+        """When each stopped write that has no response yet was first seen."""
+        self._now_s = self._moved_s = 0.0
+        self._seen_step = 0
+        super().__init__(
+            size,
+            folder,
+            seed=seed,
+            profile=profile,
+            scene=scene,
+            proxy=proxy,
+            usual_ports=usual_ports,
+            wall_ms=wall_ms,
+        )
+
+    def make_ready(self) -> None:
+        """Run until the members accept clients, and start serving background requests."""
+        super().make_ready()
+        self._is_ready, self._history.opening = True, self._timeline.step
+        self._background = Background(0, self._timeline.step)
+        self._ticker.start()
+
+    @locked
+    def close(self) -> None:
+        """Stop the passes and the members."""
+        self._is_closed = True
+        self._ticker.stop()
+        super().close()
+
+    # -- stopped writes ---------------------------------------------------------------------------
+
+    def _is_stopped(self, request: Request) -> bool:
+        return any(writes_under(request, prefix) for prefix in self.stop_at)
+
+    def _door(self) -> list[tuple[int, RequestSubmitted]]:
+        """The user's steps admit only stopped writes, one at a time."""
+        if not self._is_ready:
+            return super()._door()
+        stopped = [one for one in super()._door() if self._is_stopped(one[1].request)]
+        return [] if self._is_stepping() else stopped[:1]
+
+    def _is_stepping(self) -> bool:
+        """Whether a request that the user admitted or sent is waiting for its response."""
+        return not self._in_pass.issuperset(self._world.clients.pending)
+
+    @property
+    def countdown(self) -> str:
+        """How long the client of the oldest stopped write will keep waiting, if that is known."""
+        with self.lock:
+            if not self._arrived_s or not self.client_timeout_s:
+                return ""
+            left_s = self.client_timeout_s - (self._now_s - min(self._arrived_s.values()))
+        return f"{self.client_name} gives up in {max(0, ceil(left_s))} s."
+
+    @locked
+    def view(self) -> ClusterView:
+        """Return the view, with the countdown next to the oldest stopped write."""
+        view, oldest = super().view(), next(iter(self._arrived_s), None)
+        clients = (
+            replace(one, result=self.countdown)
+            if one.id == oldest and one.outcome == "pending"
+            else one
+            for one in view.clients
+        )
+        return replace(view, clients=tuple(clients))
+
+    @locked
+    def past(self) -> Session:
+        """Return the run so far as a simulated session, at the user's last step."""
+        past = super().past()
+        past.history.opening = self._history.opening
+        if self._background.last == self._timeline.step and self._background.after:
+            past.seek(self._background.after)
+        return past
+
+    # -- background requests ----------------------------------------------------------------------
+
+    @property
+    def background(self) -> Background:
+        """The latest steps that the cluster took by itself, and the requests it will serve so."""
+        waiting = (one for _, one in self._at_the_door if not self._is_stopped(one.request))
+        return self._background._replace(waiting=frozenset(one.request_id for one in waiting))
+
+    @locked
+    def tick(self, now_s: float) -> None:
+        """Update the countdown, and run a pass if one is due. The next action reports any error."""
+        if self._is_closed:
+            return
+        countdown, self._now_s = self.countdown, now_s
+        try:
+            if self._timeline.step != self._seen_step:
+                self._moved_s = now_s
+            self._catch_up()
+            self._note_arrivals()
+            if self._may_pass():
+                self._pass()
+            self._seen_step = self._timeline.step
+            self._check_client()
+        except UserError as error:
+            self._trouble = str(error)
+        if self.countdown != countdown:
+            self._has_news = self._is_view_stale = True
+
+    def _check_client(self) -> None:
+        """Raise `UserError` if the client is known to have failed."""
+
+    def _note_arrivals(self) -> None:
+        stopped = [one.request_id for _, one in self._at_the_door if self._is_stopped(one.request)]
+        admitted = [one for one in self._world.clients.pending if one in self._arrived_s]
+        self._arrived_s = {
+            number: self._arrived_s.get(number, self._now_s) for number in admitted + stopped
+        }
+
+    def _may_pass(self) -> bool:
+        world = self._world
+        self._in_pass.intersection_update(world.clients.pending)
+        if self._is_stepping():
+            return False
+        if self._background.last == self._timeline.step:
+            return True  # the user has done nothing since the last pass
+        if not world_queries.has_leader(world):
+            return False  # the election is the user's to step
+        return world_queries.is_quiet(world) or self._now_s - self._moved_s >= GRACE_S
+
+    def _pass(self) -> None:
+        """Admit the waiting background requests, and run until the cluster is idle again."""
+        waiting = [one for one in super()._door() if not self._is_stopped(one[1].request)]
+        if not waiting and not self._in_pass:
+            return
+        start, was_saved = self._timeline.step, not self.unsaved
+        for member, one in waiting[:MOST_ADMITTED]:
+            self._in_pass.add(one.request_id)
+            self._decide(Submit(member, one.request_id, one.request))
+        for _ in range(LONGEST_PASS):
+            world = self._world
+            is_idle = not self._is_awaited() and world_queries.is_quiet(world)
+            if is_idle or (decision := world.next_decision()) is None:
+                break
+            self._decide(decision)
+        self._at_the_door = self._thread.do(self._cluster.at_the_door)
+        if self._timeline.step == start:
+            return
+        self._history.loosen(start + 1, self._timeline.step)
+        is_continued = start == self._background.last or not self.stop_at
+        after = self._background.after if is_continued else start
+        self._background = Background(after, self._timeline.step)
+        if not after:
+            self._history.opening = self._timeline.step
+        self._has_news = self._is_view_stale = True
+        if was_saved:  # background requests alone are not worth a prompt to save the run
+            self._saved = self._branch_lengths()
+
+    def _is_awaited(self) -> bool:
+        """Whether running on will end a pending request. A paused member never times one out."""
+        world = self._world
+        members = {world.clients[number].member for number in world.clients.pending}
+        return any(not world.paused(one) and not world.machine(one).held for one in members)
+
+
+def writes_under(request: Request, prefix: str) -> bool:
+    """Whether a request may write a key with this prefix. A v2 key's leading slash is optional."""
+    if isinstance(request, KeyRequest):
+        key, prefix = request.path.lstrip("/"), prefix.lstrip("/")
+        holds_prefix = request.method is not Method.PUT and prefix.startswith(f"{key}/")
+        return request.method is not Method.GET and (key.startswith(prefix) or holds_prefix)
+    if not isinstance(request, V3Request):
+        return False
+    start = text_to_bytes(prefix)
+    under = key_range(start, end_of_prefix(start))
+    return any(keys.low in under or under.low in keys for keys in written(request.message))
+
+
+def written(message: object) -> Iterator[KeyRange]:
+    """Yield the keys that a v3 request may write, in either branch of a transaction."""
+    match message:
+        case PutRequest():
+            yield key_range(message.key, b"")
+        case DeleteRangeRequest():
+            yield key_range(message.key, message.range_end)
+        case TxnRequest():
+            for one in (*message.success, *message.failure):
+                yield from written(one.request_put or one.request_delete_range or one.request_txn)

@@ -1,0 +1,83 @@
+"""A Kubernetes control plane on three stepped members: `kubectl create` waits for the user's steps.
+
+session = KubernetesSession(wall_ms=...)
+session.make_ready()             takes some seconds
+session.plane.kubectl            the path of a kubectl for this cluster
+session.close()
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from learnetcd.core.kubernetes.keys import key_of
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
+from learnetcd.server.local import control_plane
+from learnetcd.server.local.control_plane import CONTROLLER_MANAGER, ControlPlane
+from learnetcd.session.lock import locked
+from learnetcd.session.real.filtered import FilteredSession
+
+CONTROLLED = ("Deployment", "ReplicaSet", "Pod")
+USUAL_PREFIXES = tuple(
+    key_of(kind, "default").decode() for kind in ("ConfigMap", "Secret", *CONTROLLED)
+)
+
+
+class KubernetesSession(FilteredSession):
+    """Stepped members, and the kube-apiserver and controllers that use them."""
+
+    client_name = "kube-apiserver"
+    client_timeout_s = 34
+    """A constant in k8s.io/apiserver (pkg/endpoints/handlers/rest.go), which no flag changes."""
+
+    plane: ControlPlane | None = None
+
+    def __init__(self, stop_at: Sequence[str] = (), *, seed: int = 1, wall_ms: int) -> None:
+        """Start the members on free ports. `stop_at` replaces the usual prefixes."""
+        control_plane.find_programs()
+        self._prefixes = tuple(stop_at) or USUAL_PREFIXES
+        super().__init__(stop_at=(), seed=seed, usual_ports=False, wall_ms=wall_ms)
+
+    def make_ready(self) -> None:
+        """Start Kubernetes. Its own writes pass, and only later ones stop."""
+        super().make_ready()
+        self.plane = plane = ControlPlane(self.folder, self.client_urls, control_plane.QUIET)
+        plane.start()
+        plane.start_controllers()
+        plane.wait_until(CONTROLLER_MANAGER, self._are_controllers_watching)
+        with self.lock:
+            self.stop_at = self._prefixes
+
+    @locked
+    def _are_controllers_watching(self) -> bool:
+        self._raise_trouble()
+        clients = self._world.clients
+        watched = {
+            request.message.key
+            for request in (clients[number].request for number in clients.watching)
+            if isinstance(request, V3Request) and isinstance(request.message, WatchCreateRequest)
+        }
+        return watched.issuperset(map(key_of, CONTROLLED))
+
+    def _check_client(self) -> None:
+        if self.plane is not None and self.stop_at:  # until then, `make_ready` checks
+            self.plane.check()
+
+    @locked
+    def close(self) -> None:
+        """Stop Kubernetes, and then the members."""
+        if self.plane is not None:
+            self.plane.stop()
+        super().close()
+
+    @property
+    def invitation(self) -> tuple[str, ...]:
+        """Commands that write objects from another terminal."""
+        commands = ("create configmap hello", "create deployment web --image=nginx --replicas=2")
+        return tuple(f"{self.folder / control_plane.KUBECTL} {command}" for command in commands)
+
+    @property
+    def greeting(self) -> str:
+        """How to send a write."""
+        return f"Kubernetes is running. In another terminal: {self.invitation[0]}"

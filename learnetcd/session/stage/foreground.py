@@ -1,0 +1,44 @@
+"""The foreground: the beats of a live cluster that also serves background requests.
+
+Background steps get no beats. After them, the stage shows the members as they are now, but keeps
+the caption and the clients of the user's last beat, which the user may still be reading.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from learnetcd.session.run_tree import Background
+from learnetcd.session.stage.model import Beat, Frame
+
+
+class Foreground:
+    """Hides background requests from one beat after another."""
+
+    def __init__(self) -> None:
+        """No beat has been shown yet."""
+        self._shown: Beat | None = None
+        self._hidden: set[int] = set()
+
+    def of(self, beat: Beat, background: Background) -> Beat:
+        """Return the beat to show instead of the session's latest one."""
+        shown = self._shown
+        if beat.last == background.last:
+            self._hidden = {client.id for client in beat.after.clients}
+            if shown is not None and shown.last == background.after:
+                kept = shown.after
+                frame = replace(beat.after, clients=kept.clients, meters=kept.meters)
+                return replace(shown, after=frame)
+        self._shown = replace(
+            beat,
+            before=self._without_background(beat.before),
+            ready=self._without_background(beat.ready),
+            after=self._without_background(beat.after),
+        )
+        return self._shown
+
+    def _without_background(self, frame: Frame) -> Frame:
+        clients = (
+            one for one in frame.clients if one.id not in self._hidden and one.state != "watching"
+        )
+        return replace(frame, clients=tuple(clients))

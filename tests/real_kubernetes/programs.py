@@ -1,0 +1,103 @@
+"""The real Kubernetes programs, for tests. `make kubernetes-test` needs them on PATH."""
+
+import json
+import subprocess
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, TypeVar
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.server.local.control_plane import ControlPlane
+from learnetcd.session.real.kubernetes import KubernetesSession
+from tests.processes import environment
+
+TIMEOUT_S = 180
+CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
+
+Found = TypeVar("Found")
+
+
+def eventually(look: Callable[[], Found]) -> Found:
+    """Wait until a function returns something true, and return that."""
+    deadline = time.monotonic() + TIMEOUT_S
+    while not (found := look()):
+        assert time.monotonic() < deadline, f"still {found!r}"
+        time.sleep(0.1)
+    return found
+
+
+@contextmanager
+def apiserver(folder: Path, etcd_urls: Sequence[str], *flags: str) -> Iterator["Kubectl"]:
+    """Run kube-apiserver on these members."""
+    plane = ControlPlane(folder, etcd_urls, flags)
+    try:
+        plane.start()
+        yield Kubectl(plane.kubectl)
+    finally:
+        plane.stop()
+
+
+class Kubectl:
+    """The kubectl of one control plane. Its home directory is empty, and must stay so."""
+
+    def __init__(self, script: Path) -> None:
+        self.script = script
+        self.home = script.parent / "home"
+        self.home.mkdir(exist_ok=True)
+        self._environment = environment() | {"HOME": str(self.home)}
+
+    def __call__(self, *words: str, given: object = None) -> str:
+        """Run a command that must succeed, and return its output."""
+        ended = self.attempt(*words, given=given)
+        assert ended.returncode == 0, ended.stderr
+        return ended.stdout
+
+    def attempt(self, *words: str, given: object = None) -> subprocess.CompletedProcess[str]:
+        """Run a command, with an object on its stdin."""
+        return subprocess.run(
+            [self.script, *words],
+            input=json.dumps(given),
+            capture_output=True,
+            text=True,
+            env=self._environment,
+            timeout=TIMEOUT_S,
+            check=False,
+        )
+
+    def json(self, *words: str) -> Any:
+        return json.loads(self(*words, "-o", "json"))
+
+    @contextmanager
+    def started(self, *words: str) -> Iterator[subprocess.Popen[str]]:
+        """Run a command while the block runs."""
+        with subprocess.Popen(
+            [self.script, *words],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            text=True,
+            env=self._environment,
+        ) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+    def events(self, query: str, until: Callable[[Any], object]) -> list[Any]:
+        """Watch ConfigMaps, and return the events up to the one that is waited for."""
+        found = []
+        path = f"{CONFIG_MAPS}?watch=1&timeoutSeconds={TIMEOUT_S}&{query}"
+        with self.started("get", "--raw", path) as watch:
+            for line in watch.stdout:
+                found.append(json.loads(line))
+                if until(found[-1]):
+                    return found
+        raise AssertionError(f"the watch ended after {found}")
+
+
+def requests_of(session: KubernetesSession) -> list[Any]:
+    """The messages that the members have admitted so far: RangeRequest, TxnRequest and so on."""
+    with session.lock:
+        records = session.history.timeline.world.clients.values()
+        return [one.request.message for one in records if isinstance(one.request, V3Request)]

@@ -1,0 +1,135 @@
+"""Filtered members serve background requests by themselves, and stop at chosen writes."""
+
+import shutil
+from contextlib import closing
+
+import pytest
+
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.request import KeyRequest, Method
+from learnetcd.core.wire.rpcpb.kv import (
+    DeleteRangeRequest,
+    PutRequest,
+    RangeRequest,
+    RequestOp,
+    TxnRequest,
+)
+from learnetcd.errors import UserError
+from learnetcd.server.local.control_plane import find_programs
+from learnetcd.server.stepped.ticker import Ticker
+from learnetcd.session.real.filtered import GRACE_S, FilteredSession, writes_under
+from learnetcd.session.stage import Stage
+from tests.session.live import WALL_MS, Curl, go_until, put, wait_for
+
+pytestmark = pytest.mark.outside
+
+
+@pytest.fixture
+def session(tmp_path, monkeypatch):
+    """The test calls `tick` itself."""
+    monkeypatch.setattr(Ticker, "start", lambda _: None)
+    started = FilteredSession(
+        None, tmp_path, stop_at=["/jobs/"], usual_ports=False, wall_ms=WALL_MS
+    )
+    with closing(started):
+        started.make_ready()
+        yield started
+    shutil.rmtree(tmp_path)
+
+
+def leader_of(session):
+    return next(one.id for one in session.view().members if one.role == "leader" and one.alive)
+
+
+def is_served(session, curl, now_s):
+    """Tick once; the client gets its response if it has left the gate."""
+    session.tick(now_s)
+    return not session.background.waiting and curl.outcome() in (200, 201)
+
+
+def test_background_requests_pass_while_a_stopped_write_waits(session):
+    job = put(session, 1, "jobs/1", "a")
+    assert is_served(session, put(session, 2, "other", "b"), 100)
+    assert [one.request.path for one in session.at_the_door()] == ["/jobs/1"]
+    assert not session.unsaved
+    go_until(session, lambda: not job.hangs)
+    assert job.status == 201
+    assert session.past()._world.mark() == session.live_mark()
+
+
+def test_background_requests_wait_while_a_write_is_stepped(session):
+    job, stage = put(session, leader_of(session), "jobs/1", "a"), Stage(session)
+    stage.next()
+    other = put(session, 1, "other", "b")
+    while (client := stage.view().beat.after.clients[-1]).state == "waiting":
+        assert "jobs/1" in client.request
+        assert not is_served(session, other, 100)
+        stage.next()
+    assert job.outcome() == 201
+    shown, step = stage.view().beat, session.view().step
+    assert not is_served(session, other, 101), "the followers have yet to learn of the commit"
+    assert is_served(session, other, 101 + GRACE_S)
+    kept = stage.view().beat
+    assert (kept.caption, kept.after.clients) == (shown.caption, shown.after.clients)
+    assert kept.after.last_index == shown.after.last_index + 1
+    assert session.past().view().step == step
+
+
+def test_an_election_is_left_to_the_user(session):
+    crashed = leader_of(session)
+    session.crash(crashed)
+    member = crashed % 3 + 1
+    read = Curl(f"{session.client_urls[member - 1]}/v2/keys/")
+    wait_for(session.at_the_door)
+    assert not any(is_served(session, read, now_s) for now_s in (100, 200))
+    session.run_until("leader")
+    assert any(is_served(session, read, now_s) for now_s in (300, 400))
+
+
+def test_the_countdown_runs_from_the_arrival_of_a_write_to_its_response(session):
+    session.client_timeout_s = 34
+    session.tick(50)
+    job = put(session, 1, "jobs/1", "a")
+    session.tick(100)
+    session.take_news()
+    session.tick(107)
+    assert session.take_news()
+    assert " 27 s" in session.countdown
+    assert session.view().clients[-1].result == session.countdown
+    go_until(session, lambda: not job.hangs)
+    session.tick(108)
+    assert not session.countdown
+
+
+def txn(branch, **operation):
+    return V3Request(TxnRequest(**{branch: (RequestOp(**operation),)}))
+
+
+@pytest.mark.parametrize(
+    ("request_", "stops"),
+    [
+        (V3Request(PutRequest(b"/jobs/1")), True),
+        (V3Request(PutRequest(b"/jobs")), False),
+        (V3Request(RangeRequest(b"/jobs/1")), False),
+        (V3Request(DeleteRangeRequest(b"/a", b"/z")), True),
+        (V3Request(DeleteRangeRequest(b"/a", b"/jobs/")), False),
+        (txn("failure", request_put=PutRequest(b"/jobs/1")), True),
+        (txn("success", request_range=RangeRequest(b"/jobs/1")), False),
+        (
+            txn("success", request_txn=txn("success", request_put=PutRequest(b"/jobs/")).message),
+            True,
+        ),
+        (KeyRequest(Method.GET, "/jobs/1"), False),
+        (KeyRequest(Method.POST, "/jobs"), True),
+        (KeyRequest(Method.DELETE, "/job"), False),
+    ],
+    ids=str,
+)
+def test_a_request_stops_if_it_may_write_under_the_prefix(request_, stops):
+    assert writes_under(request_, "/jobs/") == stops
+
+
+def test_missing_kubernetes_programs_come_with_installation_instructions(monkeypatch, tmp_path):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    with pytest.raises(UserError, match=r"(?s)kube-apiserver.*conda-forge kubernetes-server"):
+        find_programs()

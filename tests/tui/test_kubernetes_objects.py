@@ -1,0 +1,56 @@
+"""The stage and Inspect show Kubernetes objects instead of their bytes."""
+
+import pytest
+from looks import play
+
+from learnetcd.core.kubernetes.keys import key_of
+from learnetcd.core.kubernetes.values import encode
+from learnetcd.core.kubernetes.writes import transaction
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.session.controller.controller import Controller
+from learnetcd.session.session import Session
+from learnetcd.session.stage import Stage
+from learnetcd.simulator.decisions import Submit
+from learnetcd.widgets.v3_pane import v3_store
+from learnetcd_tui.app import Application
+
+KEY = key_of("Secret", "default", "db")
+
+
+def secret(word, manager):
+    metadata = {"name": "db", "namespace": "default", "managedFields": [{"manager": manager}]}
+    return encode({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": {"w": word}})
+
+
+def write(session, revision, value):
+    number = session.view().clients[-1].id + 1
+    session.choose(Submit(1, number, V3Request(transaction(KEY, revision, value))))
+    session.run_until(f"time {session.view().now_ms + 500} ms")
+    return Stage(session).view().beat.after.clients[-1]
+
+
+@pytest.fixture
+def session():
+    session = Session.open()
+    session.run_until("leader")
+    session.act("v3 watch S1 /registry/secrets/ prefix")
+    assert write(session, 0, secret("b2xk", "kubectl-create")).response.endswith("Version 2")
+    write(session, 2, secret("bmV3", "kubectl-edit"))
+    return session
+
+
+def test_the_store_panes_show_the_object_its_changes_and_its_writers(session):
+    screen = play(Application(Controller(session)), "j", "v", size=(200, 50))
+    page = v3_store(session.view().members[0], None)
+    for part in ("Secret default/db", "old → new", "kubectl-edit", "not encrypted"):
+        assert part in screen
+        assert part in page
+    assert "resourceVersion 3" in page
+    assert "~Secret db" in screen
+    assert "*c1 watches" in screen
+
+
+def test_a_failed_comparison_is_a_conflict_on_the_stage(session):
+    client = write(session, 2, None)
+    assert (client.state, client.response) == ("failed", "conflict")
+    assert client.request.startswith("delete Secret default/db")
