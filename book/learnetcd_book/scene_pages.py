@@ -96,7 +96,7 @@ def scene_page(scene: Scene) -> str:
             ORPHAN + f"# {title(scene.name).removesuffix('.')}",
             f"**What to watch for:** {watch_for}",
             f"```{{raw}} html\n{frames.stage(scene.name, following=next_page)}\n```",
-            *([f"**What it shows:** {scene.claim}"] if scene.name in START_HERE else []),
+            f"**What it shows:** {scene.claim}",
             next_link(scene.name),
             "",
         ]

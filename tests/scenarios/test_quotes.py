@@ -64,7 +64,7 @@ def test_a_stale_quote_is_a_warning_until_it_is_refreshed(tmp_path, capsys):
     pairs = zip(before.split(b"\r\n"), path.read_bytes().split(b"\r\n"), strict=True)
     (changed,) = (new for old, new in pairs if old != new)
     assert changed.startswith(b"| S2 ")
-    assert b"S1, S2" in changed
+    assert b"S1 and S2" in changed
     assert main(["simulate", str(path)]) == 0
     assert not capsys.readouterr().err
 

@@ -12,14 +12,16 @@ from pathlib import Path
 import pytest
 
 import learnetcd.simulator
+import learnetcd_lessons
 from learnetcd.errors import UserError
 from learnetcd.simulator.language.library import load_scene, scene_names, scene_text, scenes
 from learnetcd.simulator.language.scene_file import TOPICS
-from learnetcd.simulator.language.scene_runner import play
+from learnetcd.simulator.language.scene_runner import begin, play
 from learnetcd.simulator.recording import Recording
 from learnetcd.simulator.timeline import Timeline
 
 FOLDER = Path(learnetcd.simulator.__file__).parent / "scenes"
+CHAPTERS = Path(learnetcd_lessons.__file__).parent / "chapters"
 UPDATE = "LEARNETCD_UPDATE_SCENES"
 
 DEMOS = {"first-leader", "split", "split-2-of-3", "lost-vote", "one-write", "cut-leader", "fig8"}
@@ -46,6 +48,7 @@ def test_a_scene_can_be_read_by_a_student(name):
     assert len(scene.claim) <= 100, "its claim is a short sentence"
     assert scene.claim.endswith(".")
     assert scene.citation
+    assert 0 < len(scene.title) <= 50
     notes = [line.text for line in scene.body if line.sign == "#"]
     assert all(note.endswith((".", "?", "...", ":")) for note in notes), "notes are sentences"
 
@@ -66,6 +69,22 @@ def test_the_demos_are_there():
 
 def test_no_two_scenes_claim_the_same():
     assert len({info.claim for info in scenes()}) == len(scenes())
+    assert len({info.title for info in scenes()}) == len(scenes())
+
+
+@pytest.mark.parametrize(
+    "path",
+    [*sorted(FOLDER.glob("*.txt")), *sorted(CHAPTERS.glob("*/scenes/*.txt"))],
+    ids=lambda path: path.stem,
+)
+def test_the_first_election_is_started_by_the_member_with_the_shortest_timer(path):
+    scene = load_scene(str(path))
+    opening = [act.text for act in scene.acts if not act.text.startswith(("rule", "cut", "part"))]
+    if opening and opening[0].startswith("time out S"):
+        world = begin(scene)[0].world
+        due = {member: world.machine(member).timer for member in world.member_ids}
+        first = due[int(opening[0][-1])].due
+        assert world.now > 0 or all(first <= timer.due for timer in due.values() if timer)
 
 
 def test_the_same_scene_gives_the_same_run():

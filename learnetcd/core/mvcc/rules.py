@@ -293,8 +293,8 @@ def _comparison_in_words(facts: CompareFacts) -> str:
     elif compare.target == CompareTarget.VALUE:
         return f"{key} does not exist, so any comparison with its value is false"
     else:
-        state = f"{key} does not exist, so its {target} is 0"
-    return f"{state}, {'' if _comparison_holds(facts) else 'not '}{relation} {wanted}"
+        state = f"{key} does not exist, so its {target} counts as 0"
+    return f"{state}, which is {'' if _comparison_holds(facts) else 'not '}{relation} {wanted}"
 
 
 COMPARE: Rule[CompareFacts] = Rule(

@@ -227,7 +227,7 @@ class CandidateIgnored(TraceEvent):
 
     def sentence(self, me: str, name: Name = member_name) -> str:
         ticks = count(self.heard_ticks_ago, "tick") if self.heard_ticks_ago else "less than a tick"
-        why = f"it heard from {name(self.leader)} {ticks} ago"
+        why = f"it heard from its leader, {name(self.leader)}, {ticks} ago"
         if name(self.leader) == me:
             why = "it is the leader itself"
         return f"{me} ignores {name(self.candidate)}'s vote request: {why}."

@@ -128,13 +128,13 @@ LECTURE_CAPTIONS: dict[str, dict[str, str]] = {
 
 @cache
 def title(scene: str, *, is_live: bool = False) -> str:
-    """The title of a run: a question for a starter scene, the claim for any other scene."""
+    """The title of a run: a question for a starter scene, and otherwise the scene's own title."""
     if is_live:
         return "A live cluster"
     if scene in TITLES:
         return TITLES[scene]
     if scene in library.scene_names():
-        return library.load_scene(scene).claim
+        return library.load_scene(scene).title
     return scene or "A Raft cluster"
 
 

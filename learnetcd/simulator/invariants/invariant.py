@@ -41,7 +41,7 @@ class Violation:
     """An invariant violation: what was found, where and when."""
 
     invariant: str
-    """Its id, such as "G1"."""
+    """Its ID, such as "G1"."""
     name: str
     """The invariant's stable name. Display `title` instead."""
     sentence: str

@@ -33,7 +33,8 @@ class SceneInfo:
     claim: str
     topic: str
     keywords: tuple[str, ...] = ()
-    """Search keywords: related technical terms, and the scene's citation."""
+    """Search keywords: related technical terms, and the scene's title and citation."""
+    title: str = ""
 
 
 @cache
@@ -66,9 +67,11 @@ def load_scene(name: str) -> Scene:
 @cache
 def scenes() -> tuple[SceneInfo, ...]:
     """All built-in scenes, sorted by topic and name. For speed, only their headers are parsed."""
-    heads = {name: head_of(scene_text(name)) for name in scene_names()}
-    listed = [
-        SceneInfo(name, head["claim"], head["topic"], (*keywords_of(name, TERMS), head["cites"]))
-        for name, head in heads.items()
-    ]
+    listed = map(_summary, scene_names())
     return tuple(sorted(listed, key=lambda scene: (TOPICS.index(scene.topic), scene.name)))
+
+
+def _summary(name: str) -> SceneInfo:
+    header = head_of(scene_text(name))
+    keywords = (*keywords_of(name, TERMS), header["title"], header["cites"])
+    return SceneInfo(name, header["claim"], header["topic"], keywords, header["title"])

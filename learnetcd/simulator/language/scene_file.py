@@ -1,5 +1,6 @@
 """Scene files: a claim about a cluster, the commands that demonstrate it, and the expected results.
 
+    title: Leader election
     claim: A leader needs two votes of three; it does not wait for the third.
     cites: Raft §5.2
     topic: elections
@@ -14,10 +15,10 @@
     ! safe
 
 A file starts with a header of `key: value` lines, which ends at a blank line or the first command.
-The body follows. Your own scenes need only a `claim` and commands; `cites` and `topic` are for the
-built-in scenes. `setup` takes `Setup` lines, and `start` takes commands to run before the scene
-begins, both separated by semicolons. Each line in the body is a command unless it starts with one
-of these symbols:
+The body follows. Your own scenes need only a `claim` and commands; `title`, `cites` and `topic` are
+for the built-in scenes. `setup` takes `Setup` lines, and `start` takes commands to run before the
+scene begins, both separated by semicolons. Each line in the body is a command unless it starts with
+one of these symbols:
 
     #   a note to the reader
     >   the expected state line; `…` matches anything
@@ -111,6 +112,8 @@ class Scene:
     """The lines of the file."""
     watch: str = ""
     """An expression whose value is displayed after each step."""
+    title: str = ""
+    """A heading that names the subject in standard terms."""
     strict: bool = False
     """Whether a stale quote is an error rather than a warning, as it is in the library."""
 
@@ -191,6 +194,7 @@ def parse(name: str, text: str) -> Scene:
         body=tuple(body),
         source=tuple(lines),
         watch=head.values.get("watch", ""),
+        title=head.values.get("title", ""),
     )
 
 
@@ -243,7 +247,7 @@ def _ends_header(line: str) -> bool:
 class _Header:
     """Collects the header's lines."""
 
-    ONCE = ("claim", "cites", "topic", "fails-under", "grain", "watch")
+    ONCE = ("title", "claim", "cites", "topic", "fails-under", "grain", "watch")
     OFTEN = ("setup", "start")
 
     def __init__(self) -> None:
