@@ -12,7 +12,7 @@ from tests.lectures.giving import begun, rehearsed
 
 ANSWERS = {
     "election": "BAA",
-    "kubernetes": ["the Deployment", "2", "no, it fails", "a, b and c"],
+    "kubernetes": "ABBC",
     "majority": "BB",
     "one-write": "BC",
     "split-vote": "CAB",

@@ -173,7 +173,7 @@ The stub lists the methods of `api`.
         Weather(
             "The leader crashes before it replicates your first write",
             replica_set(2, pods=0),
-            (("during write 1", f"cut 1|23; {NEW_LEADER}"),),
+            (("during write 1", f"partition 1|23; {NEW_LEADER}"),),
         ),
         Weather(
             "The user deletes a Pod just before you do",
