@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
+from tests.widgets.readme_picture import PICTURE
 
 from learnetcd.cli import main
 from learnetcd.session.controller.start_here import START_HERE
@@ -18,7 +19,6 @@ from tests.lab.conftest import ASKED, WRONG
 from tests.lab.pages import write_pages
 from tests.lab.stage_page import StagePage
 from tests.lab.test_lab import photograph
-from tests.widgets.readme_picture import PICTURE
 
 SMALLEST_TEXT = """root => {
   const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT), sizes = [];

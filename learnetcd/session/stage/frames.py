@@ -65,6 +65,8 @@ INTERNAL = {"expire by ": "TTL check", "0/members/": "member", "0/version=": "ve
 OBJECT_WRITE = re.compile(r"(create|update|delete) [A-Z]\w{0,31} [\w./:-]{1,64}(?= \(|$)")
 """A write of a Kubernetes object, whose name is not cut off: `create Pod default/web-x7`."""
 
+OBJECT_SIGNS = {"create": "+", "update": "~", "delete": "-"}
+
 VIOLATIONS = {
     "election safety": "Two leaders were elected in the same term",
     "one vote a term": "A member voted twice in one term",
@@ -355,3 +357,10 @@ def clip(text: str, words: int = 3, length: int = 20) -> str:
         return match[0]
     clipped = " ".join(text.split()[:words])[:length]
     return text if clipped == text else clipped.rstrip() + "…"
+
+
+def abbreviated(text: str) -> str:
+    """A Kubernetes write in a narrow space: `+Pod web-x7`. Any other text is unchanged."""
+    if match := OBJECT_WRITE.match(text.removeprefix("v3 ")):
+        return OBJECT_SIGNS[match[1]] + short_text(match[0]).partition(" ")[2]
+    return text

@@ -13,13 +13,10 @@ entries don't shift on every step.
 from __future__ import annotations
 
 from learnetcd.session.figures.logs import first_column
-from learnetcd.session.stage.frames import OBJECT_WRITE, short_text
+from learnetcd.session.stage.frames import abbreviated
 from learnetcd.session.symbols import MARKS
 from learnetcd.session.views import ClusterView, EntryView, MemberView
 from learnetcd_tui.canvas import Line, Target, fit, width_of
-
-OBJECT_SIGNS = {"create": "+", "update": "~", "delete": "-"}
-"""A cell has no room for the verb of a Kubernetes write: `+Pod web-x7`."""
 
 CELL_WIDTHS = (7, 9, 13, 18)
 """The widths for an entry's text, mark and star; the smallest that fits is used."""
@@ -62,10 +59,7 @@ class Window:
 
 def short(entry: EntryView) -> str:
     """Return an entry's text without parentheses, which `(empty)` doesn't need in a cell."""
-    if OBJECT_WRITE.match(entry.text.removeprefix("v3 ")):
-        verb, _, name = short_text(entry.text).partition(" ")
-        return OBJECT_SIGNS[verb] + name
-    return entry.text.strip("()")
+    return abbreviated(entry.text).strip("()")
 
 
 def draw_log(member: MemberView, window: Window, chosen: Target | None) -> tuple[Line, Line, Line]:

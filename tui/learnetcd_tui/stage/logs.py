@@ -11,7 +11,10 @@ x=1 is on 2 of 3: committed
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from learnetcd.session.stage import Frame, Member, Meter, Tile
+from learnetcd.session.stage.frames import OBJECT_WRITE, abbreviated
 from learnetcd_tui.canvas import Line, Target, fit, width_of, wrap
 from learnetcd_tui.stage.grid import centered, clipped
 from learnetcd_tui.stage.state import StageState
@@ -70,6 +73,10 @@ def _cell(member: Member, index: int, width: int) -> tuple[str, str, str]:
     tile = next((tile for tile in member.log if tile.index == index), None)
     if tile is not None:
         style = "conflict" if tile.conflicts else TILE_STYLES[tile.state]
+        if OBJECT_WRITE.match(tile.text):  # the object's name takes the place of the term
+            kind, name = abbreviated(tile.text).split(" ", 1)
+            name = name if len(name) <= width else f"…{name[1 - width :]}"
+            return _tile_text(replace(tile, text=kind), width), name, style
         return _tile_text(tile, width), f"term {tile.term}", style
     if index <= member.snapshot_index:
         return centered("snap", width, "▒"), "", "good"

@@ -12,6 +12,7 @@ from __future__ import annotations
 from math import ceil
 
 from learnetcd.session.stage import Client, Frame, Member
+from learnetcd.session.stage.frames import abbreviated
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.stage.grid import Box, Grid, centered, clipped
 
@@ -81,7 +82,9 @@ def draw_client(grid: Grid, box: Box, client: Client | None) -> None:
             answered = (f"✗ {client.response}", "wall")
         response, style = RESPONSES.get(client.state, answered)
         response = clipped(response if len(response) > inner - 2 else f" {response} ", inner)
-        grid.put(box.x + 1, box.y + 1, centered(client.request, inner), "strong", target)
+        grid.put(
+            box.x + 1, box.y + 1, centered(abbreviated(client.request), inner), "strong", target
+        )
         grid.put(box.x + (box.width - len(response)) // 2, box.y + 2, response, style, target)
 
 

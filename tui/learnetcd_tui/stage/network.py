@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from itertools import product
 
 from learnetcd.session.stage import CLIENT, Flight, Frame, Link, Message
+from learnetcd.session.stage.frames import abbreviated
 from learnetcd_tui.canvas import Line, Target, width_of
 from learnetcd_tui.stage.geometry import between, places, route
 from learnetcd_tui.stage.grid import Box, Grid, Point, clipped
@@ -165,7 +166,7 @@ def _is_drawable(message: Message, boxes: Boxes) -> bool:
 def _chip(message: Message, boxes: Boxes) -> tuple[str, str]:
     """The text and style of a message, with an arrow toward its receiver."""
     form, style = CHIPS[message.kind]
-    text = form.format(clipped(message.label, 10))
+    text = form.format(clipped(abbreviated(message.label), 10))
     arrow = "‖" if message.held else _arrow(boxes[message.sender], boxes[message.receiver])
     points_left = boxes[message.receiver].x < boxes[message.sender].x
     return (arrow + text if points_left else text + arrow), style

@@ -1,0 +1,54 @@
+"""The README's picture of a stepped `kubectl create`, from the real programs.
+
+PYTHONPATH=tests/tui python -m tests.real_kubernetes.picture
+"""
+
+import asyncio
+from contextlib import closing
+
+from animation import Scene, animate
+
+from learnetcd.session.controller.controller import Controller
+from learnetcd.session.real.kubernetes import KubernetesSession
+from learnetcd.session.stage import Stage
+from learnetcd_tui.app import Application
+from tests.places import ROOT
+from tests.real_kubernetes.programs import TIMEOUT_S, Kubectl, eventually
+from tests.session.live import WALL_MS
+
+CREATE = ("create", "configmap", "hello")
+WAITING = f"$ kubectl {' '.join(CREATE)}   (waiting)"
+CREATED = "configmap/hello created"
+SCENES = [
+    Scene("", WAITING, seconds=3),
+    *[Scene("→", WAITING, seconds=3)] * 3,
+    Scene("→", f"$ kubectl {' '.join(CREATE)}   {CREATED}", seconds=6),
+]
+
+
+def is_at_the_leader(session: KubernetesSession) -> bool:
+    frame = Stage(session).view().beat.after
+    return any(one.id == frame.clients[-1].member and one.role == "leader" for one in frame.members)
+
+
+def picture(session: KubernetesSession) -> str:
+    """kube-apiserver uses the members in turn. Try until the leader gets the write."""
+    kubectl, prefixes = Kubectl(session.plane.kubectl), session.stop_at
+    while True:
+        with kubectl.started(*CREATE) as create:
+            eventually(lambda: session.countdown)
+            if is_at_the_leader(session):
+                application = Application(Controller(session), stage=True, animates=False)
+                svg = asyncio.run(animate(application, SCENES, best=3))
+                assert create.communicate(timeout=TIMEOUT_S)[0].strip() == CREATED
+                return svg
+            session.stop_at = ()
+            create.wait(TIMEOUT_S)
+        kubectl("delete", *CREATE[1:])
+        session.stop_at = prefixes
+
+
+if __name__ == "__main__":
+    with closing(KubernetesSession(wall_ms=WALL_MS)) as started:
+        started.make_ready()
+        (ROOT / "docs" / "kubernetes.svg").write_text(picture(started), encoding="utf-8")
