@@ -3,8 +3,8 @@
     $ learnetcd ctl --explain set /msg hello
     hello
     1. Request to http://10.0.0.2:2379: PUT /v2/keys/msg.
-       S2d2e is asked by a client (request 75...): put /msg=hello.   [Raft §8: client interaction]
-       S2d2e passes the proposal to its leader, S8e9e.   [etcd/raft stepFollower; Raft §8]
+       S2d2e receives request 75... from a client: put /msg=hello.   [Raft §8: client interaction]
+       S2d2e forwards the proposal to the leader, S8e9e.   [etcd/raft stepFollower; Raft §8]
        ...
        The store counts its changes: this is change 9. /msg was created at 9 and last written at 9.
        Watchers of /msg and of the directories above it got the event: set.

@@ -1,7 +1,7 @@
 """Spans: a range of steps, with both ends of each message and the roles of each member.
 
     steps 1 to 9      S2: follower, from step 1 candidate in term 1, from step 8 leader
-                      vote request S2→S1: sent in step 2, delivered in step 4
+                      RequestVote S2→S1: sent in step 2, delivered in step 4
                       vote yes     S1→S2: sent in step 6, delivered in step 8
 
 The view of a single step shows that a message is in flight, but not when it was sent or when it

@@ -290,7 +290,7 @@ def _hash(lines: Iterable[str], hasher: blake2b | None = None) -> blake2b:
 
 
 def _line_error(number: int, what: str) -> UserError:
-    end = "" if what.endswith("?") else "."
+    end = "" if what.endswith(("?", ".")) else "."
     return UserError(f"Line {number} of the recording: {what}{end}")
 
 

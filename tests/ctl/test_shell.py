@@ -143,7 +143,7 @@ def test_a_write_is_explained_from_the_servers_own_trace_up_to_the_event_for_wat
     first, *story = err.splitlines()
     assert first == f"1. Request to {url}: PUT /v2/keys/told."
     assert "put /told=v" in story[0]
-    said = ["stored entry", "to its log on disk", "on disk for sure", "committed entry", "applies"]
+    said = ["appends entry", "to its WAL", "safely on disk", "commits entry", "applies"]
     found = [next(place for place, line in enumerate(story) if word in line) for word in said]
     assert found == sorted(found)
     assert not any("became an entry of the Raft log" in line for line in story)

@@ -68,7 +68,7 @@ def test_a_write_is_explained_from_the_servers_own_trace(url):
     code, out, (first, *story) = told(url, "put", "/told", "v")
     assert (code, out) == (0, "OK\n")
     assert first == f"1. Request to {url}: POST /v3/kv/put."
-    said = ["put /told=v", "to its log on disk", "committed entry", "applies", "was at revision"]
+    said = ["put /told=v", "to its WAL", "commits entry", "applies", "was at revision"]
     found = [next(place for place, line in enumerate(story) if word in line) for word in said]
     assert found == sorted(found)
     assert not any("became an entry" in line for line in story)

@@ -67,7 +67,7 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
 
     # A click is a step; the sentence of the step is said.
     cluster.get_by_role("button", name="step", exact=True).click()
-    expect(said).to_contain_text("S2 votes for itself and stands in term 1")
+    expect(said).to_contain_text("S2 starts an election for term 1")
     expect(ring).to_contain_text("candidate")
     assert ring.inner_html() != before
     photograph(page, "stepped")
@@ -76,7 +76,7 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
     cluster.focus()
     for _ in range(2):
         page.keyboard.press("n")
-    expect(said).to_contain_text("S2 leads term 1")
+    expect(said).to_contain_text("S2 becomes the leader of term 1")
     page.keyboard.press(",")
     expect(ring).to_contain_text("S2, candidate, term 1")
 
@@ -196,11 +196,11 @@ def test_the_same_widget_goes_along_a_run_in_a_file_without_a_kernel(
     expect(here).to_have_text("step 0 of 25")
 
     cluster.get_by_role("button", name="step", exact=True).click()
-    expect(said).to_contain_text("S2 votes for itself and stands in term 1")
+    expect(said).to_contain_text("S2 starts an election for term 1")
     cluster.focus()
     for _ in range(2):
         page.keyboard.press("n")
-    expect(said).to_contain_text("S2 leads term 1")
+    expect(said).to_contain_text("S2 becomes the leader of term 1")
     photograph(page, f"book {width}")
     page.keyboard.press("End")
     expect(here).to_have_text("step 25")
@@ -265,7 +265,7 @@ def check_that_all_is_told(things: list[Heard]) -> None:
     pictures = {name: said for role, name, said in things if role in ("image", "group") and said}
     assert "S2, leader, term 1" in pictures["Members and messages"]
     assert "log of S1: " in pictures["Logs"]
-    assert "S2 leads term 1" in pictures["Timeline"]
+    assert "S2 becomes the leader of term 1" in pictures["Timeline"]
     signs = re.compile("[▸●◆◈█▪]|\\d@\\d")
     assert [said for said in pictures.values() if signs.search(said)] == []
 

@@ -95,7 +95,7 @@ def test_cells_show_what_they_printed_and_scenes_their_runs(book: Path):
     assert "timers differ by up to" in text
     assert "{1: 30}" in re.sub(r"<[^>]+>", "", text)
     assert "<title" in text
-    assert "S2 leads term 1" in text or "VIOLATED: election safety" in text
+    assert "S2 becomes the leader of term 1" in text or "VIOLATED: election safety" in text
 
 
 def test_each_run_that_can_be_unfolded_lies_beside_the_page(book: Path):

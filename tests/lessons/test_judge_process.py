@@ -30,7 +30,7 @@ def test_a_wrong_answer_is_told_by_its_question_and_its_reason(tmp_path: Path):
     verdict = judged(tmp_path, "    return voter.voted_for in (0, request.candidate)\n")
     assert not verdict.passed
     assert "yours granted the vote, but the reference rejected it" in verdict.sentence
-    assert "a leader must have all that this voter has" in verdict.sentence
+    assert "log is behind" in verdict.sentence
 
 
 def test_the_run_that_led_to_it_can_be_opened(tmp_path: Path):

@@ -103,7 +103,7 @@ def test_a_failure_names_the_rules_that_stood_in_the_way(here: Path):
     add(here, "5.4", "elect S1\ncut 12|3\nput S1 x=1\nsettle\nheal\ntime out S3\nrun 50 ms")
     said = judge(here, "5.4").sentence
     assert REJECTIONS in said
-    assert "S1 refused its vote for S3: S3's log is empty" in said
+    assert "S1 rejects S3's RequestVote: S3's log is behind" in said
 
 
 def test_a_leader_that_is_elected_again_is_told_that_this_did_nothing(here: Path):
@@ -114,8 +114,8 @@ def test_a_leader_that_is_elected_again_is_told_that_this_did_nothing(here: Path
 def test_an_election_that_can_not_be_won_is_told_with_the_reason(here: Path):
     add(here, "5.5", "elect S1\ncut 12|3\nput S1 x=1\nsettle\nheal\nelect S3")
     said = judge(here, "5.5").sentence
-    assert "'elect S3': 'S3 leads' never came true" in said
-    assert "S2 refused its vote for S3: S3's log is empty" in said
+    assert "'elect S3': 'S3 leads' never became true" in said
+    assert "S2 rejects S3's RequestVote: S3's log is behind" in said
 
 
 def test_the_rule_of_an_unknown_build_is_told_only_when_an_invariant_broke(here: Path):
@@ -161,7 +161,7 @@ def answer(here: Path, id_: str, *letters: str) -> None:
 
 def test_a_sheet_holds_no_answer_and_no_run_is_told_before_one(here: Path):
     text = folder.path_of(here, "3.1").read_text()
-    assert "leads term" not in text
+    assert "the leader of term" not in text
     assert judge(here, "3.1").sentence.startswith("Unanswered questions: 1, 2, 3, 4, 5")
 
 

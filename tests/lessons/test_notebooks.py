@@ -75,7 +75,7 @@ def lesson(begun: Path, monkeypatch: pytest.MonkeyPatch) -> Lesson:
 
 def test_an_answer_in_a_notebook_is_on_the_sheet_of_the_runner(lesson: Lesson):
     asked = repr(lesson.predict("next_leader", 1))
-    assert "leads term" not in asked
+    assert "the leader of term" not in asked
     widget = lesson.predict("next_leader")
     widget._handle_custom_msg({"number": 2}, [])
     assert (widget.question["number"], widget.question["right"]) == (2, 3)

@@ -46,7 +46,7 @@ def test_step_2_a_member_that_has_not_voted_grants_its_vote():
     host = Host(1, begin(), PAPER)
     assert answer(host, ask_vote(1)).granted
     assert host.vote == 2
-    assert "not voted in term 1" in host.saw(VoteGranted)[0].verdict.because()
+    assert "not voted in this term" in host.saw(VoteGranted)[0].verdict.because()
 
 
 def test_step_2_a_member_grants_the_vote_again_to_the_same_candidate():

@@ -281,7 +281,7 @@ def test_a_leader_does_not_commit_an_older_term_by_counting():
     leader = network.elect(1)
     assert leader.progress(2).match_index == leader.progress(3).match_index == 2
     assert leader.commit == 0
-    assert "term 1 and the leader leads term 2" in leader.saw(CommitHeldBack)[-1].verdict.because()
+    assert "from term 1, not term 2" in leader.saw(CommitHeldBack)[-1].verdict.because()
     leader.propose(b"x")
     network.settle()
     assert leader.commit == 3

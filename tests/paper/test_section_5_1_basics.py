@@ -60,7 +60,7 @@ def test_a_follower_passes_a_clients_request_on_to_the_leader():
 
 def test_without_a_leader_a_clients_request_is_refused():
     """§5.1: the leader handles all client requests; no other member can."""
-    with pytest.raises(ProposalRefused, match="nobody leads term 0"):
+    with pytest.raises(ProposalRefused, match="no leader in term 0"):
         Host(1, begin(), PAPER).propose(b"x")
 
 

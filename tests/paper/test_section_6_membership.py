@@ -313,7 +313,7 @@ def test_differs_a_change_that_may_not_start_becomes_an_empty_entry():
     leader = network[1]
     leader.propose(add(4), add(5))
     assert [leader.raft.log.entry(i).payload for i in (2, 3)] == [add(4), b""]
-    assert "a change may wait at 2" in leader.saw(ChangeRefused)[0].verdict.because()
+    assert "entry 2 may be another change" in leader.saw(ChangeRefused)[0].verdict.because()
 
 
 def test_differs_a_new_leader_waits_until_its_whole_old_log_is_applied():

@@ -54,7 +54,7 @@ def test_3_10_the_leader_stops_taking_proposals_while_it_hands_over():
     network = Network()
     leader = network.elect(1)
     leader.raft.transfer(2)
-    with pytest.raises(ProposalRefused, match="handed over"):
+    with pytest.raises(ProposalRefused, match="transferring leadership"):
         leader.propose(b"x")
 
 

@@ -30,7 +30,7 @@ def learnetcd(capsys):
 def test_a_scene_is_told_by_what_changes(learnetcd):
     code, said, _ = learnetcd("simulate", "first-leader")
     assert code == 0
-    assert "first-leader: A leader needs the votes of a majority, not of everybody." in said
+    assert "first-leader: A candidate needs the votes of a majority, not of every member." in said
     assert "  1122 ms  step\n           S2 L t1 v2 c0 []\n" in said
     assert "The scene shows its claim" in said
 
@@ -46,11 +46,11 @@ def test_a_scene_without_expected_lines_is_not_said_to_show_its_claim(learnetcd,
 
 def test_with_narrate_each_thing_that_happens_is_a_sentence(learnetcd):
     _, said, _ = learnetcd("simulate", "cut-leader", "--narrate")
-    assert "| Cut 1|23: no message passes between S1 and S2 S3." in said
-    assert "| S2 answers client c3 (put x=B): done at etcd index 2." in said
-    assert "| S2 refuses the heartbeat of S1: it is of term 1, S2 is in term 2." in said
-    assert "| S2 heard the heartbeat reply of S3: nothing new." in said
-    assert "| S1 removes entry 2: entry 2 is of term 1 here, of term 2 at the leader." in said
+    assert "| A network partition separates S1 from S2 and S3." in said
+    assert "| S2 responds to request c3 (put x=B): done at etcd index 2." in said
+    assert "| S2 rejects S1's heartbeat from term 1: S2 is already in term 2." in said
+    assert "| S2 receives S3's heartbeat response: no change." in said
+    assert "| S1 removes entry 2: its entry 2 has term 1, but the leader's has term 2." in said
     assert not any("\u2500" <= sign <= "\u259f" for sign in said), "no boxes are drawn"
 
 
@@ -64,7 +64,7 @@ def test_with_narrate_the_times_never_run_backwards(learnetcd):
 
 def test_members_are_named_as_everywhere(learnetcd):
     _, said, _ = learnetcd("simulate", "promote-learner", "--narrate")
-    assert "| S1 now goes by the members S1 S2 S3 S4; before: S1 S2 S3, learner S4." in said
+    assert "| S1 switches its configuration to S1 S2 S3 S4 (was S1 S2 S3, learner S4)." in said
     assert "voters=" not in said
 
 
@@ -124,7 +124,7 @@ def test_a_scene_of_ones_own_that_is_wrong_says_where(learnetcd, tmp_path):
     code, said, _ = learnetcd("simulate", mine)
     assert code == 1
     assert "The scene does not show its claim:" in said
-    assert "? leader\n    found: it does not hold" in said
+    assert "? leader\n    found: the condition is false" in said
 
 
 def test_a_run_is_recorded_and_replayed(learnetcd, tmp_path):
@@ -135,7 +135,7 @@ def test_a_run_is_recorded_and_replayed(learnetcd, tmp_path):
     assert code == 0
     assert "S2 F t4 v3 c1 [c@2]" in said
     code, said, _ = learnetcd("replay", recorded, "--narrate")
-    assert "| S2 removes entry 1: entry 1 is of term 1 here, of term 2 at the leader." in said
+    assert "| S2 removes entry 1: its entry 1 has term 1, but the leader's has term 2." in said
 
 
 def test_a_file_that_is_there_is_not_written_over(learnetcd, tmp_path):
@@ -152,8 +152,8 @@ def test_a_file_that_is_there_is_not_written_over(learnetcd, tmp_path):
     [
         (lambda text: text.replace("campaign S3", "campaign S2"), "Line"),
         (lambda text: text.replace("campaign S3", "champagne S3"), "Did you mean 'campaign'?"),
-        (lambda text: "Dear diary,\n", "no recording of learnetcd"),
-        (lambda text: "", "no recording of learnetcd"),
+        (lambda text: "Dear diary,\n", "not a learnetcd recording"),
+        (lambda text: "", "not a learnetcd recording"),
     ],
 )
 def test_a_damaged_recording_is_refused_with_its_line(learnetcd, tmp_path, damage, sentence):
@@ -172,7 +172,7 @@ def test_a_recording_that_was_cut_is_replayed_up_to_there(learnetcd, tmp_path):
     recorded.write_text(text[: len(text) // 2], encoding="utf-8")
     code, said, _ = learnetcd("replay", recorded)
     assert code == 0
-    assert "the recording breaks off" in said
+    assert "recording is truncated" in said
 
 
 def test_a_recording_that_comes_out_differently_is_replayed_up_to_there(learnetcd, tmp_path):

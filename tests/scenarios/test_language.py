@@ -36,11 +36,11 @@ def test_every_example_of_the_help_can_be_typed(form):
         ("pt S1 x=1", "Did you mean 'put S1 x=1'?"),
         ("put x=1", "For example: put S1 x=1."),
         ("v3 put S1 x", "For example: v3 put S1 x=1."),
-        ("crash", "For example: crash S2 keep 1, or crash S2 torn 3."),
-        ("crash S9", "For example: crash S2 keep 1, or crash S2 torn 3."),
+        ("crash", "For example: crash S2, or crash S2 torn 3."),
+        ("crash S9", "For example: crash S2, or crash S2 torn 3."),
         ("rule own-trem off", "Did you mean 'own-term'?"),
         ("profile papr", "Did you mean 'paper'?"),
-        ("run until leadr", "'leadr' is no condition. Did you mean 'leader'?"),
+        ("run until leadr", "'leadr' is not a valid condition. Did you mean 'leader'?"),
         ("get S1 x sometimes", "For example: get S1 x quorum."),
         ("put S1 d dir:on", "Did you mean 'put S1 d is_dir:on'?"),
         ("", "is not a valid command"),
@@ -55,13 +55,13 @@ def test_an_act_that_means_nothing_is_refused_with_what_was_meant(typed, sentenc
 @pytest.mark.parametrize(
     ("typed", "sentence"),
     [
-        ("deliver S1>S2", "No message is on its way S1>S2; there is: nothing."),
-        ("release S1>S2 append", "No held append is on its way"),
+        ("deliver S1>S2", "No message is in flight on S1>S2."),
+        ("release S1>S2 append", "No held AppendEntries is in flight"),
         ("cut 1|27", "1|23"),
         ("cut 1|1", "1|23"),
-        ("restart S1", "S1 runs already."),
-        ("crash S4", "There is no S4."),
-        ("sync S1", "does not have a sync under way"),
+        ("restart S1", "S1 is already running."),
+        ("crash S4", "There is no member S4."),
+        ("sync S1", "does not have a pending fsync"),
     ],
 )
 def test_an_act_that_is_not_possible_now_says_why_and_changes_nothing(typed, sentence):
@@ -77,13 +77,13 @@ def test_an_act_that_is_not_possible_now_says_why_and_changes_nothing(typed, sen
     ("typed", "asked"),
     [
         ("lease S1 list", "list leases"),
-        ("auth S1 disable", "switch authentication off"),
+        ("auth S1 disable", "disable authentication"),
         ("user S1 delete ann", "delete the user ann"),
         ("user S1 grant-role ann clerk", "grant the user ann the role clerk"),
-        ("user S1 revoke-role ann clerk", "revoke from the user ann the role clerk"),
+        ("user S1 revoke-role ann clerk", "revoke the role clerk from the user ann"),
         ("role S1 delete clerk", "delete the role clerk"),
         ("role S1 grant-permission clerk write a to c", "let the role clerk write a to c"),
-        ("role S1 revoke-permission clerk a prefix", "revoke from the role clerk a*"),
+        ("role S1 revoke-permission clerk a prefix", "revoke a* from the role clerk"),
     ],
 )
 def test_an_act_about_v3_asks_for_what_its_words_say(typed, asked):
@@ -115,7 +115,7 @@ def test_a_run_for_a_time_ends_at_that_time():
 def test_a_condition_that_never_holds_is_given_up():
     world = World(Setup(members=(1, 2)))
     world.decide(*acts.parse("crash S1").plan(world))
-    with pytest.raises(UserError, match="never came true"):
+    with pytest.raises(UserError, match="never became true"):
         acts.parse("run until leader").plan(world)
 
 
@@ -123,7 +123,9 @@ def test_a_cluster_that_never_rests_is_told_with_what_goes_on():
     runner = SceneRunner(Setup())
     for act in ("elect S1", "delay S1>S3 130000 130000", "put S1 x=1"):
         runner.do(acts.parse(act), Grain.MESSAGE)
-    with pytest.raises(UserError, match=r"never came to rest \(S1 still sends S3: append t1 "):
+    with pytest.raises(
+        UserError, match=r"never settled \(S1 is still sending to S3: AppendEntries t1 "
+    ):
         runner.do(acts.parse("settle"), Grain.MESSAGE)
 
 
@@ -145,22 +147,25 @@ def test_a_scene_is_written_as_it_is_read(name):
 @pytest.mark.parametrize(
     ("text", "sentence"),
     [
-        ("clam: x\n", "line 1: 'clam: x' is no line of the head. Did you mean 'claim'?"),
-        ("claim\n", "line 1: 'claim' is no line of the head."),
+        ("clam: x\n", "line 1: 'clam: x' is not a valid header line. Did you mean 'claim'?"),
+        ("claim\n", "line 1: 'claim' is not a valid header line."),
         ("claim:\n", "line 1: 'claim' has no value."),
-        ("claim: A.\nclaim: B.\n", "line 2: 'claim' is there twice"),
+        ("claim: A.\nclaim: B.\n", "line 2: 'claim' appears twice"),
         (f"{HEAD.replace('elections', 'electons')}", "Did you mean 'elections'?"),
-        (f"{HEAD}grain: coarse\n", "line 4: A grain is one of effect, message; found 'coarse'."),
+        (
+            f"{HEAD}grain: coarse\n",
+            "line 4: Expected 'effect' or 'message' after 'grain:', found 'coarse'.",
+        ),
         (f"{HEAD}setup: timr S1 3\n", "'timr S1 3' is not a valid setup line"),
         (f"{HEAD}setup: profile papr\n", "Did you mean 'paper'?"),
-        (f"{HEAD}setup: members S1 S8\n", "A cluster has members of S1 to S7"),
+        (f"{HEAD}setup: members S1 S8\n", "members from S1 to S7"),
         (f"{HEAD}start: elec S1\n", "line 4: 'elec S1' is not a valid command"),
         (f"{HEAD}\nput x=1\n", "line 5: 'put x=1' is not a valid command"),
-        (f"{HEAD}\n> L t1\n", "line 5: a state line looks like '> S2 L t1 v2 c0 [x=1@1]'"),
-        (f"{HEAD}\n! fine\n", "line 5: expected '! safe' or '! violated: NAME', not '! fine'."),
-        (f"{HEAD}\n= done\n", "line 5: the state of a request looks like '= c1 done'"),
-        (f"{HEAD}\n? S1 happy\n", "line 5: 'S1 happy' is no condition"),
-        ("", "the head ends without 'claim: ...'"),
+        (f"{HEAD}\n> L t1\n", "line 5: Expected a state line such as '> S2 L t1 v2 c0 [x=1@1]'"),
+        (f"{HEAD}\n! fine\n", "line 5: Expected '! safe' or '! violated: NAME', found '! fine'."),
+        (f"{HEAD}\n= done\n", "line 5: Expected a request's result such as '= c1 done'"),
+        (f"{HEAD}\n? S1 happy\n", "line 5: 'S1 happy' is not a valid condition"),
+        ("", "needs a line 'claim: ...'"),
     ],
 )
 def test_a_bad_line_is_named_with_what_was_expected(text, sentence):
@@ -195,7 +200,7 @@ def test_all_mistakes_are_told_at_once_each_at_its_own_line():
     ]
     assert "'timr S1 3'" in told[1][1]
     assert "Did you mean 'paper'?" in told[2][1]
-    assert "without 'claim: ...'" in told[5][1]
+    assert "needs a line 'claim: ...'" in told[5][1]
 
 
 def test_mistakes_of_one_kind_show_the_list_of_all_acts_once():
@@ -246,8 +251,11 @@ def test_empty_lines_and_spaces_mean_nothing():
     ("line", "found"),
     [
         ("> S1 F t0 v. c0 []", "S1 L t1 v1 c0 []"),
-        ("| S1 leads term 2: …", "S1 leads term 1: it has the votes of S1, S2."),
-        ("? S2 leads", "it does not hold"),
+        (
+            "| S1 becomes the leader of term 2 …",
+            "S1 becomes the leader of term 1 with votes from S1 and S2.",
+        ),
+        ("? S2 leads", "the condition is false"),
         ("= c1 done", "found: nothing"),
         ("! violated: election safety", "safe"),
     ],
@@ -263,7 +271,7 @@ def test_what_is_not_so_is_shown_with_what_is(line, found):
     [
         "> S1 L t1 …",
         "> S1 L ... []",
-        "| S1 leads term 1: …",
+        "| S1 becomes the leader of term 1 …",
         "? S1 leads and not conflict",
         "! safe",
     ],
@@ -275,12 +283,12 @@ def test_a_line_may_leave_open_what_does_not_matter(line):
 def test_an_act_that_is_not_possible_ends_the_scene():
     result = play(scene("deliver S1>S2\n> S1 L t1 v1 c0 []"))
     assert len(result.mismatches) == 1
-    assert "No message is on its way" in str(result.mismatches[0])
+    assert "No message is in flight" in str(result.mismatches[0])
 
 
 def test_a_start_that_is_not_possible_fails_the_scene():
     result = play(scene("! safe", head="start: crash S5\n"))
-    assert "There is no S5." in str(result.mismatches[0])
+    assert "There is no member S5." in str(result.mismatches[0])
 
 
 def test_a_scene_that_breaks_a_rule_without_saying_so_fails():
@@ -301,7 +309,7 @@ def test_bare_signs_are_filled_in():
     result = play(scene("elect S1\n>\n|"))
     lines = result.updated_text.split("\n")
     assert "> S1 L t1 v1 c0 []" in lines
-    assert "| S1 leads term 1: it has the votes of S1, S2." in lines
+    assert "| S1 becomes the leader of term 1 with votes from S1 and S2." in lines
 
 
 def test_acts_that_do_not_fit_another_setup_are_left_out():
@@ -310,5 +318,5 @@ def test_acts_that_do_not_fit_another_setup_are_left_out():
         scene("crash S5\nelect S1"),
         lambda runner, line, trouble: seen.append((trouble, state_lines(runner.world)[0])),
     )
-    assert seen[1] == ("There is no S5.", "S1 F t0 v. c0 []")
+    assert seen[1] == ("There is no member S5.", "S1 F t0 v. c0 []")
     assert seen[2] == ("", "S1 L t1 v1 c0 []")

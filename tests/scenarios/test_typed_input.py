@@ -127,7 +127,7 @@ def test_what_cannot_be_corrected_is_named_without_a_guess(typed: str, fault: st
 
 
 LINES_WITH_NUMBERS = [
-    *(form.example for form in acts.FORMS if not form.example.startswith("cut")),
+    *(form.example for form in acts.FORMS if not form.example.startswith(("cut", "part"))),
     *(f"? {form.example}" for form in conditions.FORMS),
     *(f"setup: {example}" for example in EXAMPLES),
     *("step 2", "next 2", "run 5 s", "put S1 x=a ttl:5 prev_index:3", "watch S1 x since:3"),
@@ -156,5 +156,5 @@ def test_a_number_past_its_limit_is_rejected_before_anything_runs(line: str):
 @pytest.mark.parametrize("line", ["run 600 s", "step 10000"])
 def test_a_run_within_the_limits_still_gives_up(line: str, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(time_acts, "MOST_DECISIONS", 50)
-    with pytest.raises(UserError, match="may take 50 decisions"):
+    with pytest.raises(UserError, match="may take 50 steps"):
         acts.parse(line).plan(World(Setup()))

@@ -75,7 +75,7 @@ def test_branches_are_compared_from_their_first_difference():
     different = next(step for step in found.steps if not step.same)
     assert different.step == parts_at + 1
     assert different.left.startswith("S2 crashes")
-    assert different.right.startswith("The rule vote-memory is off")
+    assert different.right.startswith("The rule vote-memory is now disabled")
     assert all(step.same for step in found.steps if step.step <= parts_at)
     assert found.ends[0][0].startswith("S1 L t1")
 

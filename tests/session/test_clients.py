@@ -38,7 +38,7 @@ def test_a_client_that_there_is_not_can_not_go_away(led):
 def test_why_a_watcher_was_told_or_not(led):
     watcher = led.watch(1, "x")
     why = led.why(Subject.client(watcher))
-    assert "It got no event so far. Now: watching." in why.title
+    assert "no events. Status: watching." in why.title
     led.put(1, "x", "new")
     led.act("settle")
     assert "It got: set x=new. Now: told." in led.why(Subject.client(watcher)).title

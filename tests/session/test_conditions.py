@@ -84,16 +84,16 @@ def test_every_form_is_read_from_its_own_example():
 @pytest.mark.parametrize(
     ("text", "words"),
     [
-        ("", "a condition is missing"),
+        ("", "Expected a condition"),
         ("leder", "Did you mean 'leader'"),
-        ("leader and", "a condition is missing"),
-        ("and leader", "a condition is missing"),
-        ("(leader", "a bracket is not closed"),
-        ("leader)", "comes too late"),
-        ("S2 is king", "You may ask for"),
-        ("committed five", "'committed five' is no condition"),
-        ("S9 leads", "There is no member S9. There are: S1, S2, S3."),
-        ("not", "a condition is missing"),
+        ("leader and", "Expected a condition"),
+        ("and leader", "Expected a condition"),
+        ("(leader", "Missing"),
+        ("leader)", "Check the parentheses"),
+        ("S2 is king", "For example"),
+        ("committed five", "'committed five' is not a valid condition"),
+        ("S9 leads", "There is no member S9. The members are S1, S2, S3."),
+        ("not", "Expected a condition"),
     ],
 )
 def test_what_means_nothing_is_answered_with_examples(led: Session, text: str, words: str):

@@ -62,7 +62,7 @@ def test_demo_1_a_majority_not_everybody():
     """,
     )
     assert next(packet.text for packet in session.view().packets if packet.link == (2, 3)) == (
-        "vote request t1 log ends 0@0"
+        "RequestVote t1 last entry 0@0"
     )
     elected = session.digest()
     play(
@@ -78,7 +78,7 @@ def test_demo_1_a_majority_not_everybody():
     assert session.view().violated == ()
     while session.digest() != elected:
         session.back()
-    assert session.why(Subject.role(2)).title == "S2 leads term 1."
+    assert session.why(Subject.role(2)).title == "S2 is the leader of term 1."
     play(
         session,
         """
@@ -122,7 +122,7 @@ def test_demo_2_a_split_vote_costs_time():
     )
     assert session.view().violated == ()
     assert session.why_not(Subject.term(1)).title == (
-        "Term 1 had no leader: no candidate had 2 votes."
+        "Term 1 had no leader: no candidate got 2 votes."
     )
 
 
@@ -157,7 +157,7 @@ def test_demo_3_a_time_out_is_not_a_no():
     demo.play(A_WRITE_IS_ANSWERED)
     demo.session.undo()
     why_not = demo.session.why_not(Subject.entry(1, 1))
-    assert why_not.lines[-1][1] == "the next append or heartbeat of S2 carries commit 1"
+    assert why_not.lines[-1][1] == "S2's next message will carry commit index 1"
     demo.session.redo()
     demo.play(NOBODY_NOTICES_ONE_MEMBER)
     demo.play(A_TIME_OUT)
@@ -197,9 +197,9 @@ def test_demo_4_two_leaders_an_old_answer_and_the_repair():
     ]
     old = demo.session.why(Subject.client(int(reads[0].id)))
     assert [sentence for _, sentence, _ in old.lines[:3]] == [
-        "answered from S1's own tree at store index 1",
-        "S1 can't know whether it is behind",
-        "all members are consistent, so read from any",
+        "it was served from S1's local store at etcd index 1",
+        "the result may be stale: S1 cannot tell if it is behind",
+        "every member returns the latest value",
     ]
     demo.play(A_READ_THAT_ASKS_A_MAJORITY)
     assert demo.client("get x (quorum) → S1").outcome == "unknown"
@@ -218,7 +218,7 @@ def test_demo_4_what_will_be_removed_is_hatched_as_soon_as_the_leader_has_anothe
     assert [entry.conflicts for entry in entries] == [False, True, True]
     demo.play("H; until S1 is follower")
     gone = demo.session.why_not(Subject.entry(1, 3)).lines
-    assert gone[0][1] == "entry 2 before it differs from that of the leader S2: both will go"
+    assert gone[0][1] == "it follows entry 2, which conflicts with S2's log: both will be removed"
 
 
 def test_demo_4_a_long_tail_needs_no_more_probes_than_a_short_one():
@@ -272,7 +272,7 @@ def test_demo_5_on_a_majority_and_yet_not_committed():
     play(session, "O own-term on; n  || L t3 v1 c0 [b@1] · F t3 v1 c0 [b@1] · ...")
     why_not = session.why_not(Subject.entry(1, 1))
     assert [sign for sign, _, _ in why_not.lines[:2]] == ["-", "+"]
-    assert "the leader leads term 3" in why_not.lines[0][1]
+    assert "not term 3" in why_not.lines[0][1]
     both_hold_b = session.view().step
     play(session, OVERWRITE)
     assert session.view().violated == ()
@@ -287,7 +287,7 @@ def test_demo_5_on_a_majority_and_yet_not_committed():
     """,
     )
     refused = session.why_not(Subject.vote(2, 3)).lines[0][1]
-    assert refused.startswith("S3's log ends with 1@2, its own with 2@3")
+    assert refused.startswith("S3's log is behind (1@2 vs. 2@3)")
     play(
         session,
         """

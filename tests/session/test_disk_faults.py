@@ -12,13 +12,13 @@ def roles(session: Session) -> list[str]:
 
 
 def test_a_full_disk_stops_a_member_at_its_next_write_and_no_promise_is_lost(led: Session):
-    assert "keeps all that it promised" in led.fail_disk(2, "full")
+    assert "loses nothing that it acknowledged" in led.fail_disk(2, "full")
     led.put(1, "x", "1")
     led.run_until("S3 committed 1")
     assert roles(led) == ["leader", "down", "follower"]
     told = [one.text for one in led.narration(1, led.view().step)]
     assert "S2 stops: its disk is full." in told
-    with pytest.raises(UserError, match="make room first"):
+    with pytest.raises(UserError, match="Free some space"):
         led.restart(2)
     led.fail_disk(2, "sound")
     led.restart(2)
@@ -37,7 +37,7 @@ def test_a_torn_write_is_cut_off_and_no_promise_is_lost(led: Session):
 
 
 def test_a_disk_that_lies_makes_a_member_forget_and_an_invariant_breaks(led: Session):
-    assert "a committed entry can vanish" in led.fail_disk(2, "lying")
+    assert "a committed entry can disappear" in led.fail_disk(2, "lying")
     led.put(1, "x", "1")
     led.run_until("all committed 1")
     assert led.view().members[1].after_crash().endswith("no entries")
@@ -49,9 +49,9 @@ def test_a_disk_that_lies_makes_a_member_forget_and_an_invariant_breaks(led: Ses
 def test_a_member_refuses_to_start_from_a_log_with_a_changed_byte(led: Session):
     led.fail_disk(2, "flipped")
     led.crash(2)
-    with pytest.raises(UserError, match="the checksum of a record in its log is wrong"):
+    with pytest.raises(UserError, match="WAL is corrupt"):
         led.restart(2)
-    with pytest.raises(UserError, match="only an empty disk helps"):
+    with pytest.raises(UserError, match="for an empty disk"):
         led.fail_disk(2, "sound")
     led.act("start S2")
     assert roles(led)[1] == "follower"
@@ -102,5 +102,5 @@ def test_a_scene_has_the_same_acts(led: Session):
     marks = [mark.text for mark in led.landmarks()][-3:]
     assert marks[1:] == [
         "The next 2 votes will be lost.",
-        "The next append from S1 to S2 will be lost.",
+        "The next AppendEntries message from S1 to S2 will be lost.",
     ]

@@ -23,7 +23,7 @@ def test_the_first_write_succeeds(options, leader_exists: bool, command: str):
         session.act("time out S2")
         session.act("run until S2 leads")
     session.act(command)
-    assert "waiting to hear from a leader" in str(session.narration(1, session.view().step))
+    assert "does not know of a leader" in str(session.narration(1, session.view().step))
     assert session.run_until("c1 done").came_true
     assert Session.load(session.share_code()).digest() == session.digest()
 

@@ -72,7 +72,7 @@ def test_a_read_leaves_what_it_found():
     signs = [sign.text for sign in session.span(1, session.view().length).signs]
     assert [sign for sign in signs if sign.startswith(("c2", "c3"))] == [
         *("c2 get x", "c2 done x=1"),
-        *("c3 get x", "c3 refused 100"),
+        *("c3 get x", "c3 rejected 100"),
     ]
 
 
@@ -86,7 +86,7 @@ def test_watchers_leave_signs_when_they_are_told_now_or_of_the_past_or_that_it_i
     assert [sign for sign in signs if sign.startswith(("c1", "c5", "c6"))] == [
         *("c1 watch x", "c1 event x=1"),
         *("c5 watch x ≥2", "c5 event -x"),
-        *("c6 watch x ≥1", "c6 refused 401"),
+        *("c6 watch x ≥1", "c6 rejected 401"),
     ]
 
 

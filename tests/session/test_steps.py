@@ -55,7 +55,9 @@ def test_messages_lost_at_a_cut_are_no_steps_of_their_own(led: Session):
     while led.view().members[1].role == "follower" and led.view().members[2].role == "follower":
         led.forward(Grain.MESSAGE)
     assert "candidate" in {member.role for member in led.view().members}
-    assert len([one for one in led.narration(1, led.view().step) if "at the cut" in one.text]) > 2
+    assert (
+        len([one for one in led.narration(1, led.view().step) if "the link is cut" in one.text]) > 2
+    )
 
 
 def test_the_candidate_votes_for_itself_at_once_when_its_timer_is_fired_by_hand():
@@ -169,7 +171,7 @@ def test_what_can_happen_next_is_said_in_order_of_time():
     ]
     session.forward(Grain.EFFECT)
     assert session.choices()[0].text == "S2 disk: sync 1 record"
-    assert session.choices()[1].text == "deliver vote request S2→S1 (1)"
+    assert session.choices()[1].text == "deliver RequestVote S2→S1 (1)"
 
 
 # --- undo ---------------------------------------------------------------------------------------
@@ -373,7 +375,7 @@ def test_a_recorded_fault_is_told_though_no_member_has_changed_yet(led: Session)
     led.act("cut 1|23")
     led.act("get S1 x")
     led.seek(led.view().step - 2)
-    assert led.next_change() == (True, "Cut 1|23: no message passes between S1 and S2 S3.")
+    assert led.next_change() == (True, "A network partition separates S1 from S2 and S3.")
     assert led.next_change().sentence.startswith("get S1 ")
 
 
@@ -412,7 +414,7 @@ def test_along_a_recorded_run_each_press_finds_a_change_or_an_act(led: Session):
         told.append(led.next_change())
     *found, last = told
     assert all(reached.came_true for reached in found)
-    assert found[-2].sentence.startswith("S2's disk reports syncs from now on and keeps nothing.")
+    assert found[-2].sentence.startswith("S2's disk now reports fsyncs without saving anything.")
     assert found[-1].sentence == "S3: role follower → down"
     assert not last.came_true, "after the crash, the run only waits"
     assert last.sentence.startswith("The script ends here.")

@@ -81,7 +81,7 @@ def test_what_is_no_watch_expression_is_refused_with_one_sentence(
 
 
 def test_a_bad_condition_in_words_is_answered_with_conditions(led: Session):
-    with pytest.raises(UserError, match="is no condition"):
+    with pytest.raises(UserError, match="is not a valid condition"):
         led.run_until("S2 leds")
     with pytest.raises(UserError, match="'trem'"):
         led.run_until("S2.trem > 1")

@@ -165,7 +165,7 @@ def test_lines_read_well_in_a_diff(decision, line):
     ],
 )
 def test_a_line_that_means_nothing_is_refused(line):
-    with pytest.raises(UserError, match=r"no decision|no link"):
+    with pytest.raises(UserError, match=r"not a valid decision|Expected a link"):
         parse(line)
 
 

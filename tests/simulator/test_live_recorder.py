@@ -232,9 +232,9 @@ def test_a_recording_that_was_changed_is_refused(life: Life):
 @pytest.mark.parametrize(
     ("old", "new", "said"),
     [
-        ("entry 1@1 ", "entry 2@1 ", "entry 1@1 is called 2@1"),
-        ("entry 1@1 0", "entry 1@1 zz", "can't be read"),
-        ("state 1 0 1", "state 1 0", "no such line"),
+        ("entry 1@1 ", "entry 2@1 ", "entry 1@1 is labeled 2@1"),
+        ("entry 1@1 0", "entry 1@1 zz", "Cannot read"),
+        ("state 1 0 1", "state 1 0", "unknown kind of line"),
     ],
 )
 def test_what_is_on_a_disk_at_the_beginning_is_refused_if_it_makes_no_sense(
@@ -258,7 +258,7 @@ def test_one_can_step_back_in_a_life_ask_why_and_go_on_otherwise(life: Life, tmp
     view = session.view()
     assert view.members[0].id == ME
     assert view.members[0].role == "leader"
-    assert "leads term 2" in session.why(Subject.role(ME)).title
+    assert "leader of term 2" in session.why(Subject.role(ME)).title
     session.act(f"crash S{ME}")
     session.act(f"restart S{ME}")
     session.run_until(f"S{ME} leads")
@@ -273,11 +273,11 @@ def test_a_life_is_opened_at_its_own_member_and_the_root_has_its_name():
     session = Session.of(Recording.parse(life.text()))
     assert Controller(session).member == ME
     told = [part.text for part in session.narration(0, session.view().step)]
-    assert any(sentence.endswith("is asked by client c7: get /.") for sentence in told)
+    assert any(sentence.endswith("receives request c7 from a client: get /.") for sentence in told)
 
 
 def test_a_recording_of_one_member_refuses_messages_of_others(life: Life):
-    with pytest.raises(UserError, match="messages of others"):
+    with pytest.raises(UserError, match="peer messages"):
         life.recorder.note(MessageReceived(life.at, Heartbeat(2, ME, 1, 0)))
 
 
@@ -368,7 +368,7 @@ def test_the_past_of_one_of_several_is_replayed_and_stepped_without_the_invarian
     session.forward()
     member = session.view().members[0]
     assert session.why(Subject.entry(2, member.commit_index)).title.endswith(
-        "is committed at S2: it will never be removed."
+        "is committed on S2, so it can never be lost."
     )
 
 
@@ -376,6 +376,6 @@ def test_the_past_of_one_of_several_is_replayed_and_stepped_without_the_invarian
 def test_what_is_no_message_is_not_received(data: str):
     world = World(Setup(others_outside=True))
     before = world.digest()
-    with pytest.raises(Impossible, match="is no message of a member"):
+    with pytest.raises(Impossible, match="is not a valid Raft message"):
         world.decide(Receive(1, data))
     assert world.digest() == before

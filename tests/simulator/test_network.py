@@ -147,7 +147,7 @@ def test_a_cut_is_typed_as_groups_or_one_way(text, links):
     "text", ["", "1", "123", "1|4", "1>1", "1|x", "a>b", "1>2>3", "11|1", "1|>2", "12>3"]
 )
 def test_a_cut_that_cuts_nothing_is_refused(text):
-    with pytest.raises(UserError, match="cuts nothing between S1, S2, S3"):
+    with pytest.raises(UserError, match="does not separate any of S1, S2, S3"):
         parse_cut(text, (1, 2, 3))
 
 

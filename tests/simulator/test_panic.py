@@ -25,7 +25,7 @@ def test_a_failed_assertion_kills_the_member_and_is_a_violation(impossible_heart
     for _ in range(40):
         world.decide(world.next_decision())
     assert world.alive_ids == (2,)
-    assert "S? stops, for this can't be: entry 3 is committed and gone." in told
+    assert "S? stops on a failed assertion: entry 3 is committed and gone." in told
     [violation] = world.judge.violations
     assert (violation.name, violation.sentence) == (
         "possible states",

@@ -103,14 +103,14 @@ def test_recording_does_not_move_the_timeline(recorded):
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        ("", "Line 1 .* no recording"),
-        ("\n", "Line 1 .* no recording"),
-        ("hello\nworld\n", "Line 1 .* 'hello', so this is no recording"),
-        ("\x00\x01\x02", "Line 1 .* no recording"),
-        ("learnetcd recording 1\nrun\n", "Line 1 .* version '1'; this learnetcd reads 2 to 4"),
-        ("learnetcd recording 9 by 7.0\nrun\n", "version '9', written by learnetcd 7.0; this"),
-        ("learnetcd recording 2\n", "Line 1 .* breaks off"),
-        ("learnetcd recording 2", "Line 1 .* breaks off, before the run begins"),
+        ("", "Line 1 .* not a learnetcd recording"),
+        ("\n", "Line 1 .* not a learnetcd recording"),
+        ("hello\nworld\n", "Line 1 .* 'hello', so this is not a learnetcd recording"),
+        ("\x00\x01\x02", "Line 1 .* not a learnetcd recording"),
+        ("learnetcd recording 1\nrun\n", "Line 1 .* format '1'; expected 2 to 4"),
+        ("learnetcd recording 9 by 7.0\nrun\n", "format '9', written by learnetcd 7.0; expected"),
+        ("learnetcd recording 2\n", "Line 1 .* truncated before the run begins"),
+        ("learnetcd recording 2", "Line 1 .* truncated before the run begins"),
     ],
 )
 def test_foreign_texts_and_other_versions_are_refused(text, said):
@@ -184,7 +184,7 @@ def test_a_recording_holds_what_a_class_answered_and_only_then_has_format_4(reco
 )
 def test_an_answer_of_a_class_that_makes_no_sense_is_refused(wrong):
     for line in (wrong.line(), "class-vote []", 'class-vote {"question": "a"}'):
-        with pytest.raises(UserError, match="is no vote of a class"):
+        with pytest.raises(UserError, match="is not a valid class vote"):
             Recording.parse(f"learnetcd recording 4 by 1\n{line}\nmembers 3\nrun\n")
 
 
@@ -192,7 +192,9 @@ def test_a_line_that_was_damaged_is_named(text):
     lines = lines_of(text)
     place = lines.index("run") + 30
     lines[place] = lines[place][:-1] + "\x07"
-    assert refusal(text_of(lines)).startswith(f"Line {place + 1} of the recording: it was damaged")
+    assert refusal(text_of(lines)).startswith(
+        f"Line {place + 1} of the recording: the line is corrupt"
+    )
 
 
 @pytest.mark.parametrize("place", [1, 3, 9, 30, 300, 500])
@@ -238,7 +240,7 @@ def test_a_title_is_written_so_that_no_terminal_obeys_it():
 
 
 def test_a_title_of_two_lines_is_refused():
-    with pytest.raises(UserError, match="one line"):
+    with pytest.raises(UserError, match="single line"):
         Recording.of(Timeline(Setup()), "a\nb")
 
 
@@ -253,7 +255,7 @@ def test_a_run_that_comes_out_differently_is_shown_up_to_there_with_the_version_
     timeline, trouble = other.follow()
     assert 0 < timeline.length < STEPS
     assert "It was written by learnetcd 0.0.9" in trouble
-    assert trouble.endswith(f"Here it ends at step {timeline.length}.")
+    assert trouble.endswith(f"The replay stops at step {timeline.length}.")
 
 
 class Teleport:
@@ -269,7 +271,7 @@ def test_a_recording_with_a_decision_of_a_later_version_opens_up_to_there(record
     later = Recording.parse(replace(recorded, decisions=decisions, written_by="7.0").text())
     timeline, trouble = later.follow()
     assert timeline.length == 300
-    assert "'teleport S1' is no decision" in trouble
+    assert "'teleport S1' is not a valid decision" in trouble
     assert "It was written by learnetcd 7.0" in trouble
-    with pytest.raises(UserError, match="'teleport S1' is no decision"):
+    with pytest.raises(UserError, match="'teleport S1' is not a valid decision"):
         later.play()

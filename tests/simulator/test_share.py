@@ -33,7 +33,7 @@ def test_a_code_whose_run_is_not_possible_any_more_opens_up_to_there():
     timeline, trouble = recording.follow()
     assert timeline.decisions() == [Campaign(2)]
     assert trouble.startswith("Step 2 of the recording, 'restart S1', is not possible: ")
-    assert "It was written by another learnetcd" in trouble
+    assert "It was written by another version" in trouble
 
 
 def test_a_code_that_a_mail_has_broken_into_lines_is_read():

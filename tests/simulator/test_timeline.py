@@ -199,7 +199,7 @@ def test_branches_can_be_named():
     assert timeline.branch == "as it was"
     timeline.seek(5)
     timeline.decide(Crash(1, 0))
-    with pytest.raises(UserError, match="There is a branch 'as it was' already"):
+    with pytest.raises(UserError, match="'as it was' already exists"):
         timeline.rename("branch 2", "as it was")
     with pytest.raises(UserError, match="There is no branch 'as it wos'"):
         timeline.switch("as it wos")

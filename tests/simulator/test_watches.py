@@ -72,7 +72,7 @@ def test_a_client_that_goes_away_gets_no_more_events():
     assert world.member(2).node_at("/x").value == "1", "the write is carried out all the same"
     assert len(world.member(2).watchers) == 0
     for member, client in ((2, watcher), (1, writer), (1, 99)):
-        with pytest.raises(Impossible, match="waits for nothing"):
+        with pytest.raises(Impossible, match="is not pending"):
             world.decide(Cancel(member, client))
 
 

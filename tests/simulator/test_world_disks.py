@@ -29,7 +29,7 @@ def test_a_sync_makes_safe_what_was_written_before_it_began():
     assert world.disk(2).synced == safe + 1
     world.decide(Sync(2))
     assert world.disk(2).synced == safe + 2
-    with pytest.raises(Impossible, match="S2 does not have a sync under way"):
+    with pytest.raises(Impossible, match="S2 does not have a pending fsync"):
         world.decide(Sync(2))
 
 

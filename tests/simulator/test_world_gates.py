@@ -43,9 +43,9 @@ def test_what_comes_to_a_held_gate_waits_until_it_is_opened_or_let_through(gate)
 def test_a_gate_is_held_once_and_has_a_name():
     world = led_by(1)
     world.decide(HoldGate(2, "synced"))
-    with pytest.raises(Impossible, match="The gate synced of S2 is held"):
+    with pytest.raises(Impossible, match="'synced' is already held"):
         world.decide(HoldGate(2, "synced"))
-    with pytest.raises(Impossible, match="The gate due of S2 is open"):
+    with pytest.raises(Impossible, match="'due' is already open"):
         world.decide(OpenGate(2, "due"))
     with pytest.raises(UserError, match="gate"):
         world.decide(HoldGate(2, "door"))

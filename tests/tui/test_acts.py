@@ -199,7 +199,7 @@ def test_a_member_that_is_not_there_is_said_in_a_sentence():
 def test_a_scene_begins_with_its_claim():
     told = Class("S cut-leader")
     assert told.view.scene == "cut-leader"
-    assert told.notice.startswith("A leader that is cut off")
+    assert told.notice.startswith("A leader in a minority partition")
 
 
 def test_a_rule_is_switched_off_and_on_again():

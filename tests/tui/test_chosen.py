@@ -18,7 +18,7 @@ def twelve_clients() -> Application:
 
 def test_the_story_shows_the_sentence_that_arrows_choose():
     seen = teach(plain(), "N N N j s " + "up " * 130)
-    assert "S2 drew a new election timeout" in seen
+    assert "S2 picks a new random election timeout" in seen
     assert "? what happened at step 1" in seen
 
 

@@ -33,10 +33,10 @@ def pane(app: Application, screen: str, name: str) -> str:
 def test_each_fault_of_a_disk_says_what_it_will_break_or_keep(size: tuple[int, int]):
     seen = text_of(teach(led(), "2 f", size))
     for promise in (
-        "It keeps all that it promised",
-        "No promise is lost, because S2 sends none before the sync.",
-        "a committed entry can vanish.",
-        "The others keep all that is committed.",
+        "loses nothing that it acknowledged",
+        "This is safe, because S2 acknowledges nothing before the fsync.",
+        "a committed entry can disappear.",
+        "The other members still have the committed entries.",
     ):
         assert promise in seen
 

@@ -161,7 +161,7 @@ def test_a_text_is_looked_at_before_it_is_written(tmp_path: Path, monkeypatch: p
     reading = picking.follow("space-time.txt")
     assert isinstance(reading, Reading)
     seen = "\n".join(line.text for line in reading.draw(100, 30))
-    assert "S2→S1 vote request t1" in seen
+    assert "S2→S1 RequestVote t1" in seen
     assert list(tmp_path.iterdir()) == []
     reading.follow("")
     assert controller.notice == "Wrote first-leader-25-space-time.txt"
@@ -186,7 +186,7 @@ def test_on_a_narrow_screen_no_word_of_a_text_is_lost():
     assert isinstance(reading, Reading)
     seen = " ".join(line.text for line in reading.text(60))
     assert "…" not in seen
-    assert "S1 leads term 2: it has the votes of S1, S3." in " ".join(seen.split())
+    assert "S1 becomes the leader of term 2 with votes from S1 and S3." in " ".join(seen.split())
 
 
 def test_a_text_that_there_is_not_is_said_in_the_status_line():

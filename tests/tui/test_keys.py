@@ -417,7 +417,7 @@ def test_choices_are_shortened_alike():
         Application(Controller(Session.open("cut-leader"))), 'C "1|23" enter P "x=A" enter'
     )
     assert "drop heartbeat S1→S2 " in seen
-    assert "lose append S1→S2 " in seen
+    assert "lose AppendEntries S1→S2 " in seen
     assert ": cut" not in seen
 
 
@@ -441,7 +441,7 @@ def test_scenes_stand_under_their_topics_and_are_found_by_them():
     assert "│  elections " in seen
     assert "fast-clock" in teach(plain(), 'S "clocks"')
     assert teach(plain(), "S pagedown pagedown") != teach(plain(), "S")
-    assert "A cluster of one" in teach(plain(), "S enter")
+    assert "A single member" in teach(plain(), "S enter")
 
 
 def test_a_cut_is_seen_however_close_the_rows_stand():
@@ -464,11 +464,11 @@ def test_a_message_opens_to_its_cause_and_its_fields():
     assert "sender: S1" in seen
     assert "receiver: S2" in seen
     assert "last_term: 0" in seen
-    assert "S1 is a candidate now, in term 1." in seen
-    assert "drew a new" not in seen
+    assert "S1 becomes a candidate in term 1." in seen
+    assert "picks a new" not in seen
 
 
 def test_why_a_read_is_old_names_what_is_said_of_reads_and_not_so():
     app = Application(Controller(Session.open("cut-leader")))
     seen = teach(app, "G x enter j w ?", size=(120, 40))
-    assert "~ all members are consistent," in seen.split("WHY")[1]
+    assert "~ every member returns" in seen.split("WHY")[1]

@@ -27,7 +27,7 @@ def test_it_begins_with_the_state_of_all_members_and_a_hint():
 
 def test_each_step_is_told_in_sentences_with_their_place_in_the_paper():
     said = told("n")
-    assert any("stands in term 1" in line and "[Raft §5.2" in line for line in said)
+    assert any("starts an election for term 1" in line and "[Raft §5.2" in line for line in said)
     assert said[-3:] == ["S1 F t0 v. c0 []", "S2 C t1 v2 c0 []", "S3 F t0 v. c0 []"]
 
 
@@ -58,7 +58,7 @@ def test_a_recording_that_breaks_off_says_so_and_is_not_written_over(tmp_path: P
     cut = tmp_path / "cut.recording"
     cut.write_text(text[: text.index("\nend ") - 3], encoding="utf-8")
     said = told(f"o {cut}", f"w {cut}")
-    assert any("the recording breaks off" in line for line in said)
+    assert any("recording is truncated" in line for line in said)
     assert "already exists" in said[-1]
 
 
@@ -110,7 +110,7 @@ def test_the_v3_store_is_asked_by_c():
     assert "There is no v3 request 'foo'." in told("c foo")[-1]
     assert told("c put x")[-1].endswith("For example: v3 put S1 x=1.")
     for line in ("c put x=1", "c put S1 x=1", "c v3 put S1 x=1"):
-        assert any("is asked by client c" in said and "v3 put x=1" in said for said in told(line))
+        assert any("receives request c" in said and "v3 put x=1" in said for said in told(line))
 
 
 def test_a_file_that_does_not_exist_is_one_sentence(tmp_path):

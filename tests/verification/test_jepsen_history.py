@@ -213,7 +213,7 @@ def test_what_makes_no_sense_is_refused_and_never_judged(rows, complaint):
 @pytest.mark.parametrize(("called", "returned"), [(2, 1), (float("nan"), None), (0, float("nan"))])
 def test_a_moment_that_makes_no_sense_is_refused(called, returned):
     (one,) = operations_of([(0, "invoke", "write", 1)])
-    with pytest.raises(UserError, match="can't return before it is called"):
+    with pytest.raises(UserError, match="cannot return before it is called"):
         check([replace(one, called=called, returned=returned)], after, None)
 
 

@@ -213,7 +213,7 @@ def test_a_share_code_is_the_run():
 def test_a_damaged_share_code_is_refused_by_a_sentence(damage, capsys: pytest.CaptureFixture[str]):
     code = code_of(Setup(), [parse("campaign S1"), parse("sync S1")])
     assert main(["replay", damage(code)]) == 2
-    assert "share code is damaged" in capsys.readouterr().err
+    assert "share code is corrupt" in capsys.readouterr().err
 
 
 # -- the command ---------------------------------------------------------------------------------

@@ -40,10 +40,10 @@ def c():
 
 def test_what_is_typed_is_told_in_sentences_and_shown(c: Cluster):
     told = c.forward("change")
-    assert "S2 votes for itself and stands in term 1" in str(told)
+    assert "S2 starts an election for term 1" in str(told)
     assert "[Raft §5.2]" in repr(told)
     assert "candidate" in words(c, "ring")
-    assert "S2 is a candidate now, in term 1." in c.shown["said"]
+    assert "S2 becomes a candidate in term 1." in c.shown["said"]
 
 
 def test_what_is_typed_does_what_the_session_does(c: Cluster):
@@ -97,7 +97,7 @@ def test_the_v3_store_is_asked_seen_and_explained_as_in_the_terminal():
     tell(cluster, target="client 4")
     assert "the version of x is 3, not equal to 0" in words(cluster, "why")
     tell(cluster, target="revision 1 3")
-    assert "a read of x finds this at revision 3" in words(cluster, "why")
+    assert "a read of x returns this value at revision 3" in words(cluster, "why")
     cluster.close()
 
 
@@ -147,8 +147,10 @@ def test_back_undo_and_branches_can_be_typed(c: Cluster):
 def test_why_answers_as_on_the_screen(c: Cluster):
     c.run_until("leader")
     assert c.put(2, "x", "1").request == 1
-    assert str(c.why("S2", 1)).startswith("x=1 is not committed.\n- durable at S2: 1 of 2 needed")
-    assert "leads term 1" in c.why("S2").title
+    assert str(c.why("S2", 1)).startswith(
+        "x=1 is not committed.\n- so far, S2 has it on disk (2 needed)"
+    )
+    assert "leader of term 1" in c.why("S2").title
     assert c.why("term 1").title
     assert c.why("c1").title
 
@@ -189,7 +191,7 @@ def test_rows_are_plain(c: Cluster):
     c.put(2, "x", "1")
     rows = c.rows()
     assert rows[0]["member"] == "S2"
-    assert {row["sentence"] for row in rows} >= {"S2 is a candidate now, in term 1."}
+    assert {row["sentence"] for row in rows} >= {"S2 becomes a candidate in term 1."}
     assert [row["role"] for row in c.rows("members")] == ["follower", "leader", "follower"]
     assert c.rows("entries")[0]["entry"] == "x=1"
     assert {"sender": "S2", "receiver": "S3"}.items() <= c.rows("messages")[-1].items()
@@ -227,7 +229,7 @@ def test_keys_and_buttons_step(c: Cluster):
     tell(c, key="n")
     assert c.view().step > 0
     assert "vote request" in words(c, "flight")
-    assert words(c, "next").startswith("▸deliver vote request")
+    assert words(c, "next").startswith("▸deliver RequestVote")
     step = c.view().step
     tell(c, target="choice 0")
     assert c.view().step == step + 1
@@ -278,7 +280,7 @@ def test_what_is_said_and_not_so_is_struck_through(c: Cluster):
     c.run_until("leader")
     c.get(2, "x")
     tell(c, target="client 1")
-    assert "<s>all members are consistent, so read from any</s>" in pane(c, "why")
+    assert "<s>every member returns the latest value</s>" in pane(c, "why")
 
 
 def test_a_cluster_that_runs_goes_on_with_each_pulse(c: Cluster):

@@ -3,8 +3,8 @@
     $ ETCDCTL_API=3 learnetcd ctl --explain put /msg hello
     OK
     1. Request to http://10.0.0.2:2379: POST /v3/kv/put.
-       S8e9e is asked by a client (request 75...): put /msg=hello.   [Raft §8: client interaction]
-       S8e9e stored entry 6 in term 2; it is not durable before the sync.   [Raft §5.3; ...]
+       S8e9e receives request 75... from a client: put /msg=hello.   [Raft §8: client interaction]
+       S8e9e appends entry 6 to its log in term 2.   [Raft §5.3; ...]
        ...
        Member 8e9e05c52164694d answered in term 2, when its store was at revision 7.
 

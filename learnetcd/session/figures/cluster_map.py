@@ -170,7 +170,7 @@ def log_in_words(view: MemberView) -> str:
 
 
 def messages_in_words(view: ClusterView) -> list[str]:
-    """Describe each message: S1 → S2 append t2 after 3@2 [z=4] commit 2, in 12 ms."""
+    """Describe each message: S1 → S2 AppendEntries t2 after 3@2 [z=4] commit 2, in 12 ms."""
     return [
         f"{member_name(one.link[0])} → {member_name(one.link[1])} {one.text}, {fate(one)}."
         for one in view.packets

@@ -1,7 +1,7 @@
 """A figure: one diagram of a run, in two forms with the same content.
 
     figure.svg      <svg ...><title>S2 leads term 1</title> ...          for viewing
-    figure.text     S2 ---- vote request t1 ---> S1                      for reading or listening
+    figure.text     S2 ---- RequestVote t1 ---> S1                      for reading or listening
 
 The text is more than a caption: it contains everything that the image shows, for screen readers and
 tests. A notebook displays the image and automatically falls back to the text.

@@ -1,8 +1,8 @@
 """The rows of a space-time diagram: the steps that changed something, as text and text art.
 
      step   ms    S1   S2   S3
-        1 1100    │    C    │    S2: C t1; sends vote request to S1, S3
-        3 1110    F◀───╎    │    S2→S1 vote request t1 log ends 0@0; S1: F t1
+        1 1100    │    C    │    S2: C t1; sends RequestVote to S1, S3
+        3 1110    F◀───╎    │    S2→S1 RequestVote t1 last entry 0@0; S1: F t1
 
 Steps with no visible effect, such as a sync or a heartbeat timer, have no row. A message's contents
 appear in the row where it arrives; the row where it was sent lists only its kind and receivers.

@@ -20,7 +20,7 @@ class PacketView:
     kind: str
     """`append`, `vote request`, ..."""
     text: str
-    """`append t2 after 3@2 [z=4] commit 2`."""
+    """`AppendEntries t2 after 3@2 [z=4] commit 2`."""
     fields: tuple[tuple[str, str], ...]
     arrives_in_ms: int
     sent_ms_ago: int

@@ -45,7 +45,7 @@ class MessageView:
     label: str
     """In a word or two: `vote yes`, `append [z=4]`."""
     text: str
-    """`append t2 after 3@2 [z=4] commit 2`."""
+    """`AppendEntries t2 after 3@2 [z=4] commit 2`."""
     sent_step: int
     sent_ms: int
     ended_step: int

@@ -84,7 +84,7 @@ def _parse_submit(line: str) -> Submit:
             raise ValueError("expected a member, a request ID and a key")
         decision = Submit(int(head[1]), int(head[2]), request_of(verb, words[2:]))
         if decision.text() != line:
-            raise ValueError(f"did you mean {decision.text()!r}?")
+            raise ValueError(f"expected {decision.text()!r}")
     except (ValueError, KeyError, AssertionError, UserError) as error:
         raise UserError(
             f"{line!r} is not a valid decision: {str(error).removesuffix('.')}."

@@ -49,7 +49,8 @@ class StateMachineSafety(Invariant):
         if after.applied_index < before.applied_index:
             return f"its applied index fell from {before.applied_index} to {after.applied_index}"
         if after.applied_index > after.commit_index:
-            return f"it applied {after.applied_index} entries, but committed {after.commit_index}"
+            applied, committed = after.applied_index, after.commit_index
+            return f"it applied entry {applied}, but its commit index is {committed}"
         if isinstance(step.input, ApplyDue) and after.applied_index > step.input.through:
             return f"it applied entry {after.applied_index}, past its limit of {step.input.through}"
         return ""
@@ -59,11 +60,11 @@ class StateMachineSafety(Invariant):
         is_new = step.aspects & STARTED and step.disk_before is None
         if log.snapshot_index > step.committed_before and not is_new:
             return (
-                f"its snapshot covers {log.snapshot_index} entries, but only "
-                f"{step.committed_before} are committed"
+                f"its snapshot is at index {log.snapshot_index}, but the highest "
+                f"committed index is {step.committed_before}"
             )
         if step.after.commit_index > log.last_index:
-            return f"it committed {step.after.commit_index} entries, but has only {log.last_index}"
+            return f"it committed entry {step.after.commit_index}, past the end of its log"
         first = max(step.before.commit_index + 1, log.snapshot_index, committed.start)
         last = min(step.after.commit_index, step.committed_before)
         if step.aspects & STARTED:
@@ -132,10 +133,10 @@ class CommittedIsDurable(Invariant):
         for half in (configuration.voters, configuration.outgoing):
             holders = [m for m in half if m in step.disks and step.disks[m].holds(index, term)]
             if half and len(holders) < majority(len(half)):
-                names = name_list(holders) or "no member"
+                names = f"only {name_list(holders)}" if holders else "no member"
                 return (
                     f"it committed entry {index}@{term}, but {names} had it on disk "
-                    f"({len(holders)} of the {majority(len(half))} needed)"
+                    f"({majority(len(half))} needed)"
                 )
         return ""
 

@@ -156,7 +156,7 @@ class SteadyVote(Invariant):
         before = step.before
         if before.term == after.term and before.vote not in (NO_MEMBER, after.vote):
             return (
-                f"its vote in term {after.term} changed from {member_name(before.vote)} to "
+                f"its vote in term {after.term} was for {member_name(before.vote)}, but it now has "
                 f"{vote_text(after.vote)}"
             )
         is_as_before = before.term == after.term and before.vote == after.vote

@@ -43,9 +43,10 @@ def _oldest(world: World, link: tuple[int, int], kind: str, held: bool) -> Packe
     on_link = [p for p in world.packets() if p.link == link]
     fitting = [p for p in on_link if kind in ("", message_kind(p.message)) and p.held == held]
     if not fitting:
-        there = ", ".join(message_name(p.message) for p in on_link) or "nothing"
+        names = ", ".join(message_name(p.message) for p in on_link)
+        others = f" In flight there: {names}." if names else ""
         what = f"{'held ' if held else ''}{NAMES.get(kind, 'message')}"
-        raise UserError(f"No {what} is in flight on S{link[0]}>S{link[1]}. The link has: {there}.")
+        raise UserError(f"No {what} is in flight on S{link[0]}>S{link[1]}.{others}")
     return min(fitting, key=lambda p: (p.number, p.copy))
 
 

@@ -384,7 +384,7 @@ def test_the_root_is_refused_by_the_store(cluster):
 
 
 def test_a_request_without_a_key_is_none():
-    with pytest.raises(UserError, match="A key is needed"):
+    with pytest.raises(UserError, match="The key is missing"):
         KeyRequest(Method.PUT, "", "1")
 
 

@@ -51,12 +51,12 @@ def test_requests_say_themselves_in_words():
 @pytest.mark.parametrize(
     ("ask", "why"),
     [
-        (lambda: KeyRequest(Method.PUT, ""), "A key is needed"),
-        (lambda: WatchRequest(""), "A key is needed"),
-        (lambda: KeyRequest(Method.PUT, "/x", "\ud800"), "half of a character"),
-        (lambda: KeyRequest(Method.PUT, "/x", prev_index=-1), "up to 64 bits"),
-        (lambda: KeyRequest(Method.PUT, "/x", prev_index=1 << 64), "up to 64 bits"),
-        (lambda: ClusterRequest("/1/x", "1"), "below /0"),
+        (lambda: KeyRequest(Method.PUT, ""), "The key is missing"),
+        (lambda: WatchRequest(""), "The key is missing"),
+        (lambda: KeyRequest(Method.PUT, "/x", "\ud800"), "lone surrogate"),
+        (lambda: KeyRequest(Method.PUT, "/x", prev_index=-1), "64-bit index"),
+        (lambda: KeyRequest(Method.PUT, "/x", prev_index=1 << 64), "64-bit index"),
+        (lambda: ClusterRequest("/1/x", "1"), "under /0"),
     ],
 )
 def test_what_cannot_be_asked_is_refused(ask, why):

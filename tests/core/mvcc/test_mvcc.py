@@ -74,8 +74,8 @@ def test_a_transaction_says_which_comparisons_held():
     applied = apply(store, txn=TxnRequest((version, missing), failure=(put(b"c"),)))
     assert [one.allowed for one in applied.branch.comparisons] == [True, False]
     assert [one.because() for one in applied.branch.comparisons] == [
-        "the version of a is 1, greater than 0",
-        "there is no b, so no comparison with its value holds",
+        "the version of a is 1, which is greater than 0",
+        "b does not exist, so any comparison with its value is false",
     ]
     assert not applied.answer.succeeded
 
@@ -85,7 +85,7 @@ def test_a_transaction_says_which_comparisons_held():
 
 def test_a_refusal_says_why():
     answer = apply(Mvcc(), put=PutRequest(b"a", lease=9)).answer
-    assert answer.because() == "there is no lease 9"
+    assert answer.because() == "lease 9 does not exist"
 
 
 @pytest.mark.parametrize("rule", [*RULES, *ACCOUNT_RULES], ids=lambda rule: rule.name)

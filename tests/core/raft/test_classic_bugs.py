@@ -230,7 +230,7 @@ def test_b32_a_leader_begins_each_term_knowing_nothing_of_the_others():
     leader.hears(accepts(2, 1, 1, 3))
     network.lose()
     assert leader.progress(2).match_index == 3
-    leader.hears(Heartbeat(3, 1, 2, 1))  # S3 led term 2, and S2 lost what S1 counted
+    leader.hears(Heartbeat(3, 1, 2, 1))  # S3 was the leader of term 2, and S2 lost what S1 counted
     leader.campaigns()
     leader.hears(RequestVoteReply(3, 1, 3, True))
     assert leader.leads

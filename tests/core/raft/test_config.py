@@ -215,7 +215,7 @@ def test_forward_proposals_lets_a_follower_pass_them_on(on):
     if on:
         assert all_of(ForwardProposal, network[2].propose(b"x"))
     else:
-        with pytest.raises(ProposalRefused, match="does not lead"):
+        with pytest.raises(ProposalRefused, match="not the leader"):
             network[2].propose(b"x")
 
 

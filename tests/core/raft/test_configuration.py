@@ -170,7 +170,7 @@ def test_a_change_enters_joint_if_it_is_asked_to_or_holds_several(
 
 
 def test_a_legacy_change_cannot_hold_what_its_bytes_cannot_say() -> None:
-    with pytest.raises(AssertionError, match="holds one, not 2"):
+    with pytest.raises(AssertionError, match="one step, not 2"):
         ConfigChange((add(4), add(5)), legacy=True)
     with pytest.raises(AssertionError, match="joint explicit"):
         ConfigChange((add(4),), Transition.JOINT_EXPLICIT, legacy=True)
@@ -299,7 +299,7 @@ def test_a_refusal_says_what_was_found_and_what_was_expected() -> None:
         simple(Configuration((1, 2, 3)), [remove(1), add(4)])
     assert refused.value.reason == "more than one voter changed without entering joint config"
     assert str(refused.value).endswith(
-        "found changes of the voters (1 4) at once, expected one at most, or a joint change"
+        "found simultaneous changes to the voters (1 4), expected at most one, or a joint change"
     )
 
 
@@ -450,12 +450,12 @@ def test_learners_alone_neither_win_an_election_nor_commit(
         (ConfigChange((add(4), remove(1))), "add voter S4, remove S1"),
         (ConfigChange((learn(4),)), "add learner S4"),
         (ConfigChange((update(4),), legacy=True), "update S4"),
-        (ConfigChange((add(0),)), "change no member"),
+        (ConfigChange((add(0),)), "no change"),
         (LEAVE, "leave the joint configuration"),
         (ConfigChange((add(4),), Transition.JOINT_IMPLICIT),
-         "add voter S4, by a joint configuration"),
+         "add voter S4, using joint consensus"),
         (ConfigChange((), Transition.JOINT_EXPLICIT),
-         "change no member, by a joint configuration that stays until told to leave"),
+         "no change, using joint consensus until told to leave it"),
     ],
 )  # fmt: skip
 def test_a_change_in_words(change: ConfigChange, words: str) -> None:
@@ -469,6 +469,6 @@ def test_the_narrator_may_name_members_otherwise() -> None:
 
 def test_members_are_said_in_words():
     assert members_in_words(Configuration((1, 2, 3))) == "S1 S2 S3"
-    assert members_in_words(Configuration(())) == "nobody"
+    assert members_in_words(Configuration(())) == "no voters"
     joint = Configuration((1, 2), (1, 2, 3), (4,), (3,))
     assert members_in_words(joint) == "S1 S2 jointly with S1 S2 S3, learner S4, then learner S3"

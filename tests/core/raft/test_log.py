@@ -131,7 +131,7 @@ def test_a_log_has_no_gaps():
 
 
 def test_what_is_not_there_cannot_be_committed():
-    with pytest.raises(AssertionError, match="can't be committed"):
+    with pytest.raises(AssertionError, match="cannot be committed"):
         log_of(1).commit_to(2)
 
 

@@ -42,7 +42,7 @@ def test_a_change_is_made_exactly_if_the_table_has_it(change: tuple[str, str]):
         election.enter_role(member, ROLES[after])  # type: ignore[arg-type]
         assert member.role is ROLES[after]
     else:
-        with pytest.raises(AssertionError, match=f"no {before} becomes {after}"):
+        with pytest.raises(AssertionError, match=f"a {before} cannot become a {after}"):
             election.enter_role(member, ROLES[after])  # type: ignore[arg-type]
 
 

@@ -232,7 +232,7 @@ def test_the_calendar_is_python_s(moment):
      "2026-01-01T00:00:00", "0000-01-01T00:00:00Z", "٢026-01-01T00:00:00Z"],
 )  # fmt: skip
 def test_what_is_no_time_is_refused(text):
-    with pytest.raises(ValueError, match="is no"):
+    with pytest.raises(ValueError, match="valid"):
         timestamp.read(text)
 
 
@@ -286,8 +286,8 @@ def test_whatever_is_spoilt_is_refused_with_a_sentence_or_is_a_store_all_the_sam
         (b"", "Expecting value"),
         (b"\xff", "decode"),
         (b"null", "NoneType"),
-        (b"{}", "it has no 'CurrentVersion'"),
-        (b'{"CurrentVersion":3}', "version 3 where 2 was expected"),
+        (b"{}", "'CurrentVersion' is missing"),
+        (b'{"CurrentVersion":3}', "found version 3, expected 2"),
         (b'{"CurrentVersion":2,"Root":' + b'{"a":' * 100_000, "nested too deep"),
     ],
 )

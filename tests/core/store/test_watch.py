@@ -113,7 +113,7 @@ def test_an_event_of_the_past_is_told_at_once_and_then_nobody_waits(watched):
 
 def test_a_watcher_waits_once(watched):
     watched.watch(1, "/x")
-    with pytest.raises(AssertionError, match="waits already"):
+    with pytest.raises(AssertionError, match="already exists"):
         watched.watch(1, "/y")
 
 

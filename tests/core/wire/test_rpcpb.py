@@ -123,14 +123,17 @@ def test_numbers_keep_their_sign():
 @pytest.mark.parametrize(
     ("data", "said"),
     [
-        ("0a", "PutRequest, byte 1: the bytes end inside a field"),
-        ("0a 02 61", "PutRequest, byte 3: the bytes end inside a field"),
-        ("18 80", "PutRequest, byte 2: the bytes end inside a field"),
-        ("18 ff ff ff ff ff ff ff ff ff ff 01", "PutRequest, byte 10: a number has no end after"),
+        ("0a", "PutRequest, byte 1: the data ends inside a field"),
+        ("0a 02 61", "PutRequest, byte 3: the data ends inside a field"),
+        ("18 80", "PutRequest, byte 2: the data ends inside a field"),
+        (
+            "18 ff ff ff ff ff ff ff ff ff ff 01",
+            "PutRequest, byte 10: a varint is longer than ten bytes",
+        ),
         ("00 01", "PutRequest, byte 1: a field has the number 0"),
-        ("0c", "PutRequest, byte 1: no field begins with wire type 4"),
-        ("0f", "PutRequest, byte 1: no field begins with wire type 7"),
-        ("09 01", "PutRequest, byte 2: the bytes end inside a field"),
+        ("0c", "PutRequest, byte 1: invalid wire type 4"),
+        ("0f", "PutRequest, byte 1: invalid wire type 7"),
+        ("09 01", "PutRequest, byte 2: the data ends inside a field"),
     ],
 )
 def test_what_cannot_be_read_is_malformed(data, said):
@@ -141,7 +144,7 @@ def test_what_cannot_be_read_is_malformed(data, said):
 
 def test_a_field_may_not_reach_out_of_its_message():
     """The inner message has one byte, a key; what it would need belongs to the outer one."""
-    with pytest.raises(Malformed, match="the bytes end inside a field"):
+    with pytest.raises(Malformed, match="the data ends inside a field"):
         Event.decode(bytes.fromhex("12 01 10 08 01"))
     assert Event.decode(bytes.fromhex("12 02 10 08 08 01")) == Event(
         type=EventType.DELETE, kv=KeyValue(create_revision=8)
@@ -156,7 +159,7 @@ def test_transactions_lie_in_one_another_as_deep_as_etcd_takes_them_and_no_deepe
         return txn.encode()
 
     assert TxnRequest.decode(nested(128)).encode() == nested(128)
-    with pytest.raises(Malformed, match="messages lie too deep in one another"):
+    with pytest.raises(Malformed, match="nested too deeply"):
         TxnRequest.decode(nested(200))
 
 

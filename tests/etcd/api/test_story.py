@@ -91,7 +91,7 @@ def test_an_event_is_told_with_its_id_cause_sentence_and_source():
         "cause": "WalSynced",
         "kind": "EntriesDurable",
         "fields": {"first": 3, "last": 4},
-        "sentence": "S7 has entries 3 to 4 on disk for sure.",
+        "sentence": "S7 now has entries 3 to 4 safely on disk.",
         "citation": EntriesDurable.citation,
         "source": EntriesDurable.source,
         "landmark": False,

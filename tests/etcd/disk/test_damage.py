@@ -295,7 +295,7 @@ def test_a_snapshot_file_with_something_else_in_it_is_refused():
     content = raftpb.Snapshot.decode(snappb.Snapshot.decode(play.files.read(path)).data)
     data = replace(content, data=b'{"CurrentVersion":3}').encode()
     other = snappb.Snapshot(crc32c.extend(0, data), data).encode()
-    with pytest.raises(DataRefused, match="version 3 where 2 was expected"):
+    with pytest.raises(DataRefused, match="found version 3, expected 2"):
         opened(replaced(play.files, path, other))
 
 

@@ -131,7 +131,7 @@ def test_conflicting_entries_are_marked():
 def test_messages_in_flight_say_what_they_carry(led: Session):
     led.put(1, "x", "1")
     packet = led.view().packets[0]
-    assert packet.text == "append t1 after 0@0 [x=1] commit 0"
+    assert packet.text == "AppendEntries t1 after 0@0 [x=1] commit 0"
     assert (packet.kind, packet.link, packet.new, packet.held) == ("append", (1, 2), True, False)
     assert dict(packet.fields)["entries"] == "[x=1@1]"
     led.hold(packet)

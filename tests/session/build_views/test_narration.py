@@ -36,9 +36,7 @@ def test_a_branch_has_its_own_story_from_where_it_parts(led: Session):
     led.seek(10)
     led.crash(2)
     assert led.narration(1, 10) == tuple(one for one in main if one.step <= 10)
-    assert led.narration(11, 11)[0].text == (
-        "S2 crashes: all is lost but what its disk had synced."
-    )
+    assert led.narration(11, 11)[0].text == ("S2 crashes: it keeps only what it synced to disk.")
     assert led.landmarks()[-1].kind == "fault"
     led.switch("main")
     assert led.narration(1, led.view().length) == main
@@ -50,7 +48,7 @@ def test_a_run_is_told_with_reason_and_source():
     session.run_until("S2 leads")
     step = session.view().step
     leads = next(one for one in session.narration(step, step) if one.landmark)
-    assert leads.text == "S2 leads term 1: it has the votes of S1, S2."
+    assert leads.text == "S2 becomes the leader of term 1 with votes from S1 and S2."
     assert leads.citation.startswith("Raft §5.2")
     path, first_line, lines = session.source(leads.source)
     assert path == "learnetcd/core/raft/election.py"
@@ -75,8 +73,8 @@ def test_an_election_is_marked_where_a_member_stands_and_not_where_others_follow
     session.run_until("quiet and leader")
     marks = [(mark.kind, mark.text) for mark in session.landmarks()]
     assert marks == [
-        ("election", "S2 is a candidate now, in term 1."),
-        ("leader", "S2 leads term 1: it has the votes of S1, S2."),
+        ("election", "S2 becomes a candidate in term 1."),
+        ("leader", "S2 becomes the leader of term 1 with votes from S1 and S2."),
     ]
 
 
@@ -88,7 +86,7 @@ def test_a_term_without_a_leader_is_marked_where_the_next_one_begins():
         "Term 1 had no leader, because no candidate won a majority."
     ]
     told = session.narration(marks[0].step, marks[0].step)
-    assert any("stands in term 2" in one.text for one in told)
+    assert any("starts an election for term 2" in one.text for one in told)
 
 
 def test_a_branch_is_marked_where_it_parts_on_both_sides(led: Session):
@@ -157,9 +155,10 @@ def test_what_breaks_is_told_where_it_breaks_and_by_whom():
     told = session.narration(1, session.view().length)
     broken = [one for one in told if one.text.startswith("VIOLATED: ")]
     assert [one.text.split(": ")[1] for one in broken] == list(session.view().violated_titles)
-    assert "VIOLATED: current-term commit: S1 leads term 3, and moved its commit index to 1@1." in {
-        one.text for one in broken
-    }
+    assert (
+        "VIOLATED: current-term commit: S1 committed entry 1@1 by counting replicas in term 3."
+        in {one.text for one in broken}
+    )
     marks = [mark.step for mark in session.landmarks() if mark.kind == "violation"]
     assert [one.step for one in broken] == marks
 
@@ -168,5 +167,5 @@ def test_a_candidate_says_why_it_stands():
     session = Session.open()
     session.time_out(1)
     told = [one.text for one in session.narration(1, session.view().step)]
-    assert "S1 is a candidate now, in term 1." in told
-    assert "S1 votes for itself and stands in term 1: it was told to. It needs 2 votes." in told
+    assert "S1 becomes a candidate in term 1." in told
+    assert "S1 starts an election for term 1: it was forced to time out." in told

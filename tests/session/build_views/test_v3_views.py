@@ -55,8 +55,7 @@ def test_the_story_says_what_a_compaction_took(led: Session):
     asked(led, "compact S1 6")
     told = [one.text for one in led.narration(1, led.view().step)]
     assert (
-        "S1 forgets how its keys were before revision 6 (versions: 4; nothing is left of z); "
-        "the current one is 6."
+        "S1 compacts its history before revision 6: it discards 4 old versions, including all of z."
     ) in told
 
 
@@ -126,18 +125,20 @@ def test_a_transaction_says_why_it_took_its_branch(led: Session):
     asked(led, "txn S2 if version(x)=0 then put x=1", "txn S3 if version(x)=0 then put x=2")
     assert why(led, client(led, 0))[1:3] == [
         "+ there is no x, so its version counts as 0, equal to 0",
-        "  all comparisons hold, so it took its then branch",
+        "  all comparisons are true, so the transaction took its then branch",
     ]
     assert why(led, client(led))[1:3] == [
         "- the version of x is 1, not equal to 0",
-        "  a comparison does not hold, so it took its else branch",
+        "  a comparison is false, so the transaction took its else branch",
     ]
 
 
 def test_a_transaction_that_only_reads_says_it_too(led: Session):
     asked(led, "put S1 y=1", "txn S2 if version(x)=0 then get x else get y")
     led.run_until("answered c2")
-    assert "  all comparisons hold, so it took its then branch" in why(led, client(led))
+    assert "  all comparisons are true, so the transaction took its then branch" in why(
+        led, client(led)
+    )
     assert led.view().clients[-1].truth == "", "it is in no log"
 
 
@@ -153,11 +154,11 @@ def test_two_transactions_that_are_applied_in_one_step_are_told_apart(led: Sessi
 @pytest.mark.parametrize(
     ("line", "reason"),
     [
-        ("put S1 x=1 lease:9", "- there is no lease 9"),
+        ("put S1 x=1 lease:9", "- lease 9 does not exist"),
         ("compact S1 7", "- revision 7 is above 1, the current one"),
-        ("txn S1 then put x=1, put x=2", "- all that a transaction does is one revision, so it "
-         "writes a key once"),
-        ("lease S2 keep-alive 7", "- only the leader measures how long leases live"),
+        ("txn S1 then put x=1, put x=2", "- a transaction is a single revision, so it "
+         "can write a key only once"),
+        ("lease S2 keep-alive 7", "- only the leader tracks the TTLs of leases"),
     ],
 )  # fmt: skip
 def test_a_refused_request_says_why(led: Session, line: str, reason: str):
@@ -188,19 +189,19 @@ def test_a_serializable_read_may_be_old_and_the_truth_says_so(led: Session):
         "x=1 at revision 2",
         "stale: misses put x=2 at revision 3",
     )
-    assert "+ answered from S3's own keys, which may be old" in why(led, client(led))
+    assert "+ it was served from S3's local store, so it may be stale" in why(led, client(led))
 
 
 def test_a_revision_says_which_reads_see_it(led: Session):
     asked(led, "put S1 x=1", "put S1 x=2", "delete S1 x")
     assert why(led, Subject.revision(1, 2)) == [
         "Revision 2: put x=1.",
-        "  it is version 1 of x, which revision 2 created",
-        "  a read of x finds this at revision 2",
+        "  it is version 1 of x, which was created at revision 2",
+        "  a read of x returns this value at revision 2",
     ]
     assert why(led, Subject.revision(1, 4)) == [
         "Revision 4: delete x.",
-        "  a read of x finds nothing from revision 4 on",
+        "  a read of x returns nothing at revision 4 or later",
     ]
     with pytest.raises(UserError, match="S1 has no revision 9"):
         led.why(Subject.revision(1, 9))
@@ -208,21 +209,21 @@ def test_a_revision_says_which_reads_see_it(led: Session):
 
 def test_a_lease_says_whose_clock_measures_it(led: Session):
     asked(led, "lease S1 grant 30 id:7", "put S1 here=ann lease:7")
-    assert why(led, Subject.lease(1, 7))[1].startswith("+ S1 leads and measures its time")
-    assert why(led, Subject.lease(2, 7))[1].startswith("- S2 does not lead")
-    assert why(led, Subject.lease(1, 8)) == ["S1 has no lease 8: it has ended, or never was."]
+    assert why(led, Subject.lease(1, 7))[1].startswith("+ S1 is the leader and tracks the TTL")
+    assert why(led, Subject.lease(2, 7))[1].startswith("- S2 is not the leader")
+    assert why(led, Subject.lease(1, 8)) == ["S1 has no lease 8: it ended or never existed."]
 
 
 def test_a_deleted_key_says_that_it_had_a_lease(led: Session):
     asked(led, "lease S1 grant 30 id:7", "put S1 y=1 lease:7", "lease S1 revoke 7")
-    had = "  y had lease 7: a key goes at the latest when its lease ends"
+    had = "  y had lease 7, and a lease's keys are deleted when it ends"
     assert why(led, Subject.revision(1, 3))[1] == had
 
 
 @pytest.mark.parametrize(("lease", "is_missing"), [(7, False), (8, True)])
 def test_keeping_a_missing_lease_alive_is_explained(led: Session, lease: int, is_missing: bool):
     asked(led, "lease S1 grant 30 id:7", f"lease S1 keep-alive {lease}")
-    said = f"- lease {lease} has ended, or never was: to etcd that is no error"
+    said = f"- lease {lease} expired or never existed; etcd does not report an error"
     assert (said in why(led, client(led))) == is_missing
 
 
@@ -230,6 +231,6 @@ def test_a_watcher_whose_past_is_compacted_is_told_what_to_do(led: Session):
     asked(led, "put S1 x=1", "put S1 x=2", "compact S1 3", "watch S1 x revision:2")
     assert led.view().clients[-1].outcome == "ended"
     assert why(led, client(led))[2] == (
-        "- the events before revision 3 are forgotten: the client must read the keys anew, and "
-        "watch from there"
+        "- the events before revision 3 were compacted: the client must reread the keys and "
+        "start a new watch"
     )

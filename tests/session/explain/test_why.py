@@ -26,11 +26,11 @@ def test_an_entry_that_only_its_leader_holds_waits_for_one_more(led: Session):
     found = led.why_not(Subject.entry(1, 1))
     assert found.title == "z=4 is not committed."
     assert sentences(found) == [
-        "- durable at S1: 1 of 2 needed",
-        "+ it is of term 1, the leader's own",
+        "- so far, S1 has it on disk (2 needed)",
+        "+ it is from the current term",
         "  S2 or S3 must acknowledge it",
-        "  S2: the append with it is on its way",
-        "  S3: the append with it is on its way",
+        "  S2: the AppendEntries that carries it is in flight",
+        "  S3: the AppendEntries that carries it is in flight",
     ]
     assert found.needs == (2, 3)
     assert found.lines[0][2] == "Raft §5.3, §5.4.2; Figure 2, rules for leaders"
@@ -50,21 +50,21 @@ def test_a_follower_that_has_not_heard_of_the_commit_is_told_so(led: Session):
     led.put(1, "x", "1")
     led.run_until("S1 committed 1")
     found = led.why_not(Subject.entry(2, 1))
-    assert found.title == "x=1 is not committed at S2."
+    assert found.title == "x=1 is not committed on S2."
     assert sentences(found) == [
-        "+ S1 leads and has committed it",
-        "- S2 has not heard of that yet",
-        "  the next append or heartbeat of S1 carries commit 1",
+        "+ the leader, S1, has committed it",
+        "- S2 has not learned that yet",
+        "  S1's next message will carry commit index 1",
     ]
 
 
 def test_why_an_entry_is_committed(led: Session):
     led.put(1, "x", "1")
     led.run_until("all applied 1")
-    assert led.why(Subject.entry(1, 1)).title == "x=1 is committed at S1: it will never be removed."
+    assert led.why(Subject.entry(1, 1)).title == "x=1 is committed on S1, so it can never be lost."
     assert sentences(led.why(Subject.entry(2, 1))) == [
-        "+ S2 heard from its leader S1 that all up to 1 is committed",
-        "+ it is applied: clients at S2 see it",
+        "+ S2 learned from S1 that the commit index is 1",
+        "+ it is applied, so S2's clients can see it",
     ]
 
 
@@ -85,10 +85,9 @@ def test_on_a_majority_and_yet_not_committed_the_term_is_named():
     assert session.state_lines()[:2] == ("S1 L t3 v1 c0 [b@1]", "S2 F t3 v1 c0 [b@1]")
     found = session.why_not(Subject.entry(1, 1))
     assert sentences(found) == [
-        "- it is of term 1 and the leader leads term 3: it commits together with the first entry "
-        "of that term",
-        "+ durable at S1, S2: 2 of 2 needed",
-        "  put something at S1: once that is committed, this is too",
+        "- it is from term 1, not term 3",
+        "+ S1 and S2 have it (2 needed)",
+        "  write to S1: committing a new entry also commits this one",
     ]
     assert session.why_not(Subject.entry(3, 1)).title == "c is not committed."
 
@@ -101,21 +100,23 @@ def test_an_entry_that_conflicts_will_be_removed():
     leader = 2 if session.view().members[1].role == "leader" else 3
     session.put(leader, "x", "B")
     session.run_until(f"S{leader} committed 2")
-    assert "  S1 can't know yet that" in "".join(sentences(session.why_not(Subject.entry(1, 2))))
+    assert "  S1 does not know yet that" in "".join(sentences(session.why_not(Subject.entry(1, 2))))
     session.heal()
     session.run_until("S1 is follower")
     session.crash(1)
     assert session.why_not(Subject.entry(1, 2)).title == ("S1 is down; its disk holds x=A@1 at 2.")
     session.restart(1)
     assert sentences(session.why_not(Subject.entry(1, 2))) == [
-        f"- S{leader} leads and has x=B@2 there: this one will be removed"
+        f"- the leader, S{leader}, has x=B@2 at that index, so this will be removed"
     ]
 
 
 def test_an_entry_that_is_not_there(led: Session):
     assert led.why_not(Subject.entry(1, 5)).title == "S1 has no entry 5: its log ends at 0."
     led.put(1, "x", "1")
-    assert sentences(led.why_not(Subject.entry(3, 1))) == ["  S3: the append with it is on its way"]
+    assert sentences(led.why_not(Subject.entry(3, 1))) == [
+        "  S3: the AppendEntries that carries it is in flight"
+    ]
 
 
 # --- the clauses are the decision ------------------------------------------------------------
@@ -218,7 +219,7 @@ def test_why_somebody_leads():
     session = Session.open("first-leader")
     session.run_until("S2 leads")
     found = session.why(Subject.role(2))
-    assert found.title == "S2 leads term 1."
+    assert found.title == "S2 is the leader of term 1."
     assert sentences(found) == ["+ votes of S1, S2 in term 1; the quorum is 2"]
 
 
@@ -226,7 +227,7 @@ def test_why_a_candidate_does_not_lead_yet():
     session = Session.open("split")
     session.forward(Grain.CHANGE)
     found = session.why_not(Subject.role(1))
-    assert found.title == "S1 does not lead yet: it has 1 of 2 votes in term 1."
+    assert found.title == "S1 is not the leader yet: it has 1 of 2 votes in term 1."
     assert sentences(found) == [
         "  S2 has not answered yet",
         "  S3 has not answered yet",
@@ -250,9 +251,9 @@ def test_why_nobody_led_a_term():
     session = Session.open("split")
     session.run_until("leader")
     found = session.why_not(Subject.term(1))
-    assert found.title == "Term 1 had no leader: no candidate had 2 votes."
-    assert sentences(found) == [f"- S{n} had 1 vote: its own" for n in (1, 2, 3)]
-    assert session.why(Subject.term(2)).title == "S3 led term 2."
+    assert found.title == "Term 1 had no leader: no candidate got 2 votes."
+    assert sentences(found) == [f"- S{n} got 1 vote (its own)" for n in (1, 2, 3)]
+    assert session.why(Subject.term(2)).title == "S3 was the leader of term 2."
     assert session.why(Subject.term(9)).title == "There is no term 9 yet: the highest is 2."
 
 
@@ -260,7 +261,7 @@ def test_a_follower_says_whom_it_follows_and_a_dead_member_that_it_is_down(led: 
     assert led.why(Subject.role(2)).title == "S2 follows S1, the leader of term 1."
     led.crash(2)
     assert led.why(Subject.role(2)).title.startswith("S2 is down")
-    assert led.why_not(Subject.vote(2, 3)).title.startswith("S2 is down; its disk says: voted for")
+    assert led.why_not(Subject.vote(2, 3)).title.startswith("S2 is down. Its disk has a vote for")
 
 
 def test_with_check_quorum_a_member_that_hears_a_leader_ignores_candidates():
@@ -283,9 +284,9 @@ def test_a_sentence_is_traced_back_to_the_timer_with_which_it_began():
     found = session.why(Subject.event(event.event_id))
     assert found.title == event.text
     told = "\n".join(sentences(found))
-    assert "S1's disk has synced" in told
+    assert "S1 completes an fsync" in told
     assert "S1 votes for S2 in term 1" in told
-    assert "its election timer fired" in told
+    assert "its election timer expired" in told
 
 
 def test_any_sentence_can_be_asked_about_however_long_ago():
@@ -303,7 +304,7 @@ def test_a_message_says_who_sent_it_and_what_it_will_do():
     session = Session.open("first-leader")
     session.forward()
     found = session.why(Subject.message(2, 1, 1))
-    assert found.title == "vote request t1 log ends 0@0, S2→S1, sent 2 ms ago."
+    assert found.title == "RequestVote t1 last entry 0@0, S2→S1, sent 2 ms ago."
     told = sentences(found)
     assert any("if it arrives now: S1 votes for S2 in term 1" in one for one in told)
     session.cut("2>1")
@@ -323,13 +324,13 @@ def test_a_message_at_a_held_gate_says_so():
     session.forward()
     session.hold_gate(1, "delivered")
     told = sentences(session.why(Subject.message(2, 1, 1)))
-    assert told[-1].startswith("- a gate of S1 is held: it waits there")
+    assert told[-1].startswith("- it is waiting, because S1 is held at a gate")
 
 
 def test_a_timer_says_when_it_fires_and_what_sets_it_back(led: Session):
     found = led.why(Subject.timer(2))
-    assert "stands for election in" in found.title
-    assert any("a message from the leader resets it" in one for one in sentences(found))
+    assert "will start an election in" in found.title
+    assert any("resets the timer" in one for one in sentences(found))
     assert "sends heartbeats" in led.why(Subject.timer(1)).title
 
 
@@ -343,13 +344,13 @@ def test_a_local_read_says_that_it_may_be_old():
     request = session.get(1, "x")
     found = session.why(Subject.client(request))
     assert sentences(found)[:2] == [
-        "+ answered from S1's own tree at store index 1",
-        "- S1 can't know whether it is behind",
+        "+ it was served from S1's local store at etcd index 1",
+        "- the result may be stale: S1 cannot tell if it is behind",
     ]
     assert found.lines[2] == (
         "~",
-        "all members are consistent, so read from any",
-        "not so: Raft §8",
+        "every member returns the latest value",
+        "false: Raft §8",
     )
     assert session.view().clients[-1].truth == "stale: misses c2's put x=B"
 
@@ -379,8 +380,10 @@ def test_every_subject_has_an_answer_in_every_state(play):
 def test_who_votes_for_itself_asked_itself_first():
     session = Session.open("split")
     session.run_until("S3 leads")
-    assert any("it asked itself first" in line for line in sentences(session.why(Subject.vote(3))))
     assert any(
-        "S1, S2, S3 voted for it; the quorum is 2" in line
+        "a candidate votes for itself" in line for line in sentences(session.why(Subject.vote(3)))
+    )
+    assert any(
+        "S1, S2 and S3 voted for it (2 needed)" in line
         for line in sentences(session.why(Subject.term(2)))
     )

@@ -64,7 +64,10 @@ def test_the_picture_of_now_shows_the_last_of_the_steps(
     assert "S2 ◈ candidate, term 1" in text
 
 
-@pytest.mark.parametrize(("of", "step"), [("leads term 1", 5), ("LEADS", 19), ("3", 3), ("", 22)])
+@pytest.mark.parametrize(
+    ("of", "step"),
+    [("becomes the leader of term 1", 5), ("BECOMES THE LEADER", 19), ("3", 3), ("", 22)],
+)
 def test_causes_are_asked_by_step_by_words_or_of_the_last_mark(
     of: str, step: int, recording: str, capsys: pytest.CaptureFixture[str]
 ):

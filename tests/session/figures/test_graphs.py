@@ -69,11 +69,11 @@ def test_who_leads_was_caused_by_the_votes_that_it_counted():
     text = cause_graph(causes_of(played("first-leader"), "S2 leads")).text
     heads = re.sub(r"^(  step .*?): .*", r"\1", text, flags=re.MULTILINE)
     assert heads == WHY_S2_LEADS
-    assert "  step 5, 1122 ms, S2: S2 has a yes from S1: 2 of 2 votes. S2 leads term 1" in text
+    assert "  step 5, 1122 ms, S2: S2 counts S1's vote: it has 2 votes and needs 2." in text
 
 
 def test_a_commit_was_caused_by_what_was_counted_and_each_cause_lies_before_its_effect():
-    causes = causes_of(played("cut-leader"), "S2 committed entry 2")
+    causes = causes_of(played("cut-leader"), "S2 commits entry 2")
     steps = [cause.step for cause in causes]
     assert steps == sorted(set(steps))
     assert causes[-1].counts, "its own sync, at least"

@@ -13,15 +13,15 @@ FIRST_ELECTION = """\
 first-leader, steps 1 to 9
   step      ms   S1   S2   S3
      1    1100    │    C    │    S2: C t1; sends vote request to S1, S3
-     3    1110    F◀───╎    │    S2→S1 vote request t1 log ends 0@0; S1: F t1
-     4    1112    │    ╎    │    sends vote yes to S2
-     5    1122    │───▶L    │    S1→S2 vote t1 yes; S2: L t1; sends append to S1, S3
-     6    1125    │    ┃───▶F    S2→S3 vote request t1 log ends 0@0; S3: F t1
-     7    1127    │    ┃    │    sends vote yes to S2
-     8    1132    │◀───┃    │    S2→S1 append t1 after 0@0 commit 0; sends match 0 to S2
-     9    1137    │    ┃◀───│    S3→S2 vote t1 yes
-                in flight: S2→S3 append t1 after 0@0 commit 0
-                in flight: S1→S2 append reply t1 match 0
+     3    1110    F◀───╎    │    S2→S1 RequestVote t1 last entry 0@0; S1: F t1
+     4    1112    │    ╎    │    sends vote granted to S2
+     5    1122    │───▶L    │    S1→S2 RequestVote response t1 granted; S2: L t1; sends AppendEntries to S1, S3
+     6    1125    │    ┃───▶F    S2→S3 RequestVote t1 last entry 0@0; S3: F t1
+     7    1127    │    ┃    │    sends vote granted to S2
+     8    1132    │◀───┃    │    S2→S1 AppendEntries t1 after 0@0 commit 0; sends match 0 to S2
+     9    1137    │    ┃◀───│    S3→S2 RequestVote response t1 granted
+                in flight: S2→S3 AppendEntries t1 after 0@0 commit 0
+                in flight: S1→S2 AppendEntries response t1 match 0
 """
 
 
@@ -50,7 +50,7 @@ def test_elections_faults_and_commits_are_marked_in_words():
 def test_whoever_can_not_see_it_is_told_who_led():
     root = opened(space_time(played("first-leader").span(1, 9)).svg)
     assert root[0].text == "first-leader, steps 1 to 9"
-    assert "S2 leads term 1" in (root[1].text or "")
+    assert "S2 becomes the leader of term 1" in (root[1].text or "")
 
 
 def test_on_a_real_axis_a_long_silence_takes_more_room_and_says_that_it_was_cut_short():

@@ -79,7 +79,7 @@ def write_in_another_thread(server: Process, key: str) -> threading.Thread:
 def test_a_write_is_seen_on_its_way_and_in_the_log_and_the_keys(server: Process):
     with attached(server.url) as session:
         server.put("/x", "1")
-        wait(session, lambda: "answers client c1 (put x=1)" in said(session))
+        wait(session, lambda: "responds to request c1 (put x=1)" in said(session))
         wait(session, lambda: session.view().members[0].keyspace(9).keys != ())
         (member,) = session.view().members
         (entry,) = member.entries(member.last_index, member.last_index)

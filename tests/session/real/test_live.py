@@ -79,7 +79,7 @@ def test_a_write_from_outside_hangs_until_the_step_at_which_it_is_applied_and_an
         view = session.view()
         assert view.members[member - 1].applied_index > applied
         told = [one.text for one in session.narration(view.step, view.step)]
-        assert any(f"client c{number}" in text for text in told), told
+        assert any(f"request c{number}" in text for text in told), told
         assert_that_members_and_picture_are_one(session)
 
 

@@ -53,9 +53,9 @@ def test_a_file_that_does_as_figure_2_says_never_parts_from_the_reference():
         (
             files.ANY_TERM_COMMITS,
             "(AppendEntriesReply, S2 to S1), yours committed up to 1, but the reference "
-            "committed up to 0, because it is of term 1 and the leader leads term 3",
+            "committed up to 0, because it is from term 1, not term 3",
         ),
-        (files.A_MINORITY_COMMITS, "because durable at S2: 1 of 2 needed."),
+        (files.A_MINORITY_COMMITS, "because so far, S2 has it on disk (2 needed)."),
         (
             files.CUTS_WHAT_FOLLOWS,
             "yours returned the log 1@1, but the reference returned the log 1@1 2@1, because no "
@@ -80,7 +80,7 @@ def test_a_file_that_does_as_figure_2_says_never_parts_from_the_reference():
             files.READS_ALONE,
             "yours served the read, but the reference waited, because",
         ),
-        (files.READS_TOO_EARLY, "because its last committed entry is of term 0: it can't know yet"),
+        (files.READS_TOO_EARLY, "because it has not committed an entry in term"),
         (
             files.CHANGES_TWICE,
             "yours allowed it, but the reference rejected it, because",

@@ -122,7 +122,7 @@ def test_a_log_is_cut_and_purged_and_read_from_its_snapshot():
 
 def test_values_can_not_be_torn():
     world = World(Setup(members=(1,)))
-    with pytest.raises(Impossible, match="Only files can be torn"):
+    with pytest.raises(Impossible, match="needs real file formats"):
         world.decide(Crash(1, 0, 7))
     assert world.alive(1)
 

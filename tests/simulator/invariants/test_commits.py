@@ -46,13 +46,13 @@ def test_another_entry_at_a_committed_index_breaks_g4(stage):
     write(stage, 3, Entry(1, 2, b"other"))
     stage.raft(3).log.commit_index = 1
     stage.show(3)
-    assert stage.found("G4") == "it committed 1@2, and 1@1 was committed there before"
+    assert stage.found("G4") == "it committed entry 1@2, but entry 1@1 was already committed"
 
 
 def test_a_commit_index_beyond_the_log_breaks_g4(stage):
     stage.raft(3).log.commit_index = 4
     stage.show(3)
-    assert stage.found("G4") == "it committed 4, and its log ends at 0"
+    assert stage.found("G4") == "it committed entry 4, past the end of its log"
 
 
 def test_applying_what_is_not_committed_breaks_g4(stage):
@@ -60,7 +60,7 @@ def test_applying_what_is_not_committed_breaks_g4(stage):
     stage.put(1, "a")
     stage.raft(1).log.applied_index = 1
     stage.show(1, ApplyDue(stage.at, 1))
-    assert stage.found("G4") == "it applied 1, and has committed only 0"
+    assert stage.found("G4") == "it applied entry 1, but its commit index is 0"
 
 
 def test_applying_again_breaks_g4(stage):
@@ -80,14 +80,14 @@ def test_applying_more_than_was_let_through_breaks_g4(stage):
         stage.deliver_all()
     stage.raft(1).log.applied_index = 2
     stage.show(1, ApplyDue(stage.at, 1))
-    assert stage.found("G4") == "it applied 2, and was let through to 1"
+    assert stage.found("G4") == "it applied entry 2, past its limit of 1"
 
 
 def test_a_snapshot_of_uncommitted_entries_breaks_g4(stage):
     stage.elect(1)
     snapshot = Snapshot(5, 1, Configuration((1, 2, 3)), stage.members[1].store)
     stage.feed(2, MessageReceived(stage.at, InstallSnapshot(1, 2, 1, snapshot)))
-    assert stage.found("G4") == "its snapshot stands for entries up to 5, and only 0 are committed"
+    assert stage.found("G4") == "its snapshot is at index 5, but the highest committed index is 0"
 
 
 def test_a_snapshot_of_another_history_breaks_g4(stage):
@@ -96,7 +96,7 @@ def test_a_snapshot_of_another_history_breaks_g4(stage):
     stage.settle(1, 2)
     snapshot = Snapshot(1, 7, Configuration((1, 2, 3)), stage.members[1].store)
     stage.feed(3, MessageReceived(stage.at, InstallSnapshot(1, 3, 1, snapshot)))
-    assert stage.found("G4") == "it committed 1@7, and 1@1 was committed there before"
+    assert stage.found("G4") == "it committed entry 1@7, but entry 1@1 was already committed"
 
 
 def test_a_leader_without_a_committed_entry_breaks_g5(stage):
@@ -146,7 +146,7 @@ def test_a_commit_that_only_one_disk_holds_breaks_g6(stage):
     stage.sync(1)
     stage.raft(1).log.commit_index = 1
     stage.show(1)
-    assert stage.found("G6") == "it committed 1@1, which is durable at S1: 1 of 2 needed"
+    assert stage.found("G6") == "it committed entry 1@1, but only S1 had it on disk (2 needed)"
 
 
 def test_a_commit_that_one_half_of_a_joint_configuration_lacks_breaks_g6(make_stage):
@@ -163,7 +163,7 @@ def test_a_commit_that_one_half_of_a_joint_configuration_lacks_breaks_g6(make_st
     assert raft.log.commit_index == 0  # our own code knows both halves
     raft.log.commit_index = 1
     stage.show(1)
-    assert stage.found("G6") == "it committed 1@1, which is durable at S1: 1 of 2 needed"
+    assert stage.found("G6") == "it committed entry 1@1, but only S1 had it on disk (2 needed)"
 
 
 def test_a_learners_copy_does_not_count(make_stage):
@@ -177,7 +177,7 @@ def test_a_learners_copy_does_not_count(make_stage):
     stage.sync(2)
     raft.log.commit_index = 1
     stage.show(1)
-    assert "durable at S1: 1 of 2 needed" in stage.found("G6")
+    assert "only S1 had it on disk" in stage.found("G6")
 
 
 def test_counting_the_own_copy_early_breaks_g6(stage):
@@ -187,7 +187,7 @@ def test_counting_the_own_copy_early_breaks_g6(stage):
     stage.deliver_all()
     stage.sync(2)
     stage.deliver_all()
-    assert stage.found("G6") == "it committed 1@1, which is durable at S2: 1 of 2 needed"
+    assert stage.found("G6") == "it committed entry 1@1, but only S2 had it on disk (2 needed)"
     assert stage.broken == ["L6", "G6"]
 
 
@@ -202,7 +202,7 @@ def test_committing_an_entry_of_an_older_term_breaks_l1(stage):
     stage.start(1)
     stage.elect(1)  # in vain: S2 and S3 have voted in term 2
     stage.elect(1)
-    assert stage.found("L1") == "it leads term 3, and moved its commit index to 1@1"
+    assert stage.found("L1") == "it committed entry 1@1 by counting replicas in term 3"
 
 
 def test_a_follower_that_commits_behind_the_entries_of_the_message_breaks_l9(stage):
@@ -211,7 +211,7 @@ def test_a_follower_that_commits_behind_the_entries_of_the_message_breaks_l9(sta
     append = AppendEntries(1, 2, 1, 1, 1, (Entry(2, 1, b"b"),), 3)
     stage.raft(2).log.commit_index = 3
     stage.show(2, MessageReceived(stage.at, append))
-    assert stage.found("L9") == "it committed 3, and its log was verified only up to 2"
+    assert stage.found("L9") == "it committed entry 3, but has verified only up to 2"
 
 
 def test_a_follower_that_commits_by_a_heartbeat_what_it_never_acknowledged_breaks_l9(stage):
@@ -219,7 +219,7 @@ def test_a_follower_that_commits_by_a_heartbeat_what_it_never_acknowledged_break
     write(stage, 2, Entry(1, 1, b"a"))
     stage.raft(2).log.commit_index = 1
     stage.show(2, MessageReceived(stage.at, Heartbeat(1, 2, 1, 1)))
-    assert stage.found("L9") == "it committed 1, and its log was verified only up to 0"
+    assert stage.found("L9") == "it committed entry 1, but has verified only up to 0"
 
 
 def test_acknowledgements_to_an_earlier_leader_verify_nothing(stage):
@@ -233,4 +233,4 @@ def test_acknowledgements_to_an_earlier_leader_verify_nothing(stage):
     raft = stage.raft(2)
     raft.term, raft.log.commit_index = 2, 1
     stage.show(2, MessageReceived(stage.at, Heartbeat(3, 2, 2, 1)))
-    assert stage.found("L9") == "it committed 1, and its log was verified only up to 0"
+    assert stage.found("L9") == "it committed entry 1, but has verified only up to 0"

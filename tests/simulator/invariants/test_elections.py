@@ -59,7 +59,7 @@ def test_a_restart_without_the_term_that_was_on_disk_breaks_g2(stage):
     disk.records = [r for r in disk.records if not isinstance(r, HardState)]
     disk.synced = len(disk.records)
     stage.start(2)
-    assert stage.found("G2") == "it restarted in term 0, and its disk held term 1"
+    assert stage.found("G2") == "it restarted in term 0, but its disk had term 1"
 
 
 def test_a_restart_may_lose_a_term_that_was_never_on_disk(stage):
@@ -75,7 +75,7 @@ def test_a_restart_may_lose_a_term_that_was_never_on_disk(stage):
 def test_two_votes_in_one_term_break_g7(stage):
     stage.elect(1)
     stage.show(2, effects=(SendMessage(RequestVoteReply(2, 3, 1, granted=True)),))
-    assert stage.found("G7") == "it voted for S1 and for S3 in term 1"
+    assert stage.found("G7") == "it voted for both S1 and S3 in term 1"
 
 
 def test_a_second_vote_after_a_restart_breaks_g7(stage):
@@ -89,7 +89,7 @@ def test_a_second_vote_after_a_restart_breaks_g7(stage):
 def test_a_candidate_that_counted_its_own_vote_has_voted(stage):
     stage.elect(1)
     stage.show(1, effects=(SendMessage(RequestVoteReply(1, 3, 1, granted=True)),))
-    assert stage.found("G7") == "it voted for S1 and for S3 in term 1"
+    assert stage.found("G7") == "it voted for both S1 and S3 in term 1"
 
 
 def test_the_same_vote_may_be_sent_twice(stage):
@@ -102,7 +102,7 @@ def test_a_vote_that_changes_within_a_term_breaks_l5(stage):
     stage.elect(1)
     stage.raft(2).vote = 3
     stage.show(2)
-    assert stage.found("L5") == "its vote in term 1 went from S1 to a vote for S3"
+    assert stage.found("L5") == "its vote in term 1 was for S1, but it now has a vote for S3"
 
 
 def test_a_vote_without_a_request_breaks_l5(stage):
@@ -110,7 +110,7 @@ def test_a_vote_without_a_request_breaks_l5(stage):
     request = RequestPreVote(3, 2, 1, 0, 0)
     stage.raft(2).vote = 3
     stage.show(2, MessageReceived(stage.at, request))
-    assert stage.found("L5") == "it has a vote for S3 in term 0, who did not ask for one"
+    assert stage.found("L5") == "it cast a vote for S3 in term 0 without a request for it"
 
 
 def test_a_vote_for_the_candidate_that_asked_keeps_l5(stage):
@@ -126,7 +126,7 @@ def test_forgetting_a_vote_breaks_l5_at_the_restart(stage):
     stage.crash(2)
     stage.start(2)
     assert (
-        stage.found("L5") == "its disk held a vote for S1 in term 1, and it restarted with no vote"
+        stage.found("L5") == "its disk had a vote for S1 in term 1, but it restarted with no vote"
     )
 
 

@@ -44,7 +44,7 @@ def test_a_violation_says_where_and_when(stage):
     stage.show(2, effects=SECOND_VOTE)
     first, *_ = stage.judge.violations
     assert first == Violation(
-        "G7", "one vote a term", "it voted for S1 and for S3 in term 1", member=2, at=stage.at
+        "G7", "one vote a term", "it voted for both S1 and S3 in term 1", member=2, at=stage.at
     )
     assert stage.judge.violation("G7") is first
     assert stage.judge.safe == 18  # L2 sees it, too

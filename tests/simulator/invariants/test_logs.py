@@ -43,14 +43,14 @@ def test_one_name_for_two_contents_breaks_g3(stage):
     stage.put(1, "a")
     stage.settle(1)
     write(stage, 2, Entry(1, 1, b"another"))
-    assert stage.found("G3") == "its log holds 1@1 with a content that differs from another log's"
+    assert stage.found("G3") == "its entry 1@1 has different contents in another log"
 
 
 def test_one_name_after_two_histories_breaks_g3(stage):
     write(stage, 1, Entry(1, 1), Entry(2, 3))
     write(stage, 2, Entry(1, 2), Entry(2, 3))
     assert stage.found("G3") == (
-        "its log holds 2@3 after an entry of term 2, another log after one of term 1"
+        "its entry 2@3 follows an entry from term 2, but in another log it follows one from term 1"
     )
 
 
@@ -62,7 +62,7 @@ def test_a_tail_that_stays_behind_a_new_entry_breaks_g3(stage):
     log.append((Entry(2, 2),))
     log.append(tail)
     stage.show(2, effects=(WriteWal((Entry(2, 2),), None), SyncWal(100)))
-    assert "3@1 after an entry of term 2" in stage.found("G3")
+    assert "3@1 follows an entry from term 2" in stage.found("G3")
 
 
 def test_entries_that_differ_before_any_is_shared_are_healthy(stage):
@@ -80,7 +80,7 @@ def test_a_log_that_is_read_back_with_a_dead_tail_breaks_g3(stage):
     stage.disks[2].records = [Snapshot(2, 2, configuration, stage.members[1].store), Entry(3, 1)]
     stage.disks[2].synced = 2
     stage.start(2)
-    assert "3@1 after an entry of term 2" in stage.found("G3")
+    assert "3@1 follows an entry from term 2" in stage.found("G3")
 
 
 def test_removing_entries_without_a_conflict_breaks_l4(stage):
@@ -96,9 +96,7 @@ def test_removing_entries_without_a_conflict_breaks_l4(stage):
     stage.without("truncate-on-conflict")
     stage.feed(2, MessageReceived(stage.at, appends[0]))
     stage.sync(2)
-    assert stage.found("L4") == (
-        "writing 1@1, which was there already, removed entry 2 from the disk"
-    )
+    assert stage.found("L4") == ("rewriting the existing entry 1@1 removed entry 2 from the disk")
 
 
 def test_removing_what_conflicts_is_what_raft_does(stage):
@@ -112,7 +110,7 @@ def test_removing_what_conflicts_is_what_raft_does(stage):
 def test_a_gap_on_the_disk_breaks_l4(stage):
     stage.show(2, effects=(WriteWal((Entry(5, 1),), None), SyncWal(1)))
     stage.show(2, WalSynced(stage.at, 1))
-    assert "entries from 5 on" in stage.found("L4")
+    assert "entry 5 was written outside" in stage.found("L4")
 
 
 def test_a_snapshot_that_removes_a_matching_suffix_breaks_l4(stage):
@@ -127,7 +125,9 @@ def test_a_snapshot_older_than_what_is_applied_breaks_l4(stage):
     three_values(stage)
     snapshot = Snapshot(2, 1, Configuration((1, 2, 3)))
     stage.show(2, effects=(SaveSnapshot(snapshot, own=False), SyncWal(100)))
-    assert stage.found("L4") == "it took a snapshot at 2, and has applied 3 already"
+    assert (
+        stage.found("L4") == "it installed a snapshot at index 2, but had already applied entry 3"
+    )
 
 
 def test_a_restart_without_a_durable_entry_breaks_l4(stage):
@@ -141,7 +141,7 @@ def test_a_restart_without_a_durable_entry_breaks_l4(stage):
     ]
     disk.synced = len(disk.records)
     stage.start(2)
-    assert stage.found("L4") == "entry 3@1 was durable, and is gone after the restart"
+    assert stage.found("L4") == "entry 3@1 was durable, but is missing after the restart"
 
 
 def test_records_that_survive_without_a_sync_may_have_removed_it(stage):
@@ -159,7 +159,7 @@ def test_a_leader_whose_log_shrinks_breaks_l6(stage):
     three_values(stage)
     stage.raft(1).log._entries.truncate(3)
     stage.show(1)
-    assert stage.found("L6") == "it leads, and its log shrank: 3 to 2"
+    assert stage.found("L6") == "it cut its log from 3 to 2 as leader"
 
 
 def test_a_leader_that_writes_over_its_own_entries_breaks_l6(stage):
@@ -167,7 +167,7 @@ def test_a_leader_that_writes_over_its_own_entries_breaks_l6(stage):
     stage.put(1, "a")
     stage.put(1, "b")
     write(stage, 1, Entry(2, 1, b"other"))
-    assert stage.found("L6") == "it leads, and wrote over its entry 2"
+    assert stage.found("L6") == "it overwrote its own entry 2 while it was leader"
 
 
 def test_a_match_index_that_falls_breaks_l6(stage):
@@ -192,7 +192,9 @@ def test_a_match_index_beyond_the_peers_disk_breaks_l6(stage):
     stage.put(1, "a")
     stage.raft(1).role.progress[2].match_index = 1
     stage.show(1)
-    assert stage.found("L6") == ("it counts S2 as holding 1@1, whose disk holds nothing there")
+    assert stage.found("L6") == (
+        "it believes that S2 has entry 1@1, but that disk has nothing there"
+    )
 
 
 def test_a_match_index_kept_from_an_earlier_leadership_breaks_l6(stage):
@@ -205,7 +207,7 @@ def test_a_match_index_kept_from_an_earlier_leadership_breaks_l6(stage):
     kept.match_index = 1
     raft.term, raft.role = 3, Leader({2: kept}, 0)
     stage.show(1)
-    assert stage.found("L6") == "it counts S2 as holding 1@1, whose disk holds 1@2 there"
+    assert stage.found("L6") == "it believes that S2 has entry 1@1, but that disk has 1@2 there"
 
 
 def test_an_old_append_is_no_reason_for_alarm(stage):

@@ -40,7 +40,7 @@ def test_starting_two_changes_breaks_l7(stage):
     stage.change(1, ChangeKind.ADD_VOTER, 4)
     stage.change(1, ChangeKind.ADD_VOTER, 5)
     assert stage.found("L7") == (
-        "it put a change of members at 2, and has not applied the one at 1"
+        "it appended a membership change at index 2 before applying the one at index 1"
     )
 
 
@@ -55,7 +55,7 @@ def test_a_change_of_the_leader_before_counts_as_well(stage):
     stage.elect(2, 2, 3)
     stage.without("one-change")
     stage.change(2, ChangeKind.REMOVE, 1)
-    assert stage.found("L7").endswith("and has not applied the one at 1")
+    assert stage.found("L7").endswith("before applying the one at index 1")
 
 
 def test_a_follower_may_hold_two_changes(stage):
@@ -82,7 +82,7 @@ def test_another_configuration_than_the_logs_breaks_l10(stage):
     stage.elect(1)
     stage.raft(2).configuration = Configuration((1, 2))
     stage.show(2)
-    assert stage.found("L10") == "at 0 it has voters=(1 2), and the log makes it voters=(1 2 3)"
+    assert stage.found("L10") == "its configuration at index 0 is voters=(1 2), not voters=(1 2 3)"
 
 
 def test_a_change_that_acts_before_it_is_applied_breaks_l10(stage):
@@ -90,7 +90,7 @@ def test_a_change_that_acts_before_it_is_applied_breaks_l10(stage):
     stage.change(1, ChangeKind.ADD_VOTER, 4)
     stage.raft(1).configuration = Configuration((1, 2, 3, 4))
     stage.show(1)
-    assert "and the log makes it voters=(1 2 3)" in stage.found("L10")
+    assert "not voters=(1 2 3)" in stage.found("L10")
 
 
 def test_a_new_member_without_a_configuration_breaks_l10(stage):
@@ -103,4 +103,4 @@ def test_a_new_member_without_a_configuration_breaks_l10(stage):
     stage.disks[4].records.clear()
     stage.disks[4].synced = 0
     stage.start(4)
-    assert stage.found("L10") == "at 0 it has voters=(), and the log makes it voters=(1 2 3)"
+    assert stage.found("L10") == "its configuration at index 0 is voters=(), not voters=(1 2 3)"

@@ -18,13 +18,15 @@ def test_sending_votes_early_breaks_l2(stage):
     stage.without("sync-before-reply")
     stage.campaign(1)
     stage.deliver_all()
-    assert stage.found("L2") == "its vote for S1 in term 1 left, and its disk holds term 0, no vote"
+    assert (
+        stage.found("L2") == "it sent its vote for S1 in term 1, but its disk has term 0, no vote"
+    )
 
 
 def test_a_vote_that_differs_from_the_one_on_disk_breaks_l2(stage):
     stage.elect(1)
     stage.show(2, effects=(SendMessage(RequestVoteReply(2, 3, 1, granted=True)),))
-    assert stage.found("L2").endswith("its disk holds term 1, a vote for S1")
+    assert stage.found("L2").endswith("its disk has term 1, a vote for S1")
 
 
 def test_an_older_vote_may_leave_late(stage):
@@ -46,12 +48,12 @@ def test_acknowledging_early_breaks_l3(stage):
     stage.without("sync-before-reply")
     stage.put(1, "a")
     stage.deliver_all()
-    assert stage.found("L3") == "it acknowledged 1; its disk ends at 0"
+    assert stage.found("L3") == "it acknowledged entry 1, but its disk ends at 0"
 
 
 def test_an_acknowledgement_in_a_term_that_is_not_on_disk_breaks_l3(stage):
     stage.show(2, effects=(SendMessage(AppendEntriesReply(2, 1, 3, 0)),))
-    assert stage.found("L3") == "it acknowledged 0 in term 3; its disk holds term 0"
+    assert stage.found("L3") == "it acknowledged in term 3, but its disk has term 0"
 
 
 def test_acknowledging_another_entry_than_the_one_on_disk_breaks_l3(stage):
@@ -59,7 +61,7 @@ def test_acknowledging_another_entry_than_the_one_on_disk_breaks_l3(stage):
     stage.raft(2).log.append((Entry(1, 1),))
     stage.show(2, effects=(WriteWal((Entry(1, 0),), None), SyncWal(9)))
     stage.show(2, WalSynced(stage.at, 9), (SendMessage(AppendEntriesReply(2, 1, 1, 1)),))
-    assert stage.found("L3") == "it acknowledged 1@1; its disk holds 1@0"
+    assert stage.found("L3") == "it acknowledged 1@1, but its disk has 1@0"
 
 
 def test_a_refusal_promises_nothing(stage):
@@ -75,7 +77,7 @@ def test_an_entry_freed_by_the_wrong_confirmation_breaks_l8(stage):
     stage.show(2, effects=(WriteWal((Entry(1, 2),), None), SyncWal(2)))
     stage.raft(2).log.durable_index = 1
     stage.show(2, WalSynced(stage.at, 1))
-    assert stage.found("L8") == "it takes 1@2 for durable; its disk holds 1@1 there"
+    assert stage.found("L8") == "it considers 1@2 durable, but its disk has 1@1"
 
 
 def test_taking_for_durable_what_waits_for_the_disk_breaks_l8(stage):
@@ -83,4 +85,4 @@ def test_taking_for_durable_what_waits_for_the_disk_breaks_l8(stage):
     stage.show(2, effects=(WriteWal((Entry(1, 1),), None), SyncWal(1)))
     stage.raft(2).log.durable_index = 1
     stage.show(2)
-    assert stage.found("L8") == "it takes 1@1 for durable; its disk holds nothing there"
+    assert stage.found("L8") == "it considers 1@1 durable, but its disk has nothing"

@@ -35,7 +35,7 @@ def test_a_read_below_an_earlier_answer_breaks_g8(stage):
     stage.show(2, RequestSubmitted(0, 2, QUORUM_READ))
     stage.show(2, effects=answered(2, raft_index=7))
     assert stage.found("G8") == (
-        "request 2 read at index 7; before it was asked, a client was answered at 8"
+        "it served request 2 at index 7, but an earlier request had completed at index 8"
     )
 
 
@@ -88,7 +88,7 @@ def test_reading_without_a_quorum_breaks_g8(stage):
     stage.settle(2, 3)
     stage.get(1, ReadKind.INDEX)
     stage.settle()
-    assert "a client was answered at 2" in stage.found("G8")
+    assert "completed at index 2" in stage.found("G8")
 
 
 def test_reading_before_an_own_entry_breaks_g8(stage):
@@ -106,6 +106,4 @@ def test_reading_before_an_own_entry_breaks_g8(stage):
     stage.elect(2, 2, 3)
     stage.get(2, ReadKind.INDEX)
     stage.settle(2, 3)
-    assert stage.found("G8").endswith(
-        "read at index 0; before it was asked, a client was answered at 1"
-    )
+    assert stage.found("G8").endswith("at index 0, but an earlier request had completed at index 1")

@@ -33,7 +33,7 @@ def test_a_store_that_came_to_something_else_breaks_g9(stage):
     stage.settle()
     stage.heartbeat(1)
     stage.settle()
-    assert stage.found("G9").startswith("its store at entry 1 is not the one that S")
+    assert stage.found("G9").startswith("its store at entry 1 differs from S")
 
 
 def test_a_store_that_comes_back_different_breaks_g9(make_stage):
@@ -47,7 +47,7 @@ def test_a_store_that_comes_back_different_breaks_g9(make_stage):
     stage.members[1].store.set("/1/y", "kept by mistake")
     stage.heartbeat(1)  # it knows that the first write is committed: its disk says so
     stage.settle()
-    assert stage.found("G9").endswith("is not the one that it had itself then")
+    assert stage.found("G9").endswith("differs from its own earlier store")
 
 
 def watched(stage, **options):
@@ -67,14 +67,14 @@ def watched(stage, **options):
 def test_a_watcher_that_misses_an_event_breaks_l11(make_stage):
     stage = make_stage("paper", members=(1,))
     watched(stage)
-    assert stage.found("L11") == "request 1 watches /x, and was not told of event 1"
+    assert stage.found("L11") == "it did not notify watcher 1 of event 1 on /x"
 
 
 @pytest.mark.plain("it replaces a method")
 def test_a_stream_that_is_not_told_breaks_l11(make_stage):
     stage = make_stage("paper", members=(1,))
     watched(stage, stream=True)
-    assert stage.found("L11") == "request 1 watches /x, and was not told of event 1"
+    assert stage.found("L11") == "it did not notify watcher 1 of event 1 on /x"
 
 
 def test_a_watch_for_a_later_index_gets_no_event(make_stage):
@@ -113,22 +113,22 @@ def test_a_v3_watcher_that_is_told_of_all_breaks_nothing(make_stage, options):
 @pytest.mark.plain("it replaces a method")
 def test_a_v3_watcher_that_misses_an_event_breaks_l11(make_stage):
     found = told_after(make_stage, lambda _: [])
-    assert found == "request 3 watches, and was told of nothing in place of revision 5"
+    assert found == "it notified watcher 3 of nothing instead of revision 5"
 
 
 @pytest.mark.plain("it replaces a method")
 def test_a_v3_watcher_that_misses_the_past_breaks_l11(make_stage):
     found = told_after(make_stage, lambda _: [], start_revision=2)
-    assert found == "request 3 watches, and was told of nothing in place of revision 2, 3"
+    assert found == "it notified watcher 3 of nothing instead of revision 2, 3"
 
 
 @pytest.mark.plain("it replaces a method")
 def test_a_v3_watcher_that_is_told_twice_or_in_disorder_breaks_l11(make_stage):
     twice = told_after(make_stage, lambda notices: notices * 2)
-    assert twice == "request 3 watches, and was told of revision 5, 5 in place of revision 5"
+    assert twice == "it notified watcher 3 of revision 5, 5 instead of revision 5"
 
     def turned(notices):
         return [replace(one, events=one.events[::-1]) for one in notices]
 
     found = told_after(make_stage, turned, start_revision=2)
-    assert found == "request 3 watches, and was told of revision 3, 2 in place of revision 2, 3"
+    assert found == "it notified watcher 3 of revision 3, 2 instead of revision 2, 3"

@@ -31,7 +31,7 @@ def test_a_write_that_is_done_twice_is_noticed(make_stage):
     ask(stage, PutRequest(b"a", b"1"))
     stage.members[3].v3.store.put(PutRequest(b"a", b"1"))
     ask(stage, PutRequest(b"b", b"1"))
-    assert stage.found("G9").startswith("its v3 store has another revision 3 than S")
+    assert stage.found("G9").startswith("its v3 store at revision 3 differs from S")
 
 
 def test_a_key_that_outlives_its_lease_is_noticed(make_stage):
@@ -40,4 +40,4 @@ def test_a_key_that_outlives_its_lease_is_noticed(make_stage):
     ask(stage, LeaseGrantRequest(30, 7), PutRequest(b"a", b"1", lease=7))
     stage.members[1].v3.store.leases.detach(7, b"a")
     ask(stage, LeaseRevokeRequest(7))
-    assert stage.found("G9") == "its key a is there, and the lease 7 of that key is not"
+    assert stage.found("G9") == "its key a still exists, but the key's lease 7 does not"

@@ -1,6 +1,6 @@
 """The messages in flight, each in its own lane, with an arrow at its position and its contents.
 
-     S1 ━━━━━━━▶╌╌╌╌ S2  append t2 after 3@2 [z=4] commit 2     in 12 ms
+     S1 ━━━━━━━▶╌╌╌╌ S2  AppendEntries t2 after 3@2 [z=4] commit 2     in 12 ms
 
 A held message doesn't move, and a message blocked by a partition will never arrive. Enter or a
 click shows all of a message's fields and its cause.

@@ -1,8 +1,8 @@
 """The space-time diagram: time runs downward, with a column per member and an arrow per message.
 
      ms   S1   S2   S3
-      0    │    C    │    S2: C t1; sends vote request to S1, S3
-     10    F◀───╎    │    S2→S1 vote request t1 log ends 0@0; S1: F t1
+      0    │    C    │    S2: C t1; sends RequestVote to S1, S3
+     10    F◀───╎    │    S2→S1 RequestVote t1 last entry 0@0; S1: F t1
      22    │───▶L    │    S1→S2 vote t1 yes; S2: L t1; sends append to S1, S3
 
 The diagram follows the run, with the latest step at the bottom. `x` exports it as SVG.

@@ -1,6 +1,6 @@
 """The wire: one message in flight, byte by byte, as real members send it.
 
-    append t2 after 3@2 [z=4] commit 2   S1→S2, 88 bytes
+    AppendEntries t2 after 3@2 [z=4] commit 2   S1→S2, 88 bytes
     on the stream that S2 has opened at S1: GET /raft/stream/msgapp/2
      02                        frame         an append, in full
      00 00 00 00 00 00 00 4f   length        79 bytes follow
