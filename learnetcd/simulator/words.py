@@ -280,7 +280,7 @@ def message_text(message: Message) -> str:
         ):
             return f"{kind} t{message.term} last entry {index}@{term}"
         case RequestVoteReply(granted=granted) | RequestPreVoteReply(granted=granted):
-            return f"{kind} t{message.term} {'granted' if granted else 'rejected'}"
+            return f"{message_kind(message)} t{message.term} {'granted' if granted else 'rejected'}"
         case AppendEntries():
             after = f"after {message.previous_index}@{message.previous_term}"
             entries = f" {log_text(message.entries)}" if message.entries else ""

@@ -12,14 +12,14 @@ from tests.session.figures.drawings import opened, played, said
 FIRST_ELECTION = """\
 first-leader, steps 1 to 9
   step      ms   S1   S2   S3
-     1    1100    │    C    │    S2: C t1; sends vote request to S1, S3
+     1    1100    │    C    │    S2: C t1; sends RequestVote to S1, S3
      3    1110    F◀───╎    │    S2→S1 RequestVote t1 last entry 0@0; S1: F t1
      4    1112    │    ╎    │    sends vote granted to S2
-     5    1122    │───▶L    │    S1→S2 RequestVote response t1 granted; S2: L t1; sends AppendEntries to S1, S3
+     5    1122    │───▶L    │    S1→S2 vote t1 granted; S2: L t1; sends AppendEntries to S1, S3
      6    1125    │    ┃───▶F    S2→S3 RequestVote t1 last entry 0@0; S3: F t1
      7    1127    │    ┃    │    sends vote granted to S2
      8    1132    │◀───┃    │    S2→S1 AppendEntries t1 after 0@0 commit 0; sends match 0 to S2
-     9    1137    │    ┃◀───│    S3→S2 RequestVote response t1 granted
+     9    1137    │    ┃◀───│    S3→S2 vote t1 granted
                 in flight: S2→S3 AppendEntries t1 after 0@0 commit 0
                 in flight: S1→S2 AppendEntries response t1 match 0
 """
