@@ -83,7 +83,7 @@ VOTES = {True: "yes", False: "no", None: "–"}
 
 
 def aloud(text: str) -> str:
-    """`S1 → S2 AppendEntries t2 after 3@2` as `S1 to S2 AppendEntries term 2 after entry 3 of term 2`."""
+    """Expand abbreviations: `t2 after 3@2` becomes `term 2 after entry 3 of term 2`."""
     for short, said in SPOKEN:
         text = short.sub(said, text)
     return text
