@@ -18,6 +18,7 @@ import binascii
 import io
 import zipfile
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.errors import UserError
@@ -71,7 +72,12 @@ def file_of(id_: str) -> Path:
     """The learner's file, which is written when it is first needed."""
     progress()
     path = folder.path_of(HERE, id_)
-    return path if path.exists() else reset(id_)
+    if not path.exists():
+        return reset(id_)
+    if path.name == MEMBER:  # add newly solved parts, unless the learner has edited the file
+        with suppress(UserError):
+            list(member_file.gather(HERE, progress()))
+    return path
 
 
 def reset(id_: str) -> Path:

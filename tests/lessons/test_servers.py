@@ -11,22 +11,22 @@ from learnetcd_lessons.checks.servers import Servers
 @pytest.mark.parametrize(
     ("text", "complaint"),
     [
-        ("touch x", "A command begins with 'learnetcd serve', .*; found 'touch x'"),
-        ("learnetcd ctl --endpoints x get y", "A command begins with"),
+        ("touch x", "A command must begin with 'learnetcd serve', .*; found 'touch x'"),
+        ("learnetcd ctl --endpoints x get y", "A command must begin with"),
         ("etcdctl get y --endpoints=localhost", "Leave out --endpoints"),
-        ("etcdctl make-mirror x", "A command begins with"),
-        ("ETCDCTL_API=3 etcdctl snapshot save /x", "Use files of the exercise"),
-        ("learnetcd serve --name 'm1", "can't be read: No closing quotation"),
+        ("etcdctl make-mirror x", "A command must begin with"),
+        ("ETCDCTL_API=3 etcdctl snapshot save /x", "Use a relative path"),
+        ("learnetcd serve --name 'm1", "Cannot parse .*: No closing quotation"),
         (
             "learnetcd serve --listen-client-urls http://127.0.0.2:1",
-            "Use addresses of this machine",
+            "Use a local address",
         ),
-        ("learnetcd ctl member add m2 127.0.0.2:2380", "Use addresses of this machine"),
-        ("learnetcd serve --discovery http://127.0.0.1:1/x", "leads out of the exercise"),
-        ("learnetcd serve --data-dir=/x", "Use files of the exercise"),
-        ("cp ../x y", "Use files of the exercise"),
+        ("learnetcd ctl member add m2 127.0.0.2:2380", "Use a local address"),
+        ("learnetcd serve --discovery http://127.0.0.1:1/x", "not allowed in this exercise"),
+        ("learnetcd serve --data-dir=/x", "Use a relative path"),
+        ("cp ../x y", "Use a relative path"),
         ("learnetcd serve --no-such-flag", "There is no flag --no-such-flag"),
-        ("stop m1\n" * 21, "There are 21 commands; 20 are enough."),
+        ("stop m1\n" * 21, "at most 20 commands; found 21"),
     ],
 )
 def test_a_line_that_leads_out_of_the_exercise_is_refused(text: str, complaint: str):
@@ -84,7 +84,7 @@ def test_the_first_command_that_fails_is_told():
     with Servers("rm nothing\nstop m1") as servers:
         assert servers.complaint.startswith("Command 1 failed: rm: cannot remove 'nothing'")
     with Servers("learnetcd ctl get x") as servers:
-        assert servers.complaint == "Command 1 failed: no server runs that it could ask."
+        assert servers.complaint == "Command 1 failed: no server is running."
 
 
 # --- looking at the servers -----------------------------------------------------------------------
@@ -97,7 +97,7 @@ def test_the_first_command_that_fails_is_told():
         ("curl -o out http://127.0.0.1:2379/metrics", "curl takes one URL"),
         ("curl http://127.0.0.1:2379/metrics | wc", "curl takes one URL"),
         ("curl http://127.0.0.1:2379/metrics | grep '('", "not a valid pattern"),
-        ("learnetcd certs ../pki --renew", "Use files of the exercise"),
+        ("learnetcd certs ../pki --renew", "Use a relative path"),
     ],
 )
 def test_curl_and_certs_take_only_what_an_exercise_needs(text: str, complaint: str):

@@ -45,7 +45,7 @@ def test_an_exercise_is_still_judged_after_python_had_to_be_started_anew(here: P
     chapter, exercise = exercise_by_id("3.2")
     solved = Run.of(parse(exercise.name, next(chapter.attempts(exercise)).text))
     code = code_of(solved.setup, solved.decisions)
-    assert "Done" not in str(asked(cluster=1, tries="3.2", code="", step=10**9)["judged"])
+    assert "reached the goal" not in str(asked(cluster=1, tries="3.2", code="", step=10**9)["judged"])
     again = asked(cluster=1, tries="3.2", code=code, step=10**9)
     assert str(again["judged"]).startswith("You reached the goal")
     assert again["code"] == code
@@ -68,6 +68,16 @@ def test_a_readers_files_are_those_of_the_terminal_and_can_be_taken_along(here: 
     assert "answer 1: A" in asked(exercise="3.1")["text"]
     assert not judge(here, "3.1").passed
     assert "not a zip file" in asked(folder="bm9uc2Vuc2U=")["error"]
+
+
+def test_the_whole_member_is_assembled_in_the_page(here: Path):
+    assert "3.3" in asked(exercise="17.1")["error"]
+    for id_ in ("3.3", "4.5"):
+        chapter, exercise = exercise_by_id(id_)
+        assert asked(exercise=id_, text=chapter.attempt(exercise, "solution.py"))["done"]
+        text = asked(exercise="17.1")["text"]
+        assert f"def {exercise.name}(" in text
+        assert asked(exercise="17.1", text=text)["done"]
 
 
 def test_each_scene_says_what_to_watch_for_and_what_one_knows_then():

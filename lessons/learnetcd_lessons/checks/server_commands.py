@@ -51,7 +51,7 @@ def read(ports: Ports, *texts: str) -> list[list[list[str]]]:
     finally:
         ports.close()
     if (most := max(map(len, found))) > MOST_COMMANDS:
-        raise UserError(f"There are {most} commands; {MOST_COMMANDS} are enough.")
+        raise UserError(f"Expected at most {MOST_COMMANDS} commands; found {most}.")
     return found
 
 
@@ -97,7 +97,7 @@ def words_of(line: str) -> list[str]:
     try:
         words = shlex.split(line)
     except ValueError as error:
-        raise UserError(f"{line!r} can't be read: {error}.") from None
+        raise UserError(f"Cannot parse {line!r}: {error}.") from None
     for spelling, usual in SPELLINGS.items():
         if tuple(words[: len(spelling)]) == spelling:
             words = [*usual, *words[len(spelling) :]]
@@ -121,7 +121,7 @@ def words_of(line: str) -> list[str]:
             pass
         case _:
             raise UserError(
-                "A command begins with 'learnetcd serve', with 'etcdctl' (v3) and one of "
+                "A command must begin with 'learnetcd serve', with 'etcdctl' (v3) and one of "
                 f"{', '.join(sorted(V3_VERBS))}, with 'learnetcd ctl' (v2) and one of "
                 f"{', '.join(sorted(VERBS))}, or with 'learnetcd certs', curl, stop, cp, mv or rm; "
                 f"found {' '.join(words[:3])!r}."
@@ -130,10 +130,10 @@ def words_of(line: str) -> list[str]:
         for host, pair in ADDRESS.findall(word):
             if not re.fullmatch(rf"{HERE}:\d+", host or pair):
                 raise UserError(
-                    f"Use addresses of this machine, http://127.0.0.1:PORT; found {word}."
+                    f"Use a local address such as http://127.0.0.1:PORT; found {word}."
                 )
         if ELSEWHERE.search(word):
-            raise UserError(f"Use files of the exercise, by names such as m1.etcd; found {word}.")
+            raise UserError(f"Use a relative path such as m1.etcd; found {word}.")
     return words
 
 
@@ -156,7 +156,7 @@ def with_defaults(words: Sequence[str]) -> list[str]:
     """Add the default addresses to a server command, so that they also get free ports."""
     given = from_command_line(words[2:])
     if others := [name for name in given if name.startswith(FLAGS_OF_OTHERS)]:
-        raise UserError(f"--{others[0]} leads out of the exercise: leave it out.")
+        raise UserError(f"--{others[0]} is not allowed in this exercise. Remove it.")
     missing = {name: url for name, url in DEFAULTS.items() if name not in given}
     if "listen-client-urls" in given:
         missing.pop("advertise-client-urls", None)  # as etcd does, the server asks for it

@@ -164,7 +164,7 @@ class Servers:
                 return code, self._output
             except subprocess.TimeoutExpired:
                 end(process)
-                return 1, f"it has not ended after {TIMEOUT_S} s."
+                return 1, f"it did not finish within {TIMEOUT_S} s."
 
     def wait(self, check: Callable[[], str], timeout_s: float = TIMEOUT_S) -> str:
         """Run `check` once all servers respond, and return its complaint or why they did not."""
@@ -176,11 +176,11 @@ class Servers:
             try:
                 if all(is_itself(server) for server in self.running):
                     return check()
-                trouble = "another one has its port"
+                trouble = "another process uses its port"
             except (OSError, ValueError) as error:
                 trouble = str(error)
             if time.monotonic() > end:
-                return f"A server has not answered for {timeout_s:.0f} s: {trouble}."
+                return f"A server did not respond within {timeout_s:.0f} s: {trouble}."
             time.sleep(0.2)
 
     def as_written(self, text: str) -> str:
@@ -211,7 +211,7 @@ class Servers:
         endpoints = list[str]()
         if not any(command[: len(verbs)] == verbs for verbs in OFFLINE):
             if not self.running:  # without a server, it would ask the usual port
-                return "no server runs that it could ask."
+                return "no server is running."
             self._wait_for_health()
             endpoints = ["--endpoints", self.running[0].url]
         return self._ask_again([*endpoints, *self._with_ids(command)], api)
@@ -249,7 +249,7 @@ class Servers:
                 end(server.process)
                 self.running.remove(server)
                 return ""
-        return f"no server of the name {name} runs."
+        return f"no server named {name} is running."
 
     def _run(self, words: Sequence[str]) -> str:
         try:
@@ -265,7 +265,7 @@ class Servers:
                 check=False,
             )
         except subprocess.TimeoutExpired:
-            return f"it has not ended after {TIMEOUT_S} s."
+            return f"it did not finish within {TIMEOUT_S} s."
         return trouble_of(done.returncode, done.stderr or done.stdout)
 
     def _ask_again(self, words: Sequence[str], api: int) -> str:
