@@ -143,7 +143,7 @@ def write(here: Path, name: str, out: Path, tell: Callable[[str], None]) -> int:
 
 def current_titles(ids: Iterable[str]) -> dict[str, str]:
     """Return the titles of some exercises and of their chapters, by ID."""
-    titles = {}
+    titles = dict[str, str]()
     for id_ in ids:
         chapter = chapter_by_id(id_)
         titles |= {str(chapter.number): chapter.title, id_: title_of(id_)}
@@ -152,7 +152,7 @@ def current_titles(ids: Iterable[str]) -> dict[str, str]:
 
 def first_edition_titles() -> dict[str, str]:
     """Return the first edition's titles by ID, in the order in which it listed them."""
-    titles = {}
+    titles = dict[str, str]()
     for chapter in chapters():
         names = [*chapter.released.exercises.values(), "Quiz"]
         titles[str(chapter.number)] = chapter.released.title

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import zipfile
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -16,7 +17,7 @@ from learnetcd.widgets.stage_sprites import CANDIDATE
 from learnetcd_book import in_page, python_runtime, scene_pages, work_in_page
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import exercise_by_id
-from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading import folder, judge_process
 from learnetcd_lessons.grading.judging import judge
 
 
@@ -38,14 +39,16 @@ def test_a_run_goes_on_from_the_share_code_of_a_reply():
     assert again["code"] == stepped["code"] != code
     assert again["shown"]["step"] == stepped["shown"]["step"] > 0
     assert asked(cluster=1, hears={"pulse": True}) == {}
-    assert "damaged" in asked(cluster=3, code="LE1-nonsense", step=0, title="")["error"]
+    assert "share code" in asked(cluster=3, code="LE1-nonsense", step=0, title="")["error"]
 
 
 def test_an_exercise_is_still_judged_after_python_had_to_be_started_anew(here: Path):
     chapter, exercise = exercise_by_id("3.2")
     solved = Run.of(parse(exercise.name, next(chapter.attempts(exercise)).text))
     code = code_of(solved.setup, solved.decisions)
-    assert "reached the goal" not in str(asked(cluster=1, tries="3.2", code="", step=10**9)["judged"])
+    assert "reached the goal" not in str(
+        asked(cluster=1, tries="3.2", code="", step=10**9)["judged"]
+    )
     again = asked(cluster=1, tries="3.2", code=code, step=10**9)
     assert str(again["judged"]).startswith("You reached the goal")
     assert again["code"] == code
@@ -70,7 +73,8 @@ def test_a_readers_files_are_those_of_the_terminal_and_can_be_taken_along(here: 
     assert "not a zip file" in asked(folder="bm9uc2Vuc2U=")["error"]
 
 
-def test_the_whole_member_is_assembled_in_the_page(here: Path):
+def test_the_whole_member_is_assembled_in_the_page(here: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(judge_process, "sys", SimpleNamespace(platform="emscripten"))
     assert "3.3" in asked(exercise="17.1")["error"]
     for id_ in ("3.3", "4.5"):
         chapter, exercise = exercise_by_id(id_)

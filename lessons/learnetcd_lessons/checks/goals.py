@@ -83,7 +83,7 @@ def disturbed(run: Run) -> bool:
 
 def writes(run: Run, key: str = "") -> list[Operation]:
     """Return the acknowledged writes of a key, or of all keys, in the order they were sent."""
-    found = []
+    found = list[Operation]()
     for record in run.world.clients.values():
         if record.answer is not None and record.answer.outcome is Outcome.DONE:
             response = record.answer.response if isinstance(record.answer, V3Answer) else None

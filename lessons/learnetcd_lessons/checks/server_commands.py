@@ -129,9 +129,7 @@ def words_of(line: str) -> list[str]:
     for word in words:
         for host, pair in ADDRESS.findall(word):
             if not re.fullmatch(rf"{HERE}:\d+", host or pair):
-                raise UserError(
-                    f"Use a local address such as http://127.0.0.1:PORT; found {word}."
-                )
+                raise UserError(f"Use a local address such as http://127.0.0.1:PORT; found {word}.")
         if ELSEWHERE.search(word):
             raise UserError(f"Use a relative path such as m1.etcd; found {word}.")
     return words
