@@ -57,6 +57,7 @@ from learnetcd.simulator.decisions import (
     HoldGate,
     Impossible,
     LoseNext,
+    Note,
     OpenGate,
     PassTime,
     Pause,
@@ -102,6 +103,8 @@ def intervene(world: World, decision: Decision) -> None:
             _hinder(world, decision)
         case FailDisk():
             _fail_disk(world, decision)
+        case Note():
+            world.happens(world.now)
         case LoseNext():
             world.happens(world.now)
             world.network.lose_next(decision)

@@ -41,7 +41,7 @@ from learnetcd.simulator.decisions import (
     Hold,
     HoldGate,
     LoseNext,
-    MeasureDatabase,
+    Note,
     OpenGate,
     PassTime,
     Pause,
@@ -153,10 +153,8 @@ def act_sentence(world: World, decision: Decision) -> str:
         case SlowDisk(member=member, low=low, high=high):
             duration = f"{low:,}" if low == high else f"{low:,} to {high:,}"
             return f"From now on, an fsync on {member_name(member)} takes {duration} ms."
-        case MeasureDatabase(member=member, size=size):
-            quota = world.config(member).quota_bytes
-            full = f" (quota: {quota:,})" if 10 * size > quota else ""
-            return f"{member_name(member)}'s database file has {size:,} bytes{full}."
+        case Note(sentence=sentence):
+            return sentence
         case LoseNext():
             return _loss_sentence(decision)
         case SetTimer(member=member, ticks=ticks):

@@ -28,6 +28,7 @@ words = st.text("abcxyz-.0123456789", min_size=1)
 texts = st.text(max_size=20)
 paths = texts.filter(lambda text: "/" not in text and text not in ("", ".", "..")).map("/{}".format)
 by_type = {"int": st.integers(0, 10**9), "bool": st.booleans(), "str": words}
+by_type["Sentence"] = st.lists(words, min_size=1).map(" ".join)
 
 key_requests = st.one_of(
     st.builds(KeyRequest, st.just(Method.PUT), paths, texts),

@@ -1,11 +1,13 @@
 """The simulated control plane, and the scene commands for it and for maintenance.
 
-`tests/kubernetes/` compares its requests with those of the real kube-apiserver.
+`tests/real_kubernetes/` compares its requests with those of the real kube-apiserver.
 """
 
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd.session.session import Session
+from learnetcd.session.stage import Stage
 from learnetcd.simulator.grains import Grain
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.simulator.kubernetes.connection import Connection
@@ -145,6 +147,21 @@ def test_the_condition_compares_the_name_the_fields_and_the_number(api):
         "cache has deployment web": False,
     }
     assert {text: conditions.parse(text).holds(api.etcd.world) for text in holds} == holds
+
+
+def test_the_stage_tells_the_apiservers_side_and_a_recording_keeps_it(tmp_path):
+    session = Session.open(members=1, profile="etcd-3.5")
+    for command in (
+        "elect S1",
+        "kubectl S1 create pod a",
+        "kubectl S1 replace pod a resourceVersion:1 fails:Conflict",
+    ):
+        session.act(command)
+    session.save(tmp_path / "run.recording")
+    beats = Stage(Session.load(tmp_path / "run.recording")).beats()
+    assert "409 Conflict" in beats[-1].caption
+    [read] = beats[-1].after.clients
+    assert (read.request, read.response) == ("get Pod default/a", "resourceVersion 2")
 
 
 def sizes_after(runner: SceneRunner, commands: str) -> list[int]:

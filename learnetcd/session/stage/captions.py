@@ -229,7 +229,7 @@ def _request(step: Step, request_id: int, who: Subject, world: World) -> tuple[s
     client = client_of(record)
     request = clip(short_request(client.request))
     sends = f"A client sends {request} to {who}"
-    if step.has(log.LeaderAppended):
+    if step.has(log.LeaderAppended) and not step.has(clients.RequestAnswered):  # not an alarm
         caption = f"{sends}, which appends it to its log."
     elif step.has(log.ProposalForwarded) or step.has(membership.ReadForwarded):
         caption = f"{sends}, which forwards it to the leader."

@@ -11,13 +11,15 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations
 
-from learnetcd.core.kubernetes.writes import write_in
+from learnetcd.core.kubernetes.keys import RESOURCES, parse_key
+from learnetcd.core.kubernetes.writes import name_by_key, write_in
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import ClusterRequest, KeyRequest, Method, V3Answer
 from learnetcd.core.raft import messages as raft
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.kv import TxnRequest, TxnResponse
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse, TxnRequest, TxnResponse
+from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.session.build_views.cluster_view import Painter, result_text
 from learnetcd.session.stage.model import (
     Client,
@@ -62,8 +64,8 @@ CLIENT_STATES: dict[str, ClientState] = {
 INTERNAL = {"expire by ": "TTL check", "0/members/": "member", "0/version=": "version"}
 """Short names for the entries that etcd writes by itself, by the start of their text."""
 
-OBJECT_WRITE = re.compile(r"(create|update|delete) [A-Z]\w{0,31} [\w./:-]{1,64}(?= \(|$)")
-"""A write of a Kubernetes object, whose name is not cut off: `create Pod default/web-x7`."""
+OBJECT_WRITE = re.compile(r"(get|create|update|delete) [A-Z]\w{0,31} [\w./:-]{1,64}(?= \(|$)")
+"""A request for a Kubernetes object, whose name is not cut off: `create Pod default/web-x7`."""
 
 OBJECT_SIGNS = {"create": "+", "update": "~", "delete": "-"}
 
@@ -297,8 +299,28 @@ def client_of(record: ClientRecord) -> Client:
         state, response = outcome
     elif state == "ok" and (not has_content or request_text(request).startswith("v3 put")):
         response = "OK"
-    text = request_text(request).removeprefix("v3 ")
+    read = _object_read(record)
+    found = record.answer.response if isinstance(record.answer, V3Answer) else None
+    if read.startswith("get") and isinstance(found, RangeResponse):
+        response = f"resourceVersion {found.kvs[0].mod_revision}" if found.kvs else "not found"
+    elif read and isinstance(found, RangeResponse) and found.header is not None:
+        response = f"{len(found.kvs)} found, resourceVersion {found.header.revision}"
+    text = read or request_text(request).removeprefix("v3 ")
     return Client(record.request_id, record.member, text, state, response)
+
+
+def _object_read(record: ClientRecord) -> str:
+    """A read of Kubernetes objects: `get Pod default/web`, `list Pods`, `watch Pods`."""
+    request = record.request.message if isinstance(record.request, V3Request) else None
+    if not isinstance(request, RangeRequest | WatchCreateRequest):
+        return ""
+    is_watch = isinstance(request, WatchCreateRequest)
+    if not request.range_end:
+        return "" if is_watch or not (name := name_by_key(request.key)) else f"get {name}"
+    found = parse_key(request.key + b"any")
+    if found is None or found.kind not in RESOURCES:
+        return ""
+    return f"{'watch' if is_watch else 'list'} {found.kind}s"
 
 
 def _outcome_of_object_write(record: ClientRecord) -> tuple[ClientState, str] | None:

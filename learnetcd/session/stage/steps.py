@@ -29,7 +29,7 @@ ACTIONS: dict[type[Decision], str] = {
             *(decisions.Pause, decisions.Resume, decisions.StartMember, decisions.Transfer),
             *(decisions.Hold, decisions.Release, decisions.Duplicate, decisions.LoseNext),
             *(decisions.FailDisk, decisions.Skew, decisions.SetRule, decisions.Cancel),
-            *(decisions.HoldGate, decisions.OpenGate),
+            *(decisions.HoldGate, decisions.OpenGate, decisions.SlowDisk, decisions.Note),
         ),
         "action",
     ),

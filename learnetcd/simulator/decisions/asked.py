@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TypeAlias
+
 from learnetcd.core.member.request import Request
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions.decision import Decision
@@ -115,6 +117,18 @@ class SetProfile(Decision):
     member: int = 0
 
 
+Sentence: TypeAlias = str
+"""The type of a field that takes the rest of the line."""
+
+
+@fast_dataclass(frozen=True, slots=True)
+class Note(Decision):
+    """Something outside the cluster is reported, such as an apiserver's error. Nothing changes."""
+
+    form = "note {sentence}"
+    sentence: Sentence
+
+
 ASKED: tuple[type[Decision], ...] = (
     Submit,
     Cancel,
@@ -127,4 +141,5 @@ ASKED: tuple[type[Decision], ...] = (
     TellDelivered,
     SetRule,
     SetProfile,
+    Note,
 )

@@ -44,11 +44,12 @@ def _kinds_by_verb() -> dict[str, type[Decision]]:
 
 
 _NUMBER = "0|[1-9][0-9]*"  # no leading zeros, so each decision has exactly one spelling
-_WORDS = {"int": _NUMBER, "bool": "on|off", "str": "[^ ]+"}
+_WORDS = {"int": _NUMBER, "bool": "on|off", "str": "[^ ]+", "Sentence": ".+"}
 _READ: dict[str, Callable[[str], object]] = {
     "int": int,
     "bool": lambda word: word == "on",
     "str": str,
+    "Sentence": str,
 }
 
 

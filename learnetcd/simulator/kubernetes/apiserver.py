@@ -18,6 +18,7 @@ Left out: HTTP, authentication, validation, admission, and the status subresourc
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -39,7 +40,7 @@ from learnetcd.core.wire.rpcpb.kv import (
 from learnetcd.core.wire.rpcpb.values import EventType
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
 from learnetcd.simulator.kubernetes.connection import Connection
-from learnetcd.simulator.kubernetes.errors import AlreadyExists, Conflict, Gone, NotFound
+from learnetcd.simulator.kubernetes.errors import AlreadyExists, ApiError, Conflict, Gone, NotFound
 from learnetcd.simulator.kubernetes.objects import ApiObject, decode, encode, key_of
 
 PAGE_SIZE = 500
@@ -101,6 +102,8 @@ class ApiServer:
         request = transaction(key_of(item.kind, item.name), 0, encode(item))
         response = self.etcd.call(request, TxnResponse)
         if not response.succeeded:
+            with suppress(ApiError):
+                self.get(item.kind, item.name)  # the real one checks if it is being deleted
             raise AlreadyExists(f"{item.kind} {item.name} already exists")
         return replace(item, resource_version=revision_of(response))
 

@@ -15,12 +15,13 @@ from dataclasses import dataclass
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import V3Answer
+from learnetcd.core.mvcc.key_range import end_of_prefix, key_range
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
 from learnetcd.core.wire.rpcpb.values import EventType, KeyValue
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchResponse
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.kubernetes.apiserver import revision_of
-from learnetcd.simulator.kubernetes.objects import key_of
+from learnetcd.simulator.kubernetes.objects import ApiObject, decode, key_of
 from learnetcd.simulator.world import World
 
 
@@ -33,6 +34,17 @@ class WatchCache:
     """The revision of the list, or of the last event since."""
     watch_id: int
     """The latest watch that fed it."""
+
+    @property
+    def items(self) -> list[ApiObject]:
+        """The objects, sorted by name."""
+        return [decode(self.kvs[key]) for key in sorted(self.kvs)]
+
+
+def stored(world: World, member: int, kind: str) -> list[ApiObject]:
+    """Return the objects of a kind in a member's own store, sorted by name."""
+    prefix, keys = key_of(kind), world.member(member).v3.store.keys
+    return [decode(kv) for kv in keys.in_range(key_range(prefix, end_of_prefix(prefix)))]
 
 
 def watch_cache(world: World, kind: str) -> WatchCache | None:

@@ -17,7 +17,6 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-from learnetcd.core.mvcc.key_range import end_of_prefix, key_range
 from learnetcd.core.tracing import discard
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.errors import UserError
@@ -26,8 +25,15 @@ from learnetcd.simulator.kubernetes import controllers
 from learnetcd.simulator.kubernetes.apiserver import COMPACT_KEY, ApiServer, events_in
 from learnetcd.simulator.kubernetes.connection import Connection
 from learnetcd.simulator.kubernetes.errors import ApiError
-from learnetcd.simulator.kubernetes.objects import API_VERSIONS, ApiObject, decode, key_of
-from learnetcd.simulator.kubernetes.watch_cache import watch_cache
+from learnetcd.simulator.kubernetes.narration import (
+    describe,
+    names_of,
+    note,
+    note_cache,
+    note_failure,
+)
+from learnetcd.simulator.kubernetes.objects import API_VERSIONS, ApiObject
+from learnetcd.simulator.kubernetes.watch_cache import stored, watch_cache
 from learnetcd.simulator.language import limits
 from learnetcd.simulator.language.form import MEMBER, Form, Plan, Reader, member_in
 from learnetcd.simulator.world import World
@@ -52,16 +58,17 @@ def _command(read: Callable[[Found], Operation]) -> Reader:
 
         def plan(world: World) -> list[Decision]:
             world.member(member)  # it must be running
-            etcd = Connection(world.fork(tracer=discard), member)
+            api = ApiServer(Connection(world.fork(tracer=discard), member))
             try:
-                operation(ApiServer(etcd))
+                operation(api)
             except (ApiError, controllers.LeaseLost) as error:
                 if expected not in (name := type(error).__name__, "maybe"):
                     raise UserError(f"{error}. If you expect this, add fails:{name}.") from None
+                note_failure(api, error)
             else:
                 if expected not in (None, "maybe"):
                     raise UserError(f"Expected it to fail with {expected}, but it succeeded.")
-            return etcd.decisions
+            return api.etcd.decisions
 
         return plan
 
@@ -75,35 +82,63 @@ def _fields(found: Found) -> dict[str, Any]:
 
 def _write(found: Found) -> Operation:
     kind, name, fields = KINDS[found["kind"]], found["name"], _fields(found)
-    if found["version"] and found["verb"] != "replace":
-        raise UserError(f"Only `replace` takes a resourceVersion; found it after {found['verb']}.")
+    verb = found["verb"]
+    if found["version"] and verb != "replace":
+        raise UserError(f"Only `replace` takes a resourceVersion; found it after {verb}.")
     version = limits.NUMBER.read(found["version"] or 0)
-    match found["verb"]:
-        case "create":
-            return lambda api: api.create(ApiObject(kind, name, **fields))
-        case "replace":
-            return lambda api: api.update(ApiObject(kind, name, **fields, resource_version=version))
-        case _:
-            return lambda api: api.patch(kind, name, **fields)
+
+    def write(api: ApiServer) -> None:
+        item = ApiObject(kind, name, **fields, resource_version=version)
+        condition = f", based on resourceVersion {version}" if version else ""
+        note(api, f"kubectl asks to {verb} {kind} {name}{found['fields']}{condition}.")
+        if verb == "create":
+            api.create(item)
+        else:
+            result = api.update(item) if verb == "replace" else api.patch(kind, name, **fields)
+            note(api, f"etcd now has {describe(result)}.")
+        note_cache(api, kind)
+
+    return write
 
 
 def _get(found: Found) -> Operation:
     kind, name = KINDS[found["kind"]], found["name"]
-    return lambda api: api.get(kind, name) if name else api.list(kind)
+
+    def get(api: ApiServer) -> None:
+        note(api, f"kubectl asks for {kind} {name}." if name else f"kubectl lists the {kind}s.")
+        result = describe(api.get(kind, name)) if name else names_of(api.list(kind).items)
+        note(api, f"kubectl gets {result}.")
+
+    return get
 
 
 def _delete(found: Found) -> Operation:
-    return lambda api: api.delete(KINDS[found["kind"]], found["name"])
+    kind, name = KINDS[found["kind"]], found["name"]
+
+    def delete(api: ApiServer) -> None:
+        note(api, f"kubectl asks to delete {kind} {name}.")
+        api.delete(kind, name)
+        note_cache(api, kind)
+
+    return delete
 
 
 def _controller(found: Found) -> Operation:
-    match found["controller"]:
-        case "deployment":
-            return lambda api: controllers.sync_deployment(api, found["name"])
-        case "replicaset":
-            return lambda api: controllers.sync_replica_set(api, found["name"])
-        case _:
-            return lambda api: controllers.renew_lease(api, found["name"])
+    kind, name = KINDS[found["kind"]], found["name"]
+
+    def run(api: ApiServer) -> None:
+        if kind == "Lease":
+            note(api, f"The controller manager on {name} has to renew its Lease within 10 s.")
+            controllers.renew_lease(api, name)
+            return
+        note(api, f"The {kind} controller compares {kind} {name} with what exists.")
+        if kind == "Deployment":
+            controllers.sync_deployment(api, name)
+        else:
+            controllers.sync_replica_set(api, name)
+            note_cache(api, "Pod")
+
+    return run
 
 
 def _watch(found: Found) -> Operation:
@@ -114,20 +149,25 @@ def _watch(found: Found) -> Operation:
         if cache is not None and clients[cache.watch_id].watches:
             api.etcd.decide(Cancel(clients[cache.watch_id].member, cache.watch_id))
         if found["verb"] == "watch":
-            api.watch(kind, api.list(kind).resource_version)
+            note(api, f"The apiserver lists the {kind}s, and watches from that revision.")
+            version = api.list(kind).resource_version
         elif cache is None:
             raise UserError(f"There is no watch to resume. Start with `watch {found['kind']}s`.")
         else:
-            api.watch(kind, cache.resource_version)
+            version = cache.resource_version
+            note(api, f"The apiserver resumes its watch after resourceVersion {version}.")
+        api.watch(kind, version)
         for response in clients[clients.last_id].notices:
             assert isinstance(response, WatchResponse), "this is a v3 watch"
             list(events_in(response))  # raises `Gone`
+        note_cache(api, kind)
 
     return watch
 
 
 def _compact(found: Found) -> Operation:
     def compact(api: ApiServer) -> None:
+        note(api, "The apiserver starts a round of compaction, as it does every five minutes.")
         # A real apiserver remembers these two numbers from its last round.
         kv = api.etcd.world.member(member_in(found)).v3.store.keys.get(COMPACT_KEY)
         api.compact(kv.version if kv else 0, kv.mod_revision if kv else 0)
@@ -151,7 +191,7 @@ FORMS: tuple[Form, ...] = (
     _form("kubectl S1 delete pod web-1", "delete an object", f"delete {OBJECT}", _delete),
     _form("controller S1 replicaset web",
           "run a controller once (also: deployment web; lease node1 renews the Lease as node1)",
-          f"(?P<controller>deployment|replicaset|lease) (?P<name>{WORD})", _controller),
+          f"(?P<kind>deployment|replicaset|lease) (?P<name>{WORD})", _controller),
     _form("apiserver S1 watch pods",
           "fill the watch cache with a list, then watch (resume pods: reconnect without a list)",
           f"(?P<verb>watch|resume) {KIND}", _watch),
@@ -171,18 +211,16 @@ def has(found: Found) -> Callable[[World], bool]:
     kind, fields = KINDS[found["kind"].lower()], _fields(found)
     fields |= {"name": found["name"]} if found["name"] else {}
     count = limits.NUMBER.read(found["count"]) if found["count"] else None
-    member, prefix = int((found["member"] or "S0")[1:]), key_of(kind)
+    member = int((found["member"] or "S0")[1:])
 
     def test(world: World) -> bool:
         if not member:
             cache = watch_cache(world, kind)
-            kvs = list(cache.kvs.values()) if cache else []
+            items = cache.items if cache else []
         elif world.alive(member):
-            keys = world.member(member).v3.store.keys
-            kvs = keys.in_range(key_range(prefix, end_of_prefix(prefix)))
+            items = stored(world, member, kind)
         else:
             return False
-        items = [decode(kv) for kv in kvs]
         matches = sum(all(getattr(one, n) == value for n, value in fields.items()) for one in items)
         return matches > 0 if count is None else matches == count
 

@@ -20,7 +20,7 @@ from learnetcd.core.mvcc.alarms import PUT_OVERHEAD
 from learnetcd.core.tracing import discard, member_name
 from learnetcd.core.wire.rpcpb.maintenance import AlarmAction, AlarmRequest
 from learnetcd.errors import UserError
-from learnetcd.simulator.decisions import Decision, MeasureDatabase, SlowDisk, Submit
+from learnetcd.simulator.decisions import Decision, MeasureDatabase, Note, SlowDisk, Submit
 from learnetcd.simulator.language import limits
 from learnetcd.simulator.language.form import MEMBER, NUMBER, Form, Plan, member_in
 from learnetcd.simulator.world import World
@@ -36,7 +36,22 @@ def growth(world: World, decisions: list[Decision]) -> list[Decision]:
     ahead = world.fork(tracer=discard)
     for decision in decisions:
         ahead.decide(decision)
-    return _measure(ahead)
+    measured = _measure(ahead)
+    for decision in measured:
+        ahead.decide(decision)
+    report = _report(ahead)
+    return [*measured, Note(report)] if report and report != _report(world) else measured
+
+
+def _report(world: World) -> str:
+    """Describe the largest database file."""
+    member = max(_running(world), key=lambda one: one.v3.database_bytes, default=None)
+    if member is None:
+        return ""
+    return (
+        f"{member_name(member.id)}'s database file has {member.v3.database_bytes:,} bytes "
+        f"({_bytes_in_use(member):,} in use). The quota is {member.config.quota_bytes:,}."
+    )
 
 
 def _measure(world: World) -> list[Decision]:
@@ -56,7 +71,8 @@ def _bytes_in_use(member: Member) -> int:
 
 def _defragment(found: re.Match[str]) -> Plan:
     member = member_in(found)
-    return lambda world: [MeasureDatabase(member, _bytes_in_use(world.member(member)))]
+    note = Note(f"{member_name(member)} defragments its database file.")
+    return lambda world: [note, MeasureDatabase(member, _bytes_in_use(world.member(member)))]
 
 
 def _disarm(found: re.Match[str]) -> Plan:

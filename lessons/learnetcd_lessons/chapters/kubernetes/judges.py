@@ -6,8 +6,9 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
+from learnetcd.simulator.kubernetes import watch_cache
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
-from learnetcd.simulator.kubernetes.objects import ApiObject, decode, key_of
+from learnetcd.simulator.kubernetes.objects import ApiObject, key_of
 from learnetcd.simulator.world import World
 from learnetcd_lessons.checks.exercise import Weather
 from learnetcd_lessons.checks.kubernetes import FaultyApiServer, Stop, play
@@ -20,10 +21,7 @@ MEMBER = 2
 
 def stored(world: World, kind: str) -> dict[str, ApiObject]:
     """Return the objects of a kind that are in etcd, by name."""
-    keys = world.member(MEMBER).v3.store.keys
-    names = {one.kv.key for one in keys.changes(0) if one.kv.key.startswith(key_of(kind))}
-    items = [decode(kv) for kv in map(keys.get, sorted(names)) if kv is not None]
-    return {item.name: item for item in items}
+    return {item.name: item for item in watch_cache.stored(world, MEMBER, kind)}
 
 
 # --- the informer ---------------------------------------------------------------------------------

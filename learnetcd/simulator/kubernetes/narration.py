@@ -1,0 +1,54 @@
+"""Notes that tell a run from the control plane's side, which etcd's own trace cannot see.
+
+kubectl asks to patch Deployment web replicas=10.
+The apiserver responds 409 Conflict: Deployment web has been modified.
+The watch cache has Pods a, b, but etcd has Pod a.
+"""
+
+from __future__ import annotations
+
+from learnetcd.simulator.decisions import Note
+from learnetcd.simulator.kubernetes.apiserver import ApiServer
+from learnetcd.simulator.kubernetes.errors import ApiError
+from learnetcd.simulator.kubernetes.objects import ApiObject
+from learnetcd.simulator.kubernetes.watch_cache import stored, watch_cache
+from learnetcd.text import printable
+
+
+def note(api: ApiServer, sentence: str) -> None:
+    """Add a sentence to the run."""
+    api.etcd.decide(Note(printable(sentence)))
+
+
+def note_failure(api: ApiServer, error: Exception) -> None:
+    """Report an API error, or a lost Lease."""
+    if isinstance(error, ApiError):
+        note(api, f"The apiserver responds {error}.")
+    else:
+        note(api, f'The controller manager exits with the message "{error}".')
+
+
+def note_cache(api: ApiServer, kind: str) -> None:
+    """Compare the watch cache with etcd, if this kind is cached."""
+    cache = watch_cache(api.etcd.world, kind)
+    if cache is not None:
+        cached, actual = (
+            names_of(cache.items),
+            names_of(stored(api.etcd.world, api.etcd.member, kind)),
+        )
+        comparison = "like etcd" if cached == actual else f"but etcd has {actual}"
+        note(api, f"The watch cache has {cached}, {comparison}.")
+
+
+def describe(item: ApiObject) -> str:
+    """`Deployment web replicas=2 image=v1, at resourceVersion 3`."""
+    fields = f" replicas={item.replicas}" if item.kind in ("Deployment", "ReplicaSet") else ""
+    fields += f" image={item.image}" if item.image else ""
+    return f"{item.kind} {item.name}{fields}, at resourceVersion {item.resource_version}"
+
+
+def names_of(items: list[ApiObject]) -> str:
+    """`Pod a`, `Pods a, b`, or `nothing`."""
+    if not items:
+        return "nothing"
+    return f"{items[0].kind}{'s' * (len(items) > 1)} {', '.join(item.name for item in items)}"
