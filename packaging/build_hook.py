@@ -43,7 +43,7 @@ class Additions(BuildHookInterface):  # type: ignore[type-arg, misc]
     def run(self, page: str) -> None:
         """Run a script from this directory to generate its output."""
         if subprocess.run([sys.executable, HERE / page, self.folder.name]).returncode:
-            raise SystemExit(f"packaging/{page} has failed: see above.")
+            raise SystemExit(f"packaging/{page} failed; see the output above.")
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
         """Remove the generated directories."""

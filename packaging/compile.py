@@ -220,15 +220,16 @@ def what_is_missing() -> str:
     compiler = (os.environ.get("CC") or sysconfig.get_config_var("CC") or "cc").split()[0]
     if shutil.which(compiler) is None:
         return (
-            f"The core can't be compiled: there is no C compiler `{compiler}` here. Install one "
-            "(on Debian: apt-get install gcc), or go on without: everything works, only slower."
+            f"Cannot compile the core: the C compiler `{compiler}` was not found. Install one (on "
+            "Debian: apt-get install gcc), or skip this step; everything works without it, only "
+            "more slowly."
         )
     header = Path(sysconfig.get_path("include"), "Python.h")
     if not header.exists():
         return (
-            f"The core can't be compiled: the headers of Python are missing ({header}). Install "
-            "them (on Debian: apt-get install python3-dev), or go on without: everything works, "
-            "only slower."
+            f"Cannot compile the core: Python's header files are missing ({header}). Install them "
+            "(on Debian: apt-get install python3-dev), or skip this step; everything works "
+            "without it, only more slowly."
         )
     return ""
 

@@ -42,14 +42,14 @@ def run_mutants(args: Namespace) -> int:
     titles = {mutant.id: mutant for mutant in mutants}
     began = time.monotonic()
     print(
-        f"{count(len(mutants), 'mutant')}, each in a process of its own: random runs first "
-        f"({SECONDS_A_MUTANT:.0f} s at most), then scenes, then unit tests.\n"
+        f"{count(len(mutants), 'mutant')}, each in its own process: random runs first (at most "
+        f"{SECONDS_A_MUTANT:.0f} s), then scenes, then unit tests.\n"
     )
     if args.names:
         for mutant in mutants:
             print(mutant_description(mutant))
     if not runner.all_aimed_tests():
-        print("The unit tests are not installed: they are only in a checkout of the source.\n")
+        print("Skipping the unit tests, which are only available in a source checkout.\n")
     alive: list[str] = []
     sound = True
     for caught in runner.catch_all(mutants, SECONDS_A_MUTANT):
@@ -62,9 +62,9 @@ def run_mutants(args: Namespace) -> int:
         if not caught.by:
             alive.append(mutant.name)
     seconds = time.monotonic() - began
-    print(f"{len(mutants) - len(alive)} of {len(mutants)} noticed, in {seconds:.0f} s.")
+    print(f"{len(mutants) - len(alive)} of {len(mutants)} detected in {seconds:.0f} s.")
     if alive:
-        print(f"No check noticed {', '.join(alive)}.")
+        print(f"No check detected {', '.join(alive)}.")
     return 0 if sound and not alive else 1
 
 
@@ -79,13 +79,13 @@ def find_mutant(word: str) -> Mutant:
 def mutant_description(mutant: Mutant) -> str:
     """The description of a mutant, and its change."""
     seen = f" Seen in: {mutant.known_from}." if mutant.known_from else ""
-    title = f"{mutant.title[0].upper()}{mutant.title[1:]}. Breaks {mutant.breaks}.{seen}"
+    title = f"{mutant.title[0].upper()}{mutant.title[1:]}. Violates {mutant.breaks}.{seen}"
     return f"{mutant.id} {mutant.name}: {title}\n{mutant.diff()}\n"
 
 
 def mutant_line(mutant: Mutant, caught: runner.Catch) -> str:
     """One line of the table."""
-    name, by = f"{mutant.id} {mutant.name}", caught.by or "NO CHECK NOTICED IT"
+    name, by = f"{mutant.id} {mutant.name}", caught.by or "NOT DETECTED"
     return f"{name:<28} {by:<52} {caught.where:<24} {caught.seconds:5.1f} s"
 
 
@@ -94,8 +94,8 @@ def sound_line(caught: runner.Catch) -> str:
     if caught.by:
         return f"FALSE ALARM, or a bug in learnetcd: {caught.by} {caught.where}: {caught.sentence}"
     if not caught.where:
-        return "The correct code was not checked: no check noticed anything that it could repeat."
-    return f"The correct code: no finding in {caught.where} ({caught.seconds:.0f} s)."
+        return "The correct code was not checked, because no check detected a mutant."
+    return f"The correct code passes {caught.where} ({caught.seconds:.0f} s)."
 
 
 # -- swarm ---------------------------------------------------------------------------------------
@@ -142,16 +142,17 @@ def report_finding(found: Report, own: str | None = None) -> None:
     path = Path(f"swarm-{seed}.recording")
     yours = f" --own {own}" if own else ""
     print(
-        f"\nSeed {seed} broke {found['found']}, at step {found['steps']}:\n"
+        "\n"
+        f"Seed {seed} violated {found['found']} at step {found['steps']}:\n"
         f"  {found['sentence']}\n\n"
-        f"  learnetcd check swarm --seed {seed}{yours}          runs it again"
+        f"  learnetcd check swarm --seed {seed}{yours}          reproduces it"
     )
     try:
         path.write_text(found["recording"], encoding="utf-8")
     except OSError as error:
-        print(f"  {path} can't be written here: {error.strerror}.")
+        print(f"  Cannot write {path}: {error.strerror}.")
     else:
-        print(f"  learnetcd tui --recording {path}{yours}     shows how it came to that")
+        print(f"  learnetcd tui --recording {path}{yours}     steps through it")
         if found["found"] == LINEARIZABILITY and not own:
             draw_history(Recording.parse(found["recording"]), path.with_suffix(".svg"))
     if not own:
@@ -164,7 +165,7 @@ def draw_history(recording: Recording, path: Path) -> None:
     for key, operations, verdict in judged(histories):
         if verdict.stuck is not None:
             path.write_text(drawn(key, operations, verdict).svg + "\n", encoding="utf-8")
-            print(f"  {path}     shows which answer does not fit")
+            print(f"  {path}     shows the response that is not linearizable")
             return
 
 
@@ -181,13 +182,14 @@ def run_crashes(args: Namespace) -> int:
     progress.end()
     print(crash_line(tally))
     if tally.loss is None:
-        print("After each crash, all acknowledged data was there, and the member could go on.")
+        print("After every crash, the member restarted with all acknowledged data.")
         return 0
     loss = tally.loss
     print(
-        f"\nSeed {loss['seed']}, point {loss['points']}, before: {loss['found']}\n"
+        "\n"
+        f"Seed {loss['seed']}, point {loss['points']}, before: {loss['found']}\n"
         f"  {loss['sentence']}\n\n"
-        f"  learnetcd check crashes --seed {loss['seed']}          runs it again"
+        f"  learnetcd check crashes --seed {loss['seed']}          reproduces it"
     )
     return 1
 
@@ -195,7 +197,7 @@ def run_crashes(args: Namespace) -> int:
 def crash_line(tally: runner.CrashTally) -> str:
     """Summarize the crash tests so far."""
     workloads = "1 workload" if tally.workloads == 1 else f"{tally.workloads:,} workloads"
-    losses = "1 loss" if tally.loss else "no loss"
+    losses = "1 loss" if tally.loss else "no data lost"
     points = count(tally.points, "crash point")
     return f"{points} in {workloads} on a data directory, {tally.elapsed:.0f} s, {losses}"
 
@@ -211,7 +213,7 @@ def run_scenes(args: Namespace) -> int:
 
     names: Sequence[str] = args.names or scene_names()
     if not names:
-        raise UserError("There are no scenes here.")
+        raise UserError("No scenes were found.")
     wrong = 0
     for name in names:
         scene = load_scene(name)
@@ -222,7 +224,7 @@ def run_scenes(args: Namespace) -> int:
         warn_of_stale_quotes(result, name)
         wrong += not result.ok
     if wrong:
-        print(f"\n{wrong} of {len(names)} scenes do not show their claim.")
+        print(f"\n{wrong} of {len(names)} scenes failed.")
     else:
-        print(f"\n{count(len(names), 'scene')}, and each shows its claim.")
+        print(f"\n{count(len(names), 'scene')} passed.")
     return 1 if wrong else 0

@@ -47,15 +47,15 @@ def run(args: Namespace) -> int:
         for key, operations, verdict in outcome.wrong[:MOST_PICTURES]:
             path = folder / f"{key.strip('/').replace('/', '-')}.svg"
             path.write_text(drawn(key, operations, verdict).svg + "\n", encoding="utf-8")
-            print(f"{path} shows which answer about {key} does not fit.")
-        print(f"\nThe data and the journals of the members are in {folder}.")
+            print(f"{path} shows the response about {key} that is not linearizable.")
+        print(f"\nThe members' data and server logs are in {folder}.")
         return 1
     shutil.rmtree(folder)
     if not enough.had(outcome.leader_kills, outcome.acknowledged, outcome.v3_acknowledged):
         print(
-            f"This run does not count: it takes {enough.leader_kills} leader kills and "
-            f"{enough.writes:,} acknowledged writes, and a tenth of that of the v3 API. "
-            "The machine was too busy."
+            "This run is inconclusive, because the machine was too busy. A verdict needs "
+            f"{enough.leader_kills} leader kills, {enough.writes:,} acknowledged writes, and a "
+            "tenth as many v3 writes."
         )
         return 1
     return 0
@@ -72,25 +72,29 @@ def summary(outcome: FaultTestResult) -> str:
     faults = ", ".join(f"{name} {number} x" for name, number in sorted(outcome.faults.items()))
     real = f" ({outcome.etcd_leader_kills} real etcds)" if outcome.etcd_leader_kills else ""
     lines = [
-        f"{outcome.seconds:.0f} s, {outcome.leader_kills} leaders killed{real}, "
-        f"{outcome.acknowledged:,} writes acknowledged, {outcome.open_ends} with unknown result, "
-        f"{outcome.watched:,} events watched, {outcome.expired:,} keys expired, "
-        f"{outcome.keys} others",
-        f"v3: {outcome.v3_acknowledged:,} writes acknowledged, {outcome.v3_open_ends} with unknown "
-        f"result, {outcome.v3_watched:,} events watched, {outcome.leases:,} leases held, "
-        f"the lock taken {outcome.holds:,} times",
+        (
+            f"{outcome.seconds:.0f} s, {outcome.leader_kills} leaders killed{real}, "
+            f"{outcome.acknowledged:,} writes acknowledged, {outcome.open_ends} with unknown "
+            f"outcome, {outcome.watched:,} events watched, {outcome.expired:,} keys expired, "
+            f"{outcome.keys} other keys"
+        ),
+        (
+            f"v3: {outcome.v3_acknowledged:,} writes acknowledged, {outcome.v3_open_ends} with "
+            f"unknown outcome, {outcome.v3_watched:,} events watched, {outcome.leases:,} leases "
+            f"held, the lock acquired {outcome.holds:,} times"
+        ),
         f"faults: {faults}",
     ]
     if outcome.unknown:
         lines.append(
-            f"{outcome.unknown} of {outcome.keys} histories are unknown: the search gave up"
+            f"{outcome.unknown} of {outcome.keys} histories are undecided: the search reached its "
+            "limit"
         )
     if not outcome.findings:
         lines.append(
-            "No acknowledged write is lost, no watcher missed an event or got one twice, no key "
-            "expired too early or too late, no two clients held the lock, all stores are equal, "
-            "and "
-            f"{outcome.keys - outcome.unknown} of {outcome.keys} histories are linearizable, and "
-            "so is that of all v3 keys together."
+            "No acknowledged write was lost, no watcher missed an event or received one twice, no "
+            "key expired too early or too late, no two clients held the lock at once, and all "
+            f"stores are equal. {outcome.keys - outcome.unknown} of {outcome.keys} histories are "
+            "linearizable, as is the combined history of all v3 keys."
         )
     return "\n".join(lines)

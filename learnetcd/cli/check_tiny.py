@@ -50,7 +50,7 @@ def show(edition: editions.Edition, seed: int, page: Path) -> int:
     try:
         page.write_text(page_of_beats("The tiny edition", beats), encoding="utf-8")
     except OSError as error:
-        raise UserError(f"Can't write {page}: {error.strerror}.") from None
+        raise UserError(f"Cannot write {page}: {error.strerror}.") from None
     print(f"Open {page} in a browser.")
     if beats[-1].after.violation:
         print(beats[-1].why)

@@ -34,7 +34,7 @@ FOLDERS = {
     "server": "The server (`server/`)",
     "client": "The Python client (`client/`)",
     "ctl": "The command-line client (`ctl/`)",
-    "session": "Your own parts of a member (`session/`)",
+    "session": "Your own code in a member (`session/`)",
     "verification": "Checks (`verification/`)",
 }
 """The chapters of `docs/differences.md`."""
@@ -42,23 +42,22 @@ FOLDERS = {
 INTRODUCTION = """\
 # Differences from etcd 3.4
 
-learnetcd is an etcd with the v2 and v3 APIs: etcd's clients, data directories and members work with
-it. This page lists where it differs on purpose, and why. The differences that users notice first:
+learnetcd implements etcd's v2 and v3 APIs, and works with etcd's clients, data directories and
+members. This page lists the deliberate differences and their reasons. The most noticeable are:
 
-- The v2 API is on without `--enable-v2`.
-- learnetcd refuses to start on a damaged log, and names the file and the place. etcd silently cuts
-  off some kinds of damage (zeros before good records, a missing last file), and acknowledged writes
-  with it.
-- learnetcd refuses HTTP requests whose end is ambiguous (a length together with chunks, folded
+- The v2 API is enabled without `--enable-v2`.
+- learnetcd refuses to start with a corrupt WAL, and reports the file and offset. etcd silently
+  truncates the WAL after some kinds of corruption (zeros before valid records, a missing last
+  file), which loses acknowledged writes.
+- learnetcd rejects HTTP requests with ambiguous framing (a length together with chunks, folded
   headers). etcd accepts them.
-- The v2 proxy repeats only reads at a second member. etcd's proxy also repeats writes, which may
-  then be done twice.
-- Every wrong value of a flag ends the start with exit code 2. etcd checks a few of them later.
+- The v2 proxy retries only reads on another member. etcd's proxy also retries writes, which may
+  then be applied twice.
+- Any invalid flag value stops startup with exit status 2. etcd checks a few of them later.
 
-In the list below, "ours" is learnetcd's own program or member. `learnetcd differences WORD` prints
-the entries that mention a word.
+`learnetcd differences WORD` prints the entries that mention a word.
 
-<!-- Generated from the `Differs:` notes in the sources. After a change of a note, run:
+<!-- Generated from the `Differs:` notes in the sources. After changing a note, run:
 learnetcd differences --markdown > docs/differences.md -->"""
 
 _BEGINS = re.compile(r"(?<!`)\bDiffers: ")
@@ -161,9 +160,7 @@ def run(args: Namespace) -> int:
     word = (args.word or "").lower()
     found = [one for one in differences() if word in f"{one.symbol} {one.sentence}".lower()]
     if not found:
-        raise UserError(
-            f"No difference mentions {args.word!r}. Without a word, the command lists all of them."
-        )
+        raise UserError(f"No difference mentions {args.word!r}. Omit the word to list them all.")
     for one in found:
         print(one.symbol)
         print(

@@ -49,7 +49,7 @@ def main(words: Sequence[str] | None = None) -> int:
             return complain(f"{error.filename}: {error.strerror}.", exit_code=2)
         if error.errno in streams.FULL:
             streams.leave_broken_output()
-            return complain(f"The output can't be written: {error.strerror}.", exit_code=2)
+            return complain(f"Cannot write the output: {error.strerror}.", exit_code=2)
         return admit_a_mistake(error)
     except Exception as error:  # the last place before a traceback
         return admit_a_mistake(error)
@@ -125,8 +125,8 @@ def admit_a_mistake(error: Exception) -> int:
     if lack := what_ran_out(error) or what_to_install(error):
         return complain(lack, exit_code=2)
     sentence = (
-        f"this is a mistake in learnetcd itself: {type(error).__name__}: {error}. "
-        f"Set {SHOW_TRACEBACKS}=1 to see where, and please report it."
+        f"internal error: {type(error).__name__}: {error}. This is a bug in learnetcd. Set "
+        f"{SHOW_TRACEBACKS}=1 to see the traceback, and please report it."
     )
     return complain(sentence, exit_code=70)
 
@@ -139,6 +139,6 @@ def what_to_install(error: Exception) -> str:
     if not isinstance(error, ModuleNotFoundError) or (error.name or "").startswith("learnetcd."):
         return ""
     return (
-        f"the Python module {error.name!r} is not installed, and this version needs it. In the "
-        "folder of learnetcd, type `pip install -e .`, or `make tui`."
+        f"the required Python module {error.name!r} is not installed. In your learnetcd checkout, "
+        "run `pip install -e .` or `make tui`."
     )

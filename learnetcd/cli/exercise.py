@@ -30,7 +30,8 @@ def run(args: Namespace) -> int:
         return 0
     if args.file is None:
         raise UserError(
-            "Name your file, as in `learnetcd exercise mine.py`; --stub PART prints one to fill in."
+            "Expected a file, as in `learnetcd exercise mine.py`. Use --stub PART to print one to "
+            "start from."
         )
     path = Path(args.file)
     if args.scene is not None:
@@ -39,7 +40,7 @@ def run(args: Namespace) -> int:
         found = tried(path, storms=STORMS if args.storms is None else args.storms)
     if found is None:
         where = f"the scene {args.scene}" if args.scene else "scenes, random runs and small cases"
-        print(f"{path} does the same as the reference in all runs: {where}.")
+        print(f"{path} matches the reference in all runs: {where}.")
         return 0
     print(found.sentence)
     if found.setup is not None:
@@ -55,8 +56,8 @@ def way_to_see(path: Path, found: Divergence) -> str:
     try:
         file.write_text(recording.text(), encoding="utf-8")
     except OSError as error:
-        return f"  {file} can't be written here: {error.strerror}."
+        return f"  Cannot write {file}: {error.strerror}."
     return (
         f"  learnetcd tui --own {path} --recording {file} --step {found.step}\n"
-        "opens it one step before; Enter goes on."
+        "opens the run one step before the difference; press Enter to continue."
     )

@@ -15,20 +15,20 @@ from learnetcd.errors import did_you_mean
 from learnetcd.text import printable_lines
 
 DESCRIPTION = """\
-See how etcd works: run a cluster in this terminal, stop it at any moment, look
-at the state of every member, inject a fault, step back, and ask why.
+See how etcd works: run a cluster in this terminal, pause it at any moment,
+inspect every member, inject a fault, step back, and ask why.
 
-The cluster runs the real code for elections, replication and storage. Only the
+The cluster runs real code for elections, replication and storage. Only the
 network, the disks and the clock are simulated, so the same seed gives the same
-run on every machine. `serve` runs the same code with a real network, disk and
-clock: an etcd for curl and etcdctl.
+run on every machine. `serve` runs the same code as a real server that works
+with curl and etcdctl.
 """
 
 START_HERE = """\
 start here:
-  learnetcd tui                             a cluster of three members that you step
+  learnetcd tui                             step through a three-member cluster
   learnetcd tui --scene cut-leader          the leader is cut off from the others
-  learnetcd simulate cut-leader --narrate   the same as text, a sentence for each step
+  learnetcd simulate cut-leader --narrate   the same as text, with each step explained
   learnetcd lesson start raft               chapters with exercises, in a new folder
   learnetcd cluster                         three real members, for `learnetcd ctl`
 
@@ -40,7 +40,7 @@ def build_parser() -> argparse.ArgumentParser:
     """Build the parser of all commands from the table."""
     epilog = f"{START_HERE}\n{old_names_in('')}"
     parser = HintingParser(prog="learnetcd", **how_help_looks(DESCRIPTION, epilog))
-    parser.add_argument("--version", action=ShowVersion, nargs=0, help="say which version this is")
+    parser.add_argument("--version", action=ShowVersion, nargs=0, help="print the version")
     parser.set_defaults(parser=parser)
     groups = {"": parser.add_subparsers(title="commands", metavar="COMMAND")}
     for command in COMMANDS:
@@ -117,7 +117,7 @@ class HintingParser(argparse.ArgumentParser):
 
     def error(self, message: str) -> NoReturn:
         """Print argparse's message, the nearest known word, and how to get help."""
-        advice = f"{nearest_word(message, self.format_usage())} `{self.prog} --help` explains."
+        advice = f"{nearest_word(message, self.format_usage())} See `{self.prog} --help`."
         self.exit(2, f"{self.prog}: {printable_lines(message)}\n{advice.strip()}\n")
 
 

@@ -62,7 +62,7 @@ def run(words: Sequence[str]) -> int:
 
 def read_file(path: str) -> str:
     """The text of a file."""
-    return read_text(Path(path), "file of settings")
+    return read_text(Path(path), "configuration file")
 
 
 def parts_of(settings: Settings) -> Overrides:
@@ -87,7 +87,7 @@ def serve_until_stopped(
     """Run the server. The server log must already be open."""
     journal.info(f"learnetcd {__version__}", name=settings.name, data_dir=settings.data_dir)
     if parts.names:
-        journal.info(f"{settings.own} runs in this member: {', '.join(parts.names)}")
+        journal.info(f"using {settings.own} for: {', '.join(parts.names)}")
     for warning in warnings:
         journal.warn(warning)
     try:
@@ -104,7 +104,7 @@ def serve_until_stopped(
             return 1
         if parts.names:
             journal.error(
-                f"{settings.own} has stopped this member: {str(error) or type(error).__name__}"
+                f"stopped by an error in {settings.own}: {str(error) or type(error).__name__}"
             )
             return 1
         # Either a bug, or data that contradicts the leader's, in which case etcd panics. The entry
@@ -136,7 +136,7 @@ def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
     except ClusterIsFull as full:
         if settings.discovery_fallback == "exit":
             raise
-        journal.warn(f"{full} Until then, this is a proxy (--discovery-fallback).")
+        journal.warn(f"{full} Running as a proxy instead (--discovery-fallback).")
         return proxy.serve_until_ended(settings)
 
 

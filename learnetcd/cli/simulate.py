@@ -83,7 +83,7 @@ def run_replay(args: Namespace) -> int:
     teller.tell_changes(runner, everything=True)
     if trouble:
         print(f"\n{trouble}")
-    print(f"\n{runner.world.step} decisions, {runner.world.now} ms. {verdict(runner)}")
+    print(f"\n{runner.world.step:,} steps, {runner.world.now:,} ms. {verdict(runner)}")
     return 0 if trouble in ("", BREAKS_OFF) else 1
 
 
@@ -125,7 +125,7 @@ def varied(setup: Setup, members: int | None, profile: str | None, seed: int | N
 def with_members(setup: Setup, count: int) -> Setup:
     """The same setup with this many voters; lines about other members are left out."""
     if not 1 <= count <= 7:
-        raise UserError(f"A cluster has 1 to 7 members, not {count}.")
+        raise UserError(f"A cluster must have 1 to 7 members, not {count}.")
     members = tuple(range(1, count + 1))
     if members == setup.members:
         return setup
@@ -142,7 +142,7 @@ def with_members(setup: Setup, count: int) -> Setup:
 def refuse_to_write_over(path: Path) -> None:
     """Refuse to overwrite a file: it may be an earlier recording."""
     if path.is_file():
-        raise UserError(f"{path} is there already. Give another name, or remove it first.")
+        raise UserError(f"{path} already exists. Choose another name, or remove it first.")
 
 
 def record(result: Result, path: Path) -> None:
@@ -151,7 +151,7 @@ def record(result: Result, path: Path) -> None:
     for decision in result.decisions:
         timeline.decide(decision)
     path.write_text(Recording.of(timeline, result.scene.name).text(), encoding="utf-8")
-    print(f"\nrecorded: {path} ({len(result.decisions)} decisions)")
+    print(f"\nrecorded: {path} ({len(result.decisions):,} steps)")
 
 
 # --- telling -------------------------------------------------------------------------------------
@@ -164,7 +164,7 @@ def announce(scene: Scene) -> None:
     print(f"{scene.name}: {scene.claim}" + (f" ({scene.citation})" if scene.citation else ""))
     print(about(scene.setup))
     if scene.start:
-        print(f"before: {'; '.join(act.text for act in scene.start)}")
+        print(f"setup: {'; '.join(act.text for act in scene.start)}")
 
 
 def about(setup: Setup) -> str:
@@ -238,18 +238,18 @@ def conclude(result: Result, teller: Teller, is_as_written: bool) -> int:
     assert teller.runner is not None, "a scene is watched from its start"
     print(f"\n{verdict(teller.runner)}")
     if not is_as_written:
-        print("Played with a changed setup: the expected lines of the scene were not compared.")
+        print("The setup was changed, so the scene's expected results were not checked.")
         return 1 if teller.runner.judge.violations and not result.scene.is_about_a_violation else 0
     if result.ok and not result.checked:
-        print("The scene was played. It has no expected lines, so nothing was compared.")
+        print("The scene has no expected results to check.")
         return 0
     if result.ok and result.stale_quotes:
-        print("The scene shows its claim: all expected lines are right, apart from quotes.")
+        print("The scene passed: all expected results match, apart from quotes.")
         return 0
     if result.ok:
-        print(f"The scene shows its claim: all {result.checked} expected lines are right.")
+        print(f"The scene passed: all {result.checked} expected results match.")
         return 0
-    print("The scene does not show its claim:")
+    print("The scene failed:")
     for mismatch in result.mismatches:
         print(printable_lines(str(mismatch)))
     return 1
@@ -258,9 +258,9 @@ def conclude(result: Result, teller: Teller, is_as_written: bool) -> int:
 def verdict(runner: SceneRunner) -> str:
     """Summarize the invariant checks. Programs may match this sentence, so keep its wording."""
     if runner.world.judge is None:
-        return "This is one member of several: the invariants of the cluster were not checked."
+        return "The cluster's invariants were not checked, because this is only one of its members."
     judge = runner.judge
     if not judge.violations:
-        return f"All {len(judge.invariants)} rules that must always hold did hold."
+        return f"All {len(judge.invariants)} invariants held."
     names = ", ".join(violation.title for violation in judge.violations)
-    return f"{judge.safe} of {len(judge.invariants)} rules held. Violated: {names}."
+    return f"{judge.safe} of {len(judge.invariants)} invariants held. Violated: {names}."

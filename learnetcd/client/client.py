@@ -165,7 +165,7 @@ def read_url(text: str) -> str:
         is_right = False
     if not is_right:
         raise UserError(
-            f"{text!r} is no address of a member: write one such as 'http://127.0.0.1:2379'."
+            f"{text!r} is not a member URL. Expected one such as 'http://127.0.0.1:2379'."
         )
     return url
 

@@ -170,7 +170,7 @@ def understood(url: str, answer: HttpResponse) -> Change:
     except (ValueError, KeyError, TypeError):
         text = answer.body[:80].decode(errors="replace").strip()
         raise NotAnEtcd(
-            f"{url} is no etcd with the v2 API: it answers {answer.status} {text!r}"
+            f"{url} does not serve etcd's v2 API: it responded with {answer.status} {text!r}"
         ) from None
 
 

@@ -74,7 +74,7 @@ async def explained(url: str) -> AsyncIterator[None]:
     except NotBelieved as error:
         if scheme == "https" and was_closed(error.__cause__):
             raise NotBelieved(
-                f"{error}. If the member speaks plain HTTP, write http://{address}"
+                f"{error}. If the member does not use TLS, try http://{address}"
             ) from error
         raise
     except NotAsked:
@@ -82,7 +82,7 @@ async def explained(url: str) -> AsyncIterator[None]:
     except NoAnswer as error:
         is_quick = trio.current_time() < began + PROBE_S
         if scheme == "http" and is_quick and await speaks_tls(url):
-            raise NotBelieved(f"the member speaks only TLS: write https://{address}") from error
+            raise NotBelieved(f"the member requires TLS: use https://{address}") from error
         raise
 
 

@@ -76,5 +76,5 @@ class Watch:
             return None
         said = b"".join(pieces)
         if head.status == 200 and not said.strip() and etcd_index(head):
-            raise NoAnswer("the member stops, and ends its watches without an event")
+            raise NoAnswer("the member is shutting down, and closed the watch without an event")
         return understood(url, type(head)(head.status, head.headers, said))

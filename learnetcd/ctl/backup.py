@@ -80,7 +80,7 @@ def read(files: Files, source: Directory) -> tuple[Stored, bytes]:
         found = when_committed(files, source, with_v3=True)  # first: the database may be ahead
         return found.stored, v3_recovery.copy(files, source, found.v3)
     except V3Lost:
-        log("saving the v2 keys only: some changes of the v3 keys are lost here")
+        log("saving only the v2 keys, because some v3 changes are missing")
         return when_committed(files, source, with_v3=False).stored, b""
 
 
@@ -99,8 +99,8 @@ def when_committed(files: Files, source: Directory, *, with_v3: bool) -> Recover
             found = on_disk()
     if (commit_index := found.stored.hard_state.commit_index) < last:
         log(
-            f"the log ends at entry {last}, and is known to be committed up to entry "
-            f"{commit_index}: a restored member will lack the rest"
+            f"the log ends at entry {last}, but is only known to be committed up to entry "
+            f"{commit_index}; a restored member will not have the later entries"
         )
     return found
 
@@ -114,7 +114,7 @@ def refuse_what_is_used(files: Files, target: Directory) -> None:
             f'expected "{target.snap}" to be empty, got [{listed}]'
         )
     if not is_new(files, target):
-        raise UserError(f"there is a log in {target.wal} already")
+        raise UserError(f"{target.wal} already contains a WAL")
 
 
 def write(files: Files, target: Directory, stored: Stored, database: bytes) -> None:

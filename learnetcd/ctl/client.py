@@ -226,7 +226,7 @@ def published(answer: HttpAnswer) -> list[str]:
         members = json.loads(answer.body)["members"] or []
         return [url for member in members for url in member.get("clientURLs") or []]
     except (ValueError, LookupError, TypeError, AttributeError):
-        raise Trouble("this is not a list of members") from None
+        raise Trouble("the response is not a member list") from None
 
 
 def say(line: str) -> None:

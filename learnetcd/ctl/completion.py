@@ -74,7 +74,7 @@ def answer(call: Call, find: FindCandidates) -> None:
             for candidate in find(so_far, call.said_before):
                 print(candidate)
         case _:
-            raise CommandEnded(BAD_USAGE, f"Name your shell: {', '.join(SCRIPTS)}.\n")
+            raise CommandEnded(BAD_USAGE, f"Expected a shell: {', '.join(SCRIPTS)}.\n")
 
 
 def candidates(line: str, before: Mapping[str, Value]) -> list[str]:

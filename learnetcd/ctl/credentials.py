@@ -86,7 +86,7 @@ class Certificates:
             if broken.reason is None:  # OpenSSL says only "PEM lib"
                 raise plainly(f"tls: failed to find any PEM data in {named}") from None
             why = in_words(broken.reason)
-            raise plainly(f"tls: {named} can't be used: {why}") from None
+            raise plainly(f"tls: cannot use {named}: {why}") from None
         except OSError as missing:
             named = next(filter(is_missing, (self.ca_file, self.cert_file, self.key_file)), "")
             raise plainly(f"open {named}: {str(missing.strerror).lower()}") from None

@@ -50,7 +50,7 @@ def explained(client: EndpointClient, work: Callable[[], None]) -> None:
         complain(end.text)
         exit_code = end.exit_code
     if not heard:
-        complain("There is nothing to explain: no endpoint answered over HTTP/1.1.\n")
+        complain("There is nothing to explain, because no endpoint responded over HTTP/1.1.\n")
     for line in explanation(heard, client):
         complain(f"{line}\n")
     if exit_code:
@@ -92,7 +92,7 @@ def sentences(request: Request, answer: HttpAnswer, client: EndpointClient) -> I
     except EtcdRefused as refusal:
         yield from of_a_refusal(request, refusal)
     except Trouble as trouble:
-        yield f"The answer can't be read: {trouble}"
+        yield f"Cannot parse the response: {trouble}"
     else:
         yield from (
             of_a_read(request, answer)
@@ -114,44 +114,48 @@ def trace_of(answer: HttpAnswer) -> list[str]:
 def of_no_key(request: Request, answer: HttpAnswer) -> Iterator[str]:
     """Explain a request about members, users or roles."""
     if answer.status >= HTTPStatus.BAD_REQUEST:
-        yield f"The member refused it ({answer.status}). Nothing changed."
+        yield f"The member rejected it ({answer.status}). Nothing changed."
         return
     match request.path.startswith(AUTH), request.method == "GET":
         case True, True:
-            yield "Users and roles are in the store, in a part that clients can't read as keys."
-            yield "This member answered alone, from its own store."
+            yield "Users and roles are kept in a hidden part of the store."
+            yield "This member served the read locally, from its own store."
         case True, False:
-            yield "Users and roles are in the store, in a part that clients can't read as keys."
-            yield "Their change is an entry of the Raft log, so it is the same on all members."
+            yield "Users and roles are kept in a hidden part of the store."
+            yield "The change went through the Raft log, so every member applies it."
         case False, True:
-            yield "Each member has the list of members: this one answered alone."
+            yield "Every member has the member list, so this one responded locally."
         case _:
-            yield "A change of members is an entry of the Raft log, so all members agree on it."
+            yield "A membership change goes through the Raft log, so all members agree on it."
 
 
 def of_a_refusal(request: Request, refusal: EtcdRefused) -> Iterator[str]:
     """Explain a request that the store rejected."""
     if not refusal.index:
-        yield "This member refused the request itself; it did not reach the other members."
+        yield "This member rejected the request itself, so it never reached the other members."
         return
     if request.method != "GET":
-        yield "The write is an entry of the Raft log all the same: all members refuse it alike."
-    yield f"The store refused it ({refusal}) and stayed at change {refusal.index}."
-    yield "Watchers got no event."
+        yield (
+            "The write still became a Raft log entry, and every member rejects it when applying it."
+        )
+    yield f"The store rejected it ({refusal}) and stayed at etcd index {refusal.index}."
+    yield "No watchers were notified."
 
 
 def of_a_read(request: Request, answer: HttpAnswer) -> Iterator[str]:
     """Explain a read or a watch."""
     log, change = answer.headers.get("x-raft-index"), answer.headers.get("x-etcd-index")
     if request.waits:
-        yield f"The watch began at change {change} of the store; then the event came."
+        yield f"The watch started at etcd index {change}, and then received the event."
     elif request.query.get("quorum") == "true":
-        yield "The read went through the Raft log, as a write does, so the answer is up to date:"
-        yield f"the log was at entry {log}, the store at change {change}."
+        yield "The read went through the Raft log like a write, so it is linearizable:"
+        yield f"the log was at entry {log}, and the store at etcd index {change}."
     else:
-        yield "This member answered alone, from its own store, without an entry in the log."
-        yield f"Its log was at entry {log}, its store at change {change}. If other members were"
-        yield "further, the answer is old. With `--quorum` the read goes through the log."
+        yield "This was a local read: the member served it from its own store, with no log entry."
+        yield (
+            f"Its log was at entry {log}, and its store at etcd index {change}. If it was lagging,"
+        )
+        yield "the result is stale. Use `--quorum` for a linearizable read."
 
 
 def of_a_write(
@@ -161,15 +165,15 @@ def of_a_write(
     term, log = answer.headers.get("x-raft-term"), answer.headers.get("x-raft-index")
     if "x-learnetcd-trace" not in answer.headers:
         yield way_to_the_leader(answer, client, term)
-        yield f"The request became an entry of the Raft log, at index {log} or before. A majority"
-        yield "has it on disk, so the crash of a minority can't undo it."
+        yield f"The request became a Raft log entry, at index {log} or earlier. A majority"
+        yield "has it on disk, so it survives the failure of any minority."
     node = result.node
     yield (
-        f"The store counts its changes: this is change {node.modified_index}. "
-        f"{node.key} was created at {node.created_index} and last written at {node.modified_index}."
+        f"The store counts its changes: this is etcd index {node.modified_index}. {node.key} was "
+        f"created at {node.created_index} and last modified at {node.modified_index}."
     )
     if result.prev_node:
-        yield f"The write before it was change {result.prev_node.modified_index}."
+        yield f"Its previous write was at etcd index {result.prev_node.modified_index}."
     if node.expiration:
         yield f"It expires at {node.expiration} by the leader's clock."
     yield event_for_watchers(node, client)
@@ -180,11 +184,11 @@ def way_to_the_leader(answer: HttpAnswer, client: EndpointClient, term: str | No
     try:
         leader = leader_of(client)
     except Trouble:
-        return f"There was a leader in term {term}; no member names the present one."
+        return f"There was a leader in term {term}, but no member reports a current one."
     if str(answer.endpoint) in leader.client_urls:
-        return f"This member is the leader of term {term}: it appended the request to its log."
+        return f"This member is the leader of term {term}, so it appended the request to its log."
     name = leader.name or leader.id
-    return f"This member passed the request on to {name}, the leader of term {term}."
+    return f"This member forwarded the request to {name}, the leader of term {term}."
 
 
 def leader_of(client: EndpointClient) -> Member:
@@ -201,7 +205,7 @@ def event_for_watchers(node: keys.Node, client: EndpointClient) -> str:
         # No wait: the event is in the history.
         event = keys.result_of(client.ask(request.in_time()))
     except Trouble:
-        return "The member has forgotten the event already."
+        return "The event is no longer in the member's history."
     if event.node.modified_index != node.modified_index:
-        return "Watchers got no event: a refresh makes none."
-    return f"Watchers of {node.key} and of the directories above it got the event: {event.action}."
+        return "No watchers were notified, because a refresh creates no event."
+    return f"Watchers of {node.key} and of its parent directories were notified: {event.action}."

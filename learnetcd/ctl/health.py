@@ -92,4 +92,4 @@ def answers_well(call: Call, url: str) -> bool:
     except BadUrl as trouble:
         raise Trouble(str(trouble)) from None
     except (ValueError, LookupError, TypeError):
-        raise Trouble("this is not an answer of an etcd") from None
+        raise Trouble("not an etcd response") from None

@@ -142,8 +142,8 @@ def doubt(call: Call, trouble: Trouble) -> str:
     except Trouble:
         return ""
     return (
-        f"But {leader.name} leads the cluster. Perhaps it refuses the change because too few "
-        "members run: `cluster-health` lists them."
+        f"However, {leader.name} is the leader. It may be rejecting the change because too few "
+        "members are running; check with `cluster-health`."
     )
 
 

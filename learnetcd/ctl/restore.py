@@ -90,10 +90,10 @@ def write(
 ) -> int:
     """Write the data directory of a new member; return the number of its keys and directories."""
     if not is_new(files, Directory(target)):
-        raise UserError(f"{target} has the data of a member already; choose another --data-dir.")
+        raise UserError(f"{target} already contains a member's data; choose another --data-dir.")
     last = stored.hard_state.commit_index
     if not last:
-        raise UserError("Nothing is committed in this backup, so there is nothing to restore.")
+        raise UserError("This backup has no committed entries, so there is nothing to restore.")
     ids = tuple(sorted(member.id for member in members))
     term = stored.hard_state.term
     storage = create(files, target, Metadata(own.id, identity.cluster_id(ids)), wal_dir=wal_dir)
@@ -144,8 +144,7 @@ def listed(text: str, token: str) -> list[ClusterMember]:
         name, equals, url = pair.strip().partition("=")
         if not (name and equals and url):
             raise UserError(
-                f"--initial-cluster has {pair!r}, where NAME=URL was expected, as in "
-                f"{NAME}={PEER_URL}."
+                f"--initial-cluster: expected NAME=URL, as in {NAME}={PEER_URL}, not {pair!r}."
             )
         try:
             endpoints.parse(url)

@@ -129,11 +129,12 @@ def settings(said: Mapping[str, Value], environment: Mapping[str, str]) -> Setti
     """Combine the flags and the environment."""
     for name, variable in NOT_YET.items():
         if environment.get(variable):
-            raise plainly(f"{variable} is set, but learnetcd ctl has no --{name} yet: unset it.")
+            raise plainly(
+                f"{variable} is set, but learnetcd ctl does not support --{name}. Unset it."
+            )
     if environment.get("ETCDCTL_API", "2") not in ("2", ""):
         raise plainly(
-            f"ETCDCTL_API={environment['ETCDCTL_API']} names an API that learnetcd ctl does not "
-            "have: set it to 2 or 3."
+            f"ETCDCTL_API={environment['ETCDCTL_API']} is not supported. Set it to 2 or 3."
         )
     named = {
         flag: str(said.get(flag, "")) or environment.get(variable, "")

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from prompt_toolkit.document import Document
 
 PROMPT = "ctl> "
-WELCOME = "Tab completes; `help` lists the verbs, `help get` explains one; Ctrl+D ends."
+WELCOME = "Tab completes, `help` lists the commands, `help get` explains one, and Ctrl+D exits."
 ENDS = ("exit", "quit")
 
 
@@ -69,7 +69,7 @@ def carry_out(words: list[str], work: Callable[[list[str]], None]) -> None:
     """Run one line, and print its error if it fails."""
     try:
         if words[0] == "shell":
-            raise UserError("You are in the shell already; Ctrl+D ends it.")
+            raise UserError("You are already in the shell. Ctrl+D exits.")
         work(words)
     except CommandEnded as end:
         complain(end.text)

@@ -65,7 +65,7 @@ NEW_CLUSTER = (
     Flag(
         ("initial-cluster-token",),
         FlagKind.TEXT,
-        "a text that distinguishes this cluster from others",
+        "a token that distinguishes this cluster from others",
         '"etcd-cluster"',
     ),
 )
@@ -115,7 +115,7 @@ VERBS = (
     ),
     Verb(
         "restore",
-        "make the data directory of a new member from a backup",
+        "create a new member's data directory from a backup",
         " ",
         "restore:restore",
         (
@@ -221,7 +221,7 @@ $ set -- <key> <value>""",
     ),
     Verb(
         "shell",
-        "a prompt for these commands, with completion; shows the curl line of each",
+        "an interactive shell with completion, which shows each request as a curl command",
         " ",
         "shell:shell",
     ),
@@ -327,11 +327,15 @@ HINTS: dict[tuple[str, ...], str] = {
         (verb,): f"`{verb}` belongs to the v3 API: set ETCDCTL_API=3{instead}."
         for verb, instead in OF_V3.items()
     },
-    ("get", "consistent"): "etcdctl 0.4 had --consistent: it sent the read to the leader, which "
-    "may have been replaced without knowing it. Use --quorum instead: it sends the read through "
-    "the log, so the answer is up to date.",
-    ("import",): "etcdctl 2 had `import`: it read a snapshot of etcd 0.4 into a running cluster. "
-    "etcdctl 3.4 does not have it. Use `restore` for a backup of etcd 2 or newer.",
+    ("get", "consistent"): (
+        "--consistent existed in etcdctl 0.4. It sent the read to the leader, which might "
+        "have been deposed without knowing it. Use --quorum instead, which sends the read "
+        "through the log and is linearizable."
+    ),
+    ("import",): (
+        "`import` existed in etcdctl 2, to load an etcd 0.4 snapshot into a running cluster. "
+        "It is not in etcdctl 3.4. Use `restore` for a backup from etcd 2 or newer."
+    ),
 }
 """Verbs and flags that etcdctl 3.4 lacks in v2 mode, and what to use instead."""
 

@@ -82,7 +82,7 @@ class Storage:
     def write(self, value: str, fence: int) -> None:
         """Write a value. Raise `TooOld` if a later holder has already written."""
         if fence < self.fence:
-            raise TooOld(f"fence {fence} is lower than {self.fence}, which has written already")
+            raise TooOld(f"fencing token {fence} is stale: token {self.fence} has already written")
         self.write_naively(value, fence)
 
     def write_naively(self, value: str, fence: int) -> None:

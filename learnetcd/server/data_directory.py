@@ -60,13 +60,13 @@ def is_proxy_wanted(settings: Settings) -> bool:
     is_proxy = proxy_folder(settings).exists()
     if is_member and is_proxy:
         raise UserError(
-            f"{settings.data_dir} holds the data of a member and of a proxy. Move one of its "
-            "folders away, `member` or `proxy`."
+            f"{settings.data_dir} contains both a member's and a proxy's data. Move either its "
+            "`member` or its `proxy` folder away."
         )
     if is_member and settings.proxy != "off":
-        journal.warn("ignoring --proxy: the data directory is a member's, so the member starts")
+        journal.warn("ignoring --proxy, because the data directory belongs to a member")
     if is_proxy and settings.proxy == "off":
-        journal.warn("starting a proxy, not a member: the data directory is a proxy's")
+        journal.warn("starting as a proxy, because the data directory belongs to one")
     return is_proxy or (settings.proxy != "off" and not is_member)
 
 
@@ -90,9 +90,9 @@ def open_data(files: Files, settings: Settings) -> Data:
     if is_backup(stored):
         storage.close()
         raise UserError(
-            f"{settings.data_dir} names no members, so it is a backup: "
-            f"`learnetcd ctl restore --backup-dir={settings.data_dir} --data-dir=...` "
-            f"makes a member of it, or --force-new-cluster."
+            f"{settings.data_dir} lists no members, so it is a backup. Restore it with `learnetcd "
+            f"ctl restore --backup-dir={settings.data_dir} --data-dir=...`, or start with "
+            "--force-new-cluster."
         )
     return Data(storage, stored)
 
@@ -121,7 +121,7 @@ def go_on_alone(storage: Storage, stored: Stored, settings: Settings) -> Stored:
     decided = max(stored.hard_state.commit_index, stored.snapshot.index)
     storage.write([one for one in alone.entries if one.index > decided], alone.hard_state)
     storage.sync()
-    journal.warn("forced a new cluster, of this member alone", member_id=f"{member_id:x}")
+    journal.warn("forced a new single-member cluster", member_id=f"{member_id:x}")
     return alone
 
 

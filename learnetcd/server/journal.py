@@ -125,7 +125,7 @@ def writer_for(output: str) -> LineWriter:
     try:
         return LineWriter(Path(output).open("a", encoding="utf-8"))
     except OSError as error:
-        raise UserError(f"--log-outputs: {output} can't be written: {error.strerror}.") from error
+        raise UserError(f"--log-outputs: cannot write {output}: {error.strerror}.") from error
 
 
 # --- how it looks -------------------------------------------------------------------------------

@@ -29,4 +29,4 @@ async def keep_purging(storage: Storage, use: DiskUse) -> None:
         try:
             await trio.to_thread.run_sync(storage.purge, use.max_wals, use.max_snapshots)
         except OSError as error:
-            journal.warn_rarely("can't delete old files", reason=str(error))
+            journal.warn_rarely("failed to purge old files", reason=str(error))

@@ -172,7 +172,7 @@ async def serve(
 def log_start(settings: Settings, data: Data) -> None:
     """Log the member's IDs and commit index."""
     journal.info(
-        "starting a new member" if data.is_new else "starting a member again",
+        "starting a new member" if data.is_new else "restarting an existing member",
         member_id=f"{data.member_id:x}",
         cluster_id=f"{data.cluster_id:x}",
         commit_index=data.stored.hard_state.commit_index,
@@ -475,7 +475,7 @@ def listen_at(url: str, default_port: int) -> socket.socket:
             listener = listen(host, default_port if parts.port is None else parts.port)
     except OSError as error:
         why = os.strerror(error.errno) if error.errno else str(error)
-        raise UserError(f"Can't listen on {url}: {why}.") from error
+        raise UserError(f"Cannot listen on {url}: {why}.") from error
     return for_tls(listener) if parts.scheme in {"https", "unixs"} else listener
 
 

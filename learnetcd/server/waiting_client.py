@@ -59,7 +59,7 @@ class Question:
 
     def notified(self, event: Event | None, done: bool) -> None:
         """Never called, because a `Question` is not a watch."""
-        raise AssertionError("a question is no watch")
+        raise AssertionError("only a watch receives events")
 
     def failed(self, error: Exception) -> None:
         """Log a bug in the `replied` of a subclass."""

@@ -198,14 +198,21 @@ def operations_of(
             continue
         if kind == "invoke":
             if process in begun:
-                raise UserError(f"Event {number}: process {process} begins before it has ended.")
+                raise UserError(
+                    f"Event {number}: process {process} invokes an operation before its last one "
+                    "completed."
+                )
             begun[process] = operation(number, process, f, value, keyed=keyed)
             continue
         if kind not in ENDS:
-            raise UserError(f"Event {number}: {kind!r} is none of invoke, ok, fail and info.")
+            raise UserError(
+                f"Event {number}: expected the type invoke, ok, fail or info, not {kind!r}."
+            )
         one = begun.pop(process, None)
         if one is None or OTHER_WORDS.get(f, f) != one.f:
-            raise UserError(f"Event {number}: process {process} ends a {f} that it has not begun.")
+            raise UserError(
+                f"Event {number}: process {process} completes a {f} that it never invoked."
+            )
         if kind == "ok":
             if one.f == "read":
                 one = replace(one, value=operation(number, process, f, value, keyed=keyed).value)
@@ -228,7 +235,7 @@ def columns(event: Event, number: int) -> tuple[Hashable, str, str, Any]:
     else:
         row = list(event)
     if len(row) != len(COLUMNS) or not all(isinstance(word, str) for word in row[1:3]):
-        raise UserError(f"Event {number}: process, type, f and value were expected, not {event!r}.")
+        raise UserError(f"Event {number}: expected process, type, f and value, not {event!r}.")
     process, kind, f, value = row
     return process, kind.strip().removeprefix(":"), f.strip().removeprefix(":"), value
 
@@ -237,7 +244,9 @@ def operation(number: int, process: Hashable, f: str, value: Any, *, keyed: bool
     """Build the operation that an event invokes, without its outcome."""
     f, key = OTHER_WORDS.get(f, f), None
     if f not in ASKED:
-        raise UserError(f"Event {number}: {f!r} is not known; {', '.join(ASKED)} are.")
+        raise UserError(
+            f"Event {number}: unknown operation {f!r}; expected one of {', '.join(ASKED)}."
+        )
     if keyed:
         key, value = pair(value, "(key, value)", number)
     if f == "cas":
@@ -248,7 +257,7 @@ def operation(number: int, process: Hashable, f: str, value: Any, *, keyed: bool
 def pair(value: object, expected: str, number: int) -> tuple[Any, Any]:
     """Convert any two-element sequence to a pair."""
     if not isinstance(value, tuple | list) or len(value) != 2:
-        raise UserError(f"Event {number}: its value is {value!r}; {expected} was expected.")
+        raise UserError(f"Event {number}: expected the value {expected}, not {value!r}.")
     return value[0], value[1]
 
 

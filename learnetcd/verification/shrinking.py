@@ -85,7 +85,7 @@ def shrink(setup: Setup, decisions: Sequence[Decision], invariant: str) -> Broke
         if len(wishes) < len(fewer):
             size = 1
     broken = breaks(setup, wishes, invariant)
-    assert broken is not None, f"the run that broke {invariant} does not do so again"
+    assert broken is not None, f"replaying the run did not violate {invariant} again"
     return broken
 
 

@@ -183,7 +183,7 @@ def test_a_mistake_of_ours_shows_no_traceback_unless_asked(
     monkeypatch.delenv(entry_point.SHOW_TRACEBACKS, raising=False)
     assert let_replay(monkeypatch, ZeroDivisionError("division by zero")) == 70
     said = capsys.readouterr().err
-    assert "a mistake in learnetcd itself: ZeroDivisionError: division by zero" in said
+    assert "internal error: ZeroDivisionError: division by zero" in said
     assert "Traceback" not in said
 
     monkeypatch.setenv(entry_point.SHOW_TRACEBACKS, "1")
@@ -250,7 +250,7 @@ def test_a_cluster_of_a_hundred_processes_is_refused(capsys: pytest.CaptureFixtu
     with pytest.raises(SystemExit) as ended:
         entry_point.main(["cluster", "--size=99"])
     assert ended.value.code == 2
-    assert "a cluster has 1 to 7 members, not 99" in capsys.readouterr().err
+    assert "a cluster must have 1 to 7 members, not 99" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("words", [("replay",), ("tui", "--narrate", "--recording")])
@@ -292,7 +292,7 @@ def test_where_only_ascii_can_be_written_a_story_is_told_in_ascii():
 def test_a_full_disk_is_no_mistake_of_ours():
     told = run_in_shell("learnetcd simulate split > /dev/full")
     assert told.returncode == 2
-    assert told.stderr == "learnetcd: The output can't be written: No space left on device.\n"
+    assert told.stderr == "learnetcd: Cannot write the output: No space left on device.\n"
 
 
 def test_closed_streams_are_no_mistake_of_ours():

@@ -107,4 +107,7 @@ def a_demo_is_played_there(
     assert cli.main([*demo, "-u", "root:rootpw"]) == 0
     assert capsys.readouterr().out.splitlines()[-1].startswith("KEPT: ")
     assert cli.main([*demo, "--username", "kim:kimpw"]) == 2
-    assert "The cluster refuses the demo: 110: The request requires" in capsys.readouterr().err
+    assert (
+        "The cluster rejected the demo's request: 110: The request requires"
+        in capsys.readouterr().err
+    )

@@ -162,7 +162,7 @@ def test_addresses_are_read_as_people_write_them(urls):
     "url", ["", "http://", "ftp://127.0.0.1:2379", "127.0.0.1:port", "http://127.0.0.1:99999"]
 )
 def test_what_can_be_no_address_is_refused_at_once(url):
-    with pytest.raises(UserError, match="is no address of a member: write one such as"):
+    with pytest.raises(UserError, match="is not a member URL"):
         Client([url])
 
 
@@ -268,7 +268,7 @@ def test_after_the_timeout_the_error_says_that_no_member_answered():
         etcd = client_of(cluster)
         for member in cluster.members:
             cluster.decide(Crash(member, 0))
-        with pytest.raises(NobodyAnswered, match="nobody listens at http://S3"):
+        with pytest.raises(NobodyAnswered, match="connection refused by http://S3"):
             await etcd.set("/x", "1")
         with pytest.raises(NobodyAnswered):
             await etcd.get("/x")

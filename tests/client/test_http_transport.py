@@ -63,8 +63,7 @@ def error_of(
 @pytest.mark.parametrize("request_", [get, watch, hold_a_lock])
 def test_a_plain_request_to_a_member_that_speaks_only_tls_says_so(request_):
     assert error_of(request_, speak_only_tls, "http") == (
-        "NobodyAnswered: http://127.0.0.1:PORT: "
-        "the member speaks only TLS: write https://127.0.0.1:PORT"
+        "NobodyAnswered: http://127.0.0.1:PORT: the member requires TLS: use https://127.0.0.1:PORT"
     )
 
 
@@ -72,7 +71,7 @@ def test_a_plain_request_to_a_member_that_speaks_only_tls_says_so(request_):
 def test_a_handshake_with_a_member_that_speaks_plain_http_says_so(request_):
     said = error_of(request_, hang_up, "https")
     assert said.startswith("NobodyAnswered: https://127.0.0.1:PORT: no handshake: ")
-    assert said.endswith("If the member speaks plain HTTP, write http://127.0.0.1:PORT")
+    assert said.endswith("If the member does not use TLS, try http://127.0.0.1:PORT")
 
 
 def test_a_plain_member_that_closes_the_connection_may_have_done_what_was_asked():

@@ -34,14 +34,14 @@ def test_a_demo_whose_cluster_dies_has_no_verdict(tmp_path, monkeypatch, capsys)
         killing.join()
         server.kill()
     said = capsys.readouterr()
-    assert said.err.startswith("learnetcd: The cluster is gone: ")
-    assert "So there is no verdict" in said.err
+    assert said.err.startswith("learnetcd: The cluster became unreachable: ")
+    assert "There is no verdict" in said.err
     assert "BROKEN" not in said.out
 
 
 def test_credentials_need_a_cluster_that_they_are_for(capsys):
     assert cli.main(["demo", "lock", "--ca-file", "ca.pem"]) == 2
-    assert "--ca-file needs --against URL, the cluster that it is for." in capsys.readouterr().err
+    assert "--ca-file requires --against URL." in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("words", [["--ca-file", "gone.pem"], ["--cert-file", "gone.pem"]])

@@ -129,7 +129,7 @@ def test_a_server_that_is_no_etcd_is_named_at_once():
             lambda: etcd.put("/x", "1"),
             lambda: anext(etcd.watch("/x", after=0)),
         ):
-            with pytest.raises(NotAnEtcd, match=r"http://[ab] is no etcd with the v3 API: it answ"):
+            with pytest.raises(NotAnEtcd, match=r"http://[ab] does not serve etcd's v3 API"):
                 await ask()
 
     trio.run(main, clock=MockClock(autojump_threshold=0))

@@ -64,7 +64,7 @@ async def a_lease(etcd: Client) -> None:
         await lease.end()
     assert not await etcd.get("/here")
     for ask in (lease.renew, lease.keep, lambda: etcd.put("/here", "me", lease=lease)):
-        with pytest.raises(LeaseMissing, match="there is no such lease"):
+        with pytest.raises(LeaseMissing, match="the lease does not exist"):
             await ask()
 
 
@@ -84,9 +84,9 @@ async def a_watch(etcd: Client) -> None:
     await etcd.put("/w/4", "e")
     assert (await anext(changes)).pair.key == "/w/4"
     await etcd.compact(begin + 1)
-    with pytest.raises(TooLate, match=f"forgotten the changes before revision {begin + 1}, and"):
+    with pytest.raises(TooLate, match=f"before revision {begin + 1} has been compacted"):
         await anext(etcd.watch("/w/", prefix=True, after=begin - 1))
-    with pytest.raises(TooLate, match="has forgotten this revision"):
+    with pytest.raises(TooLate, match="has been compacted"):
         await etcd.get("/w/", revision=begin)
 
 

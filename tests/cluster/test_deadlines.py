@@ -50,13 +50,13 @@ def test_a_key_that_expires_too_early_is_noticed_by_the_first_client():
 def test_a_deadline_that_was_counted_wrongly_is_noticed():
     for deadline in (11.9, 12.3):
         (said,) = found([given(10, 10.0, deadline)])
-        assert f"was given until {deadline:.2f}" in said
+        assert f"got the deadline {deadline:.2f}" in said
 
 
 def test_a_refresh_that_was_forgotten_is_noticed():
     refreshed = given(11, 11.0, 13.0)
     (said,) = found([given(10, 10.0, 12.0), refreshed], expired(12, 13.5))
-    assert "though it had another one since index 11" in said
+    assert "index 11 had replaced that deadline" in said
     by_the_last = expired(12, 13.5, modified_index=11, deadline=13.0)
     assert found([given(10, 10.0, 12.0), refreshed], by_the_last) == []
 
@@ -71,7 +71,7 @@ def test_a_working_leader_that_lets_a_key_stay_is_noticed():
     calls = [9.0, 12.5, 13.5, 14.5, 15.5]
     (said,) = found(others(calls, [7] * 5), expired(90, 16.0))
     assert "expired at index 90" in said
-    assert "the leader of term 7 did other things all the time" in said
+    assert "the leader of term 7 kept serving other requests" in said
 
 
 def test_a_member_that_was_just_elected_or_away_is_not_blamed():

@@ -54,7 +54,7 @@ def test_a_correct_member_is_not_blamed():
 def test_a_lost_write_is_noticed():
     history = a_history()
     history.acknowledged.append(Seen(10, "set", "/trial/0/a", "c1-2"))
-    assert any("acknowledged, and lost" in one for one in findings(history))
+    assert any("acknowledged but lost" in one for one in findings(history))
 
 
 def test_a_write_that_is_done_twice_is_noticed():
@@ -63,7 +63,7 @@ def test_a_write_that_is_done_twice_is_noticed():
     for seen in history.watched.values():
         seen.append(again)
     stores = {"m1": store(again)}
-    assert findings(history, **stores) == ("the one request that writes c2-1 was done 2 times",)
+    assert findings(history, **stores) == ("the request that writes c2-1 was applied 2 times",)
 
 
 def test_a_watcher_that_missed_an_event_is_noticed():
@@ -93,7 +93,7 @@ def test_stores_that_differ_are_noticed():
 
 def test_stores_that_hold_something_else_than_what_happened_are_noticed():
     found = findings(a_history(), m1=store(ONE, TWO), m2=store(ONE, TWO))
-    assert found == ("/trial/0/a is None after all events, and (7, 'c1-1') in the stores",)
+    assert found == ("/trial/0/a is None according to the events, but (7, 'c1-1') in the stores",)
 
 
 def test_a_read_of_the_past_is_noticed():
@@ -182,5 +182,5 @@ def test_a_history_that_does_not_fit_is_drawn_beside_the_journals(
     monkeypatch.setattr(check_cluster.tempfile, "mkdtemp", lambda prefix: str(tmp_path))
     assert check_cluster.run(Namespace(seed=1, minutes=1.0, etcd=0)) == 1
     said = capsys.readouterr().out
-    assert f"{tmp_path}/trial-0-b.svg shows which answer about /trial/0/b does not fit." in said
+    assert f"{tmp_path}/trial-0-b.svg shows the response about /trial/0/b" in said
     assert "c1 get trial/0/b: nothing there" in (tmp_path / "trial-0-b.svg").read_text("utf-8")

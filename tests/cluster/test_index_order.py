@@ -38,21 +38,21 @@ def test_requests_at_the_same_time_may_come_in_any_order():
 def test_a_later_request_with_an_earlier_index_is_noticed():
     late = [posted(SECOND, 1.0, 2.0), posted(FIRST, 3.0, 4.0)]
     (said,) = found(late, [FIRST, SECOND])
-    assert "q1 was told of index 11" in said
+    assert "q1 got index 11" in said
     old = [posted(SECOND, 1.0, 2.0), listed(11, 3.0, 4.0, FIRST)]
     (said,) = found(old, [FIRST, SECOND])
-    assert "q2 was told of index 11" in said
+    assert "q2 got index 11" in said
 
 
 def test_one_event_for_two_requests_is_noticed():
     heard = [posted(FIRST, 1.0, 2.0), posted(FIRST, 1.0, 3.0)]
-    assert found(heard, [FIRST]) == ["2 requests were told that they are event 11"]
+    assert found(heard, [FIRST]) == ["2 responses have the same event index 11"]
 
 
 def test_a_list_in_which_something_is_missing_or_too_much_is_noticed():
     for seen in ([FIRST], [FIRST, SECOND, Seen(12, "create", NAMES[2], "q3")]):
         (said,) = found([listed(12, 1.0, 2.0, *seen)], [FIRST, SECOND])
-        assert "q2 was told at index 12" in said
+        assert "at index 12, q2 read" in said
 
 
 def test_a_name_that_is_not_the_index_is_noticed():

@@ -44,11 +44,11 @@ def test_what_is_found_is_said_and_the_journals_stay(capsys, monkeypatch, tmp_pa
     said = capsys.readouterr().out
     assert "1 of 0 histories are unknown" in said
     assert "lost: x" in said
-    assert "No acknowledged write is lost" not in said
+    assert "No acknowledged write was lost" not in said
     assert len(list(tmp_path.glob("learnetcd-fault-test-*"))) == 1
 
 
 def test_real_etcds_can_be_had_where_they_are_installed(capsys, monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
     assert main(["check", "cluster", "--etcd", "1"]) == 2
-    assert "needs the program `etcd`, which is not installed" in capsys.readouterr().err
+    assert "requires the `etcd` program, which is not installed" in capsys.readouterr().err

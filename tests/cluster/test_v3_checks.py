@@ -80,7 +80,7 @@ def test_a_lost_write_is_noticed():
     history = a_history()
     again = V3Answer("c", "http://m1", 8.0, 8.5, put("b", "9"), 5, 7, PutResponse(), PutResponse())
     history.answered(again)
-    assert any("acknowledged, and lost" in one for one in findings(history))
+    assert any("acknowledged but lost" in one for one in findings(history))
 
 
 def test_a_read_of_the_past_is_noticed():
@@ -88,22 +88,22 @@ def test_a_read_of_the_past_is_noticed():
     old = history.heard[1]
     replaced(history, 4, told=old.told)
     (found,) = findings(history)
-    assert found.startswith("c was told at 3")
+    assert found.startswith("at 3, c got")
     replaced(history, 4, index=old.index)
     (found,) = findings(history)
-    assert found.startswith("c was told of index 2")
+    assert found.startswith("c got index 2")
 
 
 def test_a_transaction_that_is_done_by_halves_is_noticed():
     history = a_history()
     for seen in history.watched.values():
         seen[:] = [one for one in seen if one.pair.key != "b"]
-    assert any("acknowledged, and lost" in one for one in findings(history))
+    assert any("acknowledged but lost" in one for one in findings(history))
 
 
 def test_a_write_that_is_done_twice_is_noticed():
     history = played(put("a", "1"), put("a", "1"))
-    assert list(findings(history)) == ["the one request that writes 1 was done twice"]
+    assert list(findings(history)) == ["the request that writes 1 was applied twice"]
 
 
 @pytest.mark.parametrize("broken", [lambda seen: seen[:0], lambda seen: [*seen, *seen]])
@@ -124,7 +124,7 @@ def test_a_key_that_goes_by_itself_is_noticed():
     history = a_history()
     history.heard = [one for one in history.heard if not isinstance(one.asked, DeleteRangeRequest)]
     (found,) = findings(history)
-    assert found.endswith("was deleted at revision 4, and no client had asked for it")
+    assert found.endswith("was deleted at revision 4, but no client requested that")
     history.open_deletes[b"a"] += 1  # a client had, and got no answer
     assert list(findings(history)) == []
 
@@ -174,14 +174,16 @@ def test_a_renewal_counts_if_its_leader_still_led():
 def test_a_lease_that_is_called_dead_while_it_lives_is_noticed():
     history = with_a_lease(seen=2.1)
     history.leases["l"].denied.append(1.0)
-    assert list(findings(history)) == ["the lease of l had time until 2.00, and was denied at 1.00"]
+    assert list(findings(history)) == [
+        "the lease of l was valid until 2.00, but was reported missing at 1.00"
+    ]
 
 
 def test_a_key_that_survives_the_end_of_its_lease_is_noticed():
     history = with_a_lease(seen=2.1)
     history.leases["l"].was_to_end, history.leases["l"].ended_at = True, 2
     (found,) = findings(history)
-    assert found.startswith("l was there after revision 2")
+    assert found.startswith("l still existed after revision 2")
 
 
 # --- a real server ------------------------------------------------------------------------------
@@ -228,7 +230,7 @@ def test_a_server_that_forgets_acknowledged_writes_is_noticed(tmp_path):
         found = trio.run(found_at, server.wait_until_it_serves().url)
     finally:
         server.kill()
-    assert any("acknowledged, and lost" in one for one in found)
+    assert any("acknowledged but lost" in one for one in found)
 
 
 # --- locks --------------------------------------------------------------------------------------

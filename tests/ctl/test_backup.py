@@ -118,7 +118,7 @@ def test_the_v2_keys_are_saved_where_v3_requests_are_lost(folder):
         open_storage(RealFiles(), str(data))
     ended = run("backup", f"--data-dir={data}", f"--backup-dir={backup}")
     assert (ended.code, ended.out) == (0, "")
-    assert "saving the v2 keys only" in ended.err
+    assert "saving only the v2 keys" in ended.err
     restored = run("restore", f"--backup-dir={backup}", f"--data-dir={new}")
     assert restored.code == 0
     kept = find(read(new).stored.snapshot.state.root, "/1/x")
@@ -157,7 +157,7 @@ def test_a_backup_waits_for_the_commit_index_of_a_running_member(data, folder, m
     monkeypatch.setattr("learnetcd.ctl.backup.sleep", member_goes_on)
     with closing(storage):
         ended = run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
-    assert "will lack" not in ended.err
+    assert "will not have" not in ended.err
     restored = run("restore", f"--backup-dir={folder / 'backup'}", f"--data-dir={folder / 'new'}")
     assert restored.out.startswith("Restored 4 nodes, as of entry 6 of the backup.\n")
 
@@ -238,7 +238,7 @@ def test_a_backup_goes_to_an_empty_place_only(data, folder):
     ("words", "sentence"),
     [
         (("backup", "--data-dir=nowhere"), "open nowhere/member/snap: no such file or directory"),
-        (("restore", "--backup-dir=nowhere"), "nowhere/member/wal: there is no file of a log"),
+        (("restore", "--backup-dir=nowhere"), "nowhere/member/wal: no WAL files found"),
         (("restore", "--initial-cluster=x"), "--initial-cluster has 'x', where NAME=URL"),
         (("restore", "--initial-cluster=x=127.0.0.1:1"), "first path segment in URL"),
         (("restore", "--name=y", "--initial-cluster=x=http://x:1"), "has no member 'y'"),
@@ -267,7 +267,7 @@ def test_a_damaged_log_is_no_source(data, folder):
 def test_a_member_is_never_restored_on_top_of_another(data, folder):
     ended = run("restore", f"--backup-dir={data}", f"--data-dir={data}")
     assert ended.code == 2
-    assert "has the data of a member already" in ended.err
+    assert "already contains a member's data" in ended.err
 
 
 def test_a_server_of_ours_goes_on_where_the_backup_ends(data, folder):

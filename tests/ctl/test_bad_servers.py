@@ -92,7 +92,7 @@ def test_a_member_that_hangs_up_may_want_tls_or_not():
     assert (ended.code, ended.out) == (1, "")
     first, hint = ended.err.splitlines()
     assert first == "Error: EOF"
-    assert "write https://" in hint
+    assert "with https://" in hint
 
 
 @pytest.mark.parametrize(
@@ -129,7 +129,7 @@ def test_a_refused_removal_is_not_taken_for_a_missing_leader(has_leader):
         ended = run("--endpoints", url, "--no-sync", "member", "remove", "a1")
     assert (ended.code, ended.out) == (1, "")
     assert f"client: etcd member {url} has no leader\n" in ended.err
-    assert ("But infra0 leads the cluster." in ended.err) == has_leader
+    assert ("However, infra0 is the leader." in ended.err) == has_leader
 
 
 def test_the_next_endpoint_is_asked_when_one_has_no_leader():

@@ -88,7 +88,7 @@ def test_what_we_cannot_do_is_never_dropped_silently():
     ("files", "complaint"),
     [
         ({"--ca-file": "/no/ca"}, "open /no/ca: no such file or directory\n"),
-        ({"--ca-file": __file__}, f"tls: {__file__} can't be used: "),
+        ({"--ca-file": __file__}, f"tls: cannot use {__file__}: "),
         ({"--cert-file": __file__}, "KeyFile and CertFile must both be present"),
         (
             {"--cert-file": f"{pki()}/client.pem", "--key-file": f"{pki()}/alice-key.pem"},

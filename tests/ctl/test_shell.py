@@ -44,7 +44,7 @@ def test_lines_from_a_file_are_carried_out_each_with_its_curl_line(url):
         "No help topic for 'nosuch'",
         f"curl '{url}/v2/keys/x?quorum=true&recursive=false&sorted=false'",
         "No closing quotation.",
-        "You are in the shell already; Ctrl+D ends it.",
+        "You are already in the shell. Ctrl+D exits.",
     ]
 
 
@@ -149,9 +149,7 @@ def test_a_write_is_explained_from_the_servers_own_trace_up_to_the_event_for_wat
     assert not any("became an entry of the Raft log" in line for line in story)
     assert any("/told was created at" in line for line in story)
     assert any("It expires at" in line for line in story)
-    assert story[-1].endswith(
-        "Watchers of /told and of the directories above it got the event: set."
-    )
+    assert story[-1].endswith("Watchers of /told and of its parent directories were notified: set.")
 
 
 def test_escape_sequences_in_a_value_do_not_reach_the_terminal(url):
@@ -165,7 +163,7 @@ def test_a_server_without_a_trace_is_explained_from_outside(url, monkeypatch):
     story = explained(url, "set", "/told", "v")[2].splitlines()[1:]
     assert "This member is the leader of term" in story[0]
     assert any("became an entry of the Raft log" in line for line in story)
-    assert story[-1].endswith("got the event: set.")
+    assert story[-1].endswith("were notified: set.")
 
 
 @pytest.mark.parametrize("header", ["{", "7", "[7]", '[{"sentence": "x"}]', "null"])
@@ -180,17 +178,17 @@ def test_a_refusal_is_explained_after_its_error(url):
     code, out, err = explained(url, "mk", "/msg", "v")
     assert (code, out) == (4, "")
     assert err.startswith("Error:  105: Key already exists (/msg)")
-    assert "Watchers got no event." in err
+    assert "No watchers were notified." in err
 
 
 def test_a_local_read_is_explained_otherwise_than_one_through_the_log(url):
-    assert "answered alone" in explained(url, "get", "/msg")[2]
+    assert "from its own store" in explained(url, "get", "/msg")[2]
     assert "went through the Raft log" in explained(url, "get", "-q", "/msg")[2]
 
 
 def test_a_change_of_users_is_not_explained_as_one_of_members(ours_alone):
     told = explained(ours_alone, "role", "add", "clerk")[2]
-    assert "Users and roles are in the store, in a part" in told
+    assert "Users and roles are kept in a hidden part" in told
     assert "change of members" not in told
     assert "refused it (404). Nothing changed." in explained(ours_alone, "role", "get", "none")[2]
 
@@ -202,7 +200,7 @@ def test_the_password_goes_with_each_request_that_an_explanation_needs(ours_alon
     ended = run(*root, "set", "/told", "v")
     assert (ended.code, ended.out) == (0, "v\n")
     assert "put /told=v" in ended.err
-    assert ended.err.endswith("got the event: set.\n")
+    assert ended.err.endswith("were notified: set.\n")
     assert explain.ASKING == {"X-Learnetcd-Explain": "yes"}
     # In the shell, too, and nowhere else.
     ended = run(*root, "shell", stdin=b"get /told\n")

@@ -209,7 +209,7 @@ def test_variables_can_name_the_keys_of_a_watch():
             [f"--cert={__file__}", f"--key={__file__}"],
             f"tls: failed to find any PEM data in {__file__} or {__file__}",
         ),
-        ([f"--cacert={__file__}"], f"tls: {__file__} can't be used: no certificate or crl found"),
+        ([f"--cacert={__file__}"], f"tls: cannot use {__file__}: no certificate or crl found"),
     ],
 )
 def test_certificate_files_that_cannot_be_used_are_named_before_anything_is_sent(flags, why):

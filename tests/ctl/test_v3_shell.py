@@ -27,7 +27,7 @@ def test_lines_from_a_file_are_carried_out_each_with_its_curl_line(url):
     assert said[0] == f"""curl -X POST {url}/v3/kv/put -d '{{"key":"L3g=","value":"YSBi"}}'"""
     assert said[-3].endswith("type `get --prefix --keys-only KEY`.")
     assert said[-2] == f"""curl -X POST {url}/v3/kv/range -d '{{"key":"L3g="}}'"""
-    assert said[-1] == "You are in the shell already; Ctrl+D ends it."
+    assert said[-1] == "You are already in the shell. Ctrl+D exits."
 
 
 @pytest.mark.parametrize(
@@ -71,7 +71,7 @@ def test_a_write_is_explained_from_the_servers_own_trace(url):
     said = ["put /told=v", "to its WAL", "commits entry", "applies", "was at revision"]
     found = [next(place for place, line in enumerate(story) if word in line) for word in said]
     assert found == sorted(found)
-    assert not any("became an entry" in line for line in story)
+    assert not any("became a Raft log entry" in line for line in story)
 
 
 def test_a_server_without_a_trace_is_explained_from_outside(url, monkeypatch):
@@ -79,7 +79,7 @@ def test_a_server_without_a_trace_is_explained_from_outside(url, monkeypatch):
     story = told(url, "put", "/told", "v")[2]
     assert len(story) == 3
     assert "became an entry of the Raft log" in story[1]
-    assert "answered in term" in story[2]
+    assert "responded in term" in story[2]
 
 
 def test_a_refusal_and_each_kind_of_read_are_explained(url):
@@ -87,6 +87,6 @@ def test_a_refusal_and_each_kind_of_read_are_explained(url):
     assert code == 1
     assert story[0] == "Error: etcdserver: mvcc: required revision is a future revision"
     assert story[-1].endswith("Nothing changed.")
-    assert any("So the answer is up to date" in line for line in told(url, "get", "/told")[2])
-    assert any("answered alone" in line for line in told(url, "get", "a", "--consistency=s")[2])
+    assert any("a linearizable read" in line for line in told(url, "get", "/told")[2])
+    assert any("from its own store" in line for line in told(url, "get", "a", "--consistency=s")[2])
     assert told(url, "endpoint", "hashkv")[2][0].startswith("There is nothing to explain")

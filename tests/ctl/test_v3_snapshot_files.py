@@ -97,7 +97,7 @@ def test_get_reads_a_snapshot_file(of_3_5, tmp_path):
     assert json.loads(ctl(*EVERYTHING, "--snapshot", saved).out)["kvs"] == KEYS_OF_3_5["kvs"]
     assert "compacted" in ctl("get", "x", "--rev=2", "--snapshot", saved).err
     (tmp_path / "text").write_text("no database")
-    assert "not the database" in ctl("get", "x", "--snapshot", tmp_path / "text").err
+    assert "not an etcd database" in ctl("get", "x", "--snapshot", tmp_path / "text").err
 
 
 def test_kubernetes_objects_are_decoded(tmp_path):

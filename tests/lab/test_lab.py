@@ -62,7 +62,7 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
     stage.get_by_role("button", name="Inspect").click()
     cluster = page.locator(".learnetcd").first
     ring, said = cluster.locator(".pane-ring svg"), cluster.locator("[aria-live]")
-    expect(ring).to_contain_text("knows no leader")
+    expect(ring).to_contain_text("no known leader")
     before = ring.inner_html()
 
     # A click is a step; the sentence of the step is said.

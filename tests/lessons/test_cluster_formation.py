@@ -48,7 +48,7 @@ def test_the_files_of_the_local_cluster_form_one_over_their_routes(tmp_path: Pat
     ("texts", "said"),
     [
         ([], NONE),
-        (["ETCD_NAME"], "host 1: It does not start. host 1, line 1: NAME=VALUE is expected"),
+        (["ETCD_NAME"], "host 1: It does not start. host 1, line 1: expected NAME=VALUE"),
         (["ETCD_ELECTION_TIMEOUT=1"], "--election-timeout (1 ms) must be at least five times"),
         ([""], "default is a cluster."),
     ],

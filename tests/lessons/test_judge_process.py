@@ -71,7 +71,7 @@ def test_what_the_code_prints_is_shown_and_can_not_pass_for_a_verdict(tmp_path: 
 def test_a_loop_without_an_end_is_told_with_its_line(tmp_path: Path):
     verdict = judged(tmp_path, "    while True:\n        pass\n")
     assert "line 5" in verdict.sentence or "line 6" in verdict.sentence
-    assert "not come to an end" in verdict.sentence
+    assert "did not finish" in verdict.sentence
 
 
 def test_a_line_that_takes_for_ever_is_stopped(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
@@ -103,7 +103,7 @@ def test_memory_without_an_end_is_refused(tmp_path: Path):
         ("    raise SystemExit\n", "SystemExit"),
         ("    return maybe\n", "NameError"),
         ("    return\n", "True or False was expected"),
-        ("  \tdef(:\n", "not Python"),
+        ("  \tdef(:\n", "syntax error"),
         ("    import os\n    os._exit(0)\n", "exited before"),
     ],
 )

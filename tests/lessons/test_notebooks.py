@@ -162,7 +162,7 @@ def test_a_form_answers_each_change_of_a_file(lesson: Lesson):
     examples, texts, said = form.children
     assert "etcd-0-14 form a cluster." in said.value
     examples.value = "etcd-0-14 has another token"
-    assert "its --initial-cluster-token differs" in said.value
+    assert "its --initial-cluster-token must differ" in said.value
     texts.children[2].value = texts.children[2].value.replace("token-2", "token")
     assert "etcd-0-14 form a cluster." in said.value
     texts.children[0].value = texts.children[1].value = ""

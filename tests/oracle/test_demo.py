@@ -38,10 +38,10 @@ def test_a_play_does_not_begin_among_the_keys_of_others(folder, start_etcd):
     etcd = start_etcd(folder / "data")
     v3(etcd.port, "put", "/config/ours", "1")
     ended = perform("lock", "--v3", "--against", etcd.url)
-    assert (ended.returncode, ended.stdout) == (2, f"Looking for a cluster at {etcd.url} ...\n")
-    assert "The cluster has keys below /config," in ended.stderr
+    assert (ended.returncode, ended.stdout) == (2, f"Connecting to the cluster at {etcd.url} ...\n")
+    assert "The cluster already has keys under /config," in ended.stderr
     etcd.put("/config/ours", "1")
     ended = perform("lock", "--against", etcd.url)
-    assert (ended.returncode, ended.stdout) == (2, f"Looking for a cluster at {etcd.url} ...\n")
-    assert "The cluster has keys below /config," in ended.stderr
+    assert (ended.returncode, ended.stdout) == (2, f"Connecting to the cluster at {etcd.url} ...\n")
+    assert "The cluster already has keys under /config," in ended.stderr
     assert etcd.value("/config/ours") == "1"

@@ -32,7 +32,7 @@ def test_real_ones_and_ours_find_each_other(tmp_path, registry):
         # Whoever comes too late is told so.
         late = cluster.start(4, discovery, "--discovery-fallback=exit")
         assert late.exit_code() == 1
-        assert "is full: it has its 3 members" in late.said()
+        assert "already has all its 3 members" in late.said()
         del cluster.processes[4]
         # Once it began, nobody asks the registry any more.
         known.kill_all()

@@ -23,7 +23,7 @@ def test_a_write_to_etcd_is_explained_by_headers_and_watches(
     ended = run("--endpoints", url, "--no-sync", "--explain", "set", "/told", "v")
     assert (ended.code, ended.out) == (0, "v\n")
     assert "This member is the leader of term" in ended.err
-    assert ended.err.endswith("of the directories above it got the event: set.\n")
+    assert ended.err.endswith("of its parent directories were notified: set.\n")
 
 
 def test_an_etcd_is_watched_as_far_as_it_tells_of_itself(
@@ -57,9 +57,9 @@ def test_an_etcd_with_tls_and_accounts_can_be_watched_with_credentials(folder: P
         for line in words:
             ended = run("--endpoints", url, *certificates.client_flags(pki()), *line.split())
             assert ended.code == 0, ended.err
-        with pytest.raises(UserError, match="no handshake"):
+        with pytest.raises(UserError, match="TLS handshake failed"):
             AttachedSession([url])
-        with pytest.raises(UserError, match="it answers 401"):
+        with pytest.raises(UserError, match="it responded with 401"):
             AttachedSession([url], credentials_in(variables))
         root = {**variables, "ETCDCTL_USERNAME": "root:secret"}
         session = AttachedSession([url], credentials_in(root))

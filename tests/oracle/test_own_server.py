@@ -27,6 +27,6 @@ def test_a_mistake_that_only_real_ids_show_ends_a_server_with_one_sentence(tmp_p
         member.command, env=environment(), capture_output=True, text=True, timeout=300, check=False
     )
     assert ended.returncode == 1
-    assert f"{path} has stopped this member: advance_commit, line " in ended.stderr
+    assert f"stopped by an error in {path}: advance_commit, line " in ended.stderr
     assert wrong.gets in ended.stderr.rstrip().split("\n")[-1]
     assert "Traceback" not in ended.stderr

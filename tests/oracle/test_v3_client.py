@@ -50,9 +50,9 @@ def the_password_gives_access(etcd: Process) -> None:
             await trio.to_thread.run_sync(v3, etcd.port, "--user=root:rootpw", "user", "add", "a:b")
             await client.put("/x", "1")
         for shown, why in (
-            (Credentials(), "the cluster wants a user name and a password"),
-            (Credentials(username="root", password="x"), "the user name or the password is wrong"),
-            (Credentials(username="kim", password="kimpw"), "the user may not do this"),
+            (Credentials(), "the cluster requires a user name and password"),
+            (Credentials(username="root", password="x"), "the user name or password is incorrect"),
+            (Credentials(username="kim", password="kimpw"), "the user does not have permission"),
         ):
             async with Client([etcd.url], shown=shown) as client:
                 with pytest.raises(NotAllowed, match=why):

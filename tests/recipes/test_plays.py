@@ -167,7 +167,7 @@ def test_a_program_that_is_started_again_says_why_in_one_sentence():
             runner.program("a").start(give_up)
 
     trio.run(main, clock=MockClock(autojump_threshold=0))
-    assert said == ["is started again: no answer"]
+    assert said == ["restarts: no answer"]
 
 
 def test_a_job_that_waits_is_late_and_one_that_is_nowhere_is_lost():

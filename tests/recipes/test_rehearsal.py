@@ -9,9 +9,9 @@ from learnetcd.recipes.demo.rehearsal import COLUMNS, outcomes, rehearse
 
 def test_a_rehearsal_says_what_each_program_did_and_when():
     naive = str(rehearse("lock", "paused", naive=True))
-    assert " 4.0 s  b       has the lock, fence 3\n" in naive
+    assert " 4.0 s  b       acquires the lock with fencing token 3\n" in naive
     assert naive.endswith("BROKEN: each program has its turn, and no program writes after a later "
-                          "holder. b (fence 3), then a (fence 1).")  # fmt: skip
+                          "holder. b (token 3), then a (token 1).")  # fmt: skip
     assert "a       is refused: fence 1 is lower than 3" in str(rehearse("lock", "paused"))
 
 
@@ -33,5 +33,5 @@ def test_the_table_has_the_verdict_of_each_demo_under_each_fault_of_a_program():
 def test_an_unknown_demo_or_fault_is_named():
     with pytest.raises(UserError, match="lokc"):
         rehearse("lokc")
-    with pytest.raises(UserError, match="fault of pubsub"):
+    with pytest.raises(UserError, match="pubsub fault"):
         rehearse("pubsub", "killed")

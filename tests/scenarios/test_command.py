@@ -32,7 +32,7 @@ def test_a_scene_is_told_by_what_changes(learnetcd):
     assert code == 0
     assert "first-leader: A candidate needs the votes of a majority, not of every member." in said
     assert "  1122 ms  step\n           S2 L t1 v2 c0 []\n" in said
-    assert "The scene shows its claim" in said
+    assert "The scene passed" in said
 
 
 def test_a_scene_without_expected_lines_is_not_said_to_show_its_claim(learnetcd, tmp_path):
@@ -40,8 +40,8 @@ def test_a_scene_without_expected_lines_is_not_said_to_show_its_claim(learnetcd,
     mine.write_text("claim: S1 wins\n\nelect S1\n", encoding="utf-8")
     code, said, _ = learnetcd("simulate", mine)
     assert code == 0
-    assert "It has no expected lines, so nothing was compared." in said
-    assert "shows its claim" not in said
+    assert "The scene has no expected results to check." in said
+    assert "scene passed" not in said
 
 
 def test_with_narrate_each_thing_that_happens_is_a_sentence(learnetcd):
@@ -100,7 +100,7 @@ def test_a_violation_that_a_scene_is_about_is_shown_and_is_no_failure(learnetcd)
 def test_a_scene_may_be_played_otherwise(learnetcd, words):
     code, said, _ = learnetcd("simulate", "first-leader", *words)
     assert code == 0
-    assert "Played with a changed setup" in said
+    assert "The setup was changed" in said
 
 
 @pytest.mark.parametrize(
@@ -108,7 +108,7 @@ def test_a_scene_may_be_played_otherwise(learnetcd, words):
     [
         (("cut-leadr",), "Did you mean 'cut-leader'?"),
         (("split", "--profile", "papr"), "Did you mean 'paper'?"),
-        (("split", "--members", 9), "A cluster has 1 to 7 members, not 9."),
+        (("split", "--members", 9), "A cluster must have 1 to 7 members, not 9."),
         (("nowhere.txt",), "No such file"),
     ],
 )

@@ -358,8 +358,8 @@ def test_a_member_that_is_down_gives_no_answer(url):
 @pytest.mark.parametrize(
     ("changed", "difference"),
     [
-        ({"initial_cluster_token": "other"}, "its --initial-cluster-token differs"),
-        ({"initial_cluster": 2}, "--initial-cluster lacks http://"),
+        ({"initial_cluster_token": "other"}, "its --initial-cluster-token must differ"),
+        ({"initial_cluster": 2}, "--initial-cluster is missing http://"),
     ],
 )
 def test_a_member_with_another_beginning_than_the_others_is_told_the_difference(
@@ -450,6 +450,6 @@ def test_members_of_two_clusters_that_meet_are_named_in_the_journal(folder, monk
 
     trio.run(play)
     mismatches = [line for line in warned if "cluster ID mismatch" in line]
-    assert any(line.startswith("refused another member") for line in mismatches)
-    assert any(line.startswith("another member refuses us") for line in mismatches)
+    assert any(line.startswith("rejected a peer") for line in mismatches)
+    assert any(line.startswith("a peer rejected the connection") for line in mismatches)
     assert len(mismatches) == len(set(mismatches))  # not again and again

@@ -44,7 +44,7 @@ def test_clients_leave_the_member_some_files_and_wait_for_theirs(start):
         with ExitStack() as crowd:
             for _ in range(100):
                 crowd.enter_context(server.connect())
-            server.wait_until_it_says("can't accept connections")
+            server.wait_until_it_says("failed to accept a connection")
             late.request("GET", "/version")
             assert status(early, "POST", "/v3/kv/put", PUT) == 200
             assert status(early, "PUT", "/v2/auth/users/root", USER) == 201

@@ -53,22 +53,22 @@ def refusal(folder: Path, *words: str) -> str:
 def test_its_first_lines_have_its_ids_and_its_address(start: Start):
     """The ids are those that etcd 3.4.23 gives to the same member."""
     server = start(is_cold=True)
-    server.wait_until_it_says("the cluster gets a version")
+    server.wait_until_it_says("setting the cluster version")
     program, member, leader, *others = server.said().splitlines()
     assert f"(name: default, data dir: {server.data})" in program
     assert "starting a new member (member id: 8e9e05c52164694d" in member
     assert "cluster id: cdf818194e3a8c32" in member
     assert f"advertised: {server.url})" in member
-    assert leader.endswith(" I | elected a leader (leader: 8e9e05c52164694d, term: 2)")
+    assert leader.endswith(" I | elected leader (leader: 8e9e05c52164694d, term: 2)")
     version, ready = sorted(others, key=lambda line: "ready" in line)  # side by side
-    assert version.endswith(" I | the cluster gets a version (version: 3.4.0, members: 3.4.31)")
+    assert version.endswith(" I | setting the cluster version (version: 3.4.0, members: 3.4.31)")
     assert ready.endswith(f" I | ready to serve client requests (urls: {server.url})")
 
 
 def test_a_member_alone_elects_itself_without_waiting_for_its_timeout(start: Start):
     server = start("--election-timeout=50000", "--heartbeat-interval=100")
     server.put("/x", "1")
-    assert "elected a leader" in server.said()
+    assert "elected leader" in server.said()
 
 
 def test_it_ends_by_the_signal_that_ends_it(start: Start):
@@ -140,12 +140,12 @@ def test_a_copy_of_a_member_at_rest_holds_its_last_write(start: Start):
 @pytest.mark.parametrize(
     ("words", "exit_code", "sentence"),
     [
-        (["--help"], 0, "Runs one member of etcd"),
+        (["--help"], 0, "Runs one etcd member"),
         (["--version"], 0, "learnetcd "),
         (["--nmae=a"], 2, "There is no flag --nmae. Did you mean '--name'?"),
-        (["--max-wals=x"], 2, "--max-wals=x: it takes a whole number, 0 or more."),
+        (["--max-wals=x"], 2, "--max-wals=x: expected a non-negative integer."),
         (["start"], 1, "'start' is not a valid flag"),
-        (["--cert-file=x"], 1, "--cert-file and --key-file go together: one of them is"),
+        (["--cert-file=x"], 1, "--cert-file and --key-file must be set together"),
         (
             ["--listen-peer-urls=https://127.0.0.1:1"],
             1,
@@ -166,9 +166,7 @@ def test_the_command_line_is_answered(
 def test_warnings_come_before_anything_is_served(start: Start):
     server = start("--unsafe-no-fsync")
     lines = server.said().splitlines()
-    said = (
-        "Without effect here: --unsafe-no-fsync (every write is on the disk before it is answered)."
-    )
+    said = "These settings have no effect: --unsafe-no-fsync (every write is synced to disk before it is acknowledged)."
     assert f" W | {said}" in lines[1]
 
 
@@ -234,7 +232,7 @@ def test_its_identity_comes_from_its_data_not_from_its_flags(start: Start):
 
 def test_an_existing_cluster_without_an_answer_can_not_be_joined(tmp_path: Path):
     sentence = refusal(tmp_path, "--initial-cluster-state=existing", *ports_of_its_own())
-    assert "No member of --initial-cluster could send the list of members" in sentence
+    assert "Cannot get the member list" in sentence
     assert not (tmp_path / "default.etcd").exists()
 
 

@@ -360,7 +360,10 @@ def test_the_past_of_one_of_several_is_replayed_and_stepped_without_the_invarian
     assert main(["replay", str(path), "--narrate"]) == 0
     said = capsys.readouterr().out
     assert "S2 votes for S3 in term 2" in said
-    assert "This is one member of several: the invariants of the cluster were not checked." in said
+    assert (
+        "The cluster's invariants were not checked, because this is only one of its members."
+        in said
+    )
     session = Session.load(path)
     view = session.view()
     assert (view.is_part, view.packets, view.violated, session.invariants()) == (True, (), (), ())

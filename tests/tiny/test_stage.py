@@ -40,4 +40,4 @@ def test_the_page_shows_what_the_copy_does(tmp_path):
 
 def test_a_page_that_cannot_be_written_is_an_error(tmp_path, capsys):
     assert main(["check", "tiny", "--stage", str(tmp_path)]) == 2
-    assert "Can't write" in capsys.readouterr().err
+    assert "Cannot write" in capsys.readouterr().err

@@ -69,12 +69,12 @@ def test_a_finding_is_told_where_nothing_can_be_written(
     check.report_finding(found)
     told = capsys.readouterr().out
     assert "learnetcd check swarm --seed 12" in told
-    assert "swarm-12.recording can't be written here: Permission denied." in told
+    assert "Cannot write swarm-12.recording: Permission denied." in told
 
 
 def test_a_scene_is_checked_by_name(capsys: pytest.CaptureFixture[str]):
     assert main(["check", "scenes", "first-leader"]) == 0
-    assert "1 scene, and each shows its claim." in capsys.readouterr().out
+    assert "1 scene passed." in capsys.readouterr().out
 
 
 def test_the_share_code_of_a_finding_rebuilds_the_run(monkeypatch: pytest.MonkeyPatch):
@@ -111,7 +111,7 @@ def test_ctrl_c_ends_a_check_of_mutants_at_once():
     ("words", "complaint"),
     [
         (("--scene", "no-such-scene"), "There is no scene 'no-such-scene'"),
-        (("--own", "mine.py", "--broken", "own-term"), "--own and --broken don't go together"),
+        (("--own", "mine.py", "--broken", "own-term"), "--own cannot be used with --broken"),
     ],
 )
 def test_what_a_search_can_not_do_is_said_before_it_begins(words, complaint, capsys):

@@ -181,19 +181,19 @@ def test_one_life_is_tried_again(capsys):
 
 def test_many_lives_are_tried_by_two_processes(capsys):
     assert main(["check", "crashes", "--points", "200"]) == 0
-    assert "no loss" in capsys.readouterr().out
+    assert "no data lost" in capsys.readouterr().out
 
 
 def test_a_loss_is_told_with_its_seed_and_its_point(capsys, monkeypatch):
-    report = {"seed": 41, "points": 812, "found": "sync x.wal", "sentence": "everything is gone"}
+    report = {"seed": 41, "points": 812, "found": "sync x.wal", "sentence": "all data was lost"}
     monkeypatch.setattr("learnetcd.verification.jobs.runner.tried", lambda *_, **__: iter([report]))
     assert main(["check", "crashes"]) == 1
     out = capsys.readouterr().out
-    assert "Seed 41, point 812, before: sync x.wal\n  everything is gone" in out
+    assert "Seed 41, point 812, before: sync x.wal\n  all data was lost" in out
     assert "learnetcd check crashes --seed 41" in out
 
 
 def test_no_crash_at_all_is_no_check(capsys):
     with pytest.raises(SystemExit):
         main(["check", "crashes", "--points", "0"])
-    assert "a whole number above zero" in capsys.readouterr().err
+    assert "a positive integer" in capsys.readouterr().err

@@ -44,4 +44,4 @@ def test_the_model_checker_searches_in_both_ways(capsys: pytest.CaptureFixture[s
 
 def test_mutants_say_that_they_need_processes(capsys: pytest.CaptureFixture[str]):
     assert main(["check", "mutants", "B02"]) == 2
-    assert "needs a process of its own, which no web page can start" in capsys.readouterr().err
+    assert "needs its own process" in capsys.readouterr().err

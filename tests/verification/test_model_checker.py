@@ -225,8 +225,8 @@ def test_the_command_finds_tells_and_writes_a_recording_that_opens_before_the_en
     monkeypatch.chdir(tmp_path)
     assert main(["check", "model", "--broken", "vote-memory"]) == 0
     told = capsys.readouterr().out
-    assert "was broken, by" in told
-    assert "With the rule switched on, the same decisions break nothing." in told
+    assert "was violated in" in told
+    assert "With the rule enabled, the same decisions violate nothing." in told
     session = Session.load("search-vote-memory.recording")
     assert session.view().violated
     session.seek(session.view().length - 1)
@@ -248,4 +248,4 @@ def test_what_is_not_found_in_time_is_a_failure(capsys: pytest.CaptureFixture[st
         main(["check", "search", "--broken", "read-quorum", "--depth", "1", "--minutes", "0.01"])
         == 1
     )
-    assert "No run was found" in capsys.readouterr().out
+    assert "Found no run" in capsys.readouterr().out

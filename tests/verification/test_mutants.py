@@ -77,7 +77,7 @@ def test_a_process_that_has_imported_the_core_is_not_patched_any_more():
     from learnetcd.core.raft import majority
     from learnetcd.verification.mutation.patching import patch
 
-    with pytest.raises(AssertionError, match="imported already"):
+    with pytest.raises(AssertionError, match="already imported"):
         patch(next(one for one in MUTANTS if one.id == "B25"))
     assert majority(4) == 3
 
@@ -110,5 +110,5 @@ def test_beside_chosen_mutants_the_correct_code_repeats_only_what_noticed_them()
 
 
 def test_a_broken_child_is_not_taken_for_a_silent_one():
-    with pytest.raises(RuntimeError, match="broke down"):
+    with pytest.raises(RuntimeError, match="process failed"):
         list(runner.reports("sound", "no such check", ()))

@@ -48,7 +48,7 @@ def test_a_seed_that_kills_its_workers_is_named():
         def result(self) -> None:
             raise distributed.KilledWorker("swarm", None, 3)
 
-    with pytest.raises(UserError, match="died while they ran seed 41"):
+    with pytest.raises(UserError, match="died while running seed 41"):
         workers.report_of(Deadly(), "swarm", 41)
 
 
@@ -93,7 +93,7 @@ def test_workers_find_the_run_that_a_broken_rule_allows(
 @pytest.mark.parametrize("check", ["swarm", "model"])
 def test_a_learners_code_stays_here(check: str, capsys: pytest.CaptureFixture[str]):
     assert main(["check", check, "--own", "mine.py", "--on", "tcp://127.0.0.1:1"]) == 2
-    assert "--own and --on don't go together" in capsys.readouterr().err
+    assert "--own cannot be used with --on" in capsys.readouterr().err
 
 
 def test_a_scheduler_without_a_worker_is_told():
@@ -109,12 +109,12 @@ def test_a_scheduler_without_a_worker_is_told():
 @pytest.mark.parametrize("nowhere", ["tcp://127.0.0.1:1", "here"])
 def test_a_scheduler_that_is_not_there_is_told(nowhere: str, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(workers, "ANSWER_S", 0.1)
-    with pytest.raises(UserError, match=f"No scheduler answers at {nowhere}"):
+    with pytest.raises(UserError, match=f"No scheduler is responding at {nowhere}"):
         next(workers.tried(nowhere, "swarm", range(1, 2)))
 
 
 def test_a_scheduler_that_dies_is_told(cluster: Any):
-    told = pytest.raises(UserError, match="does not answer any more")
+    told = pytest.raises(UserError, match="has stopped responding")
     with told, workers.connected(cluster.scheduler_address):
         raise distributed.CancelledError  # by it, the library tells of a lost connection
 
@@ -129,7 +129,10 @@ def test_without_the_library_the_command_says_how_to_add_it(
 
 @pytest.mark.parametrize(
     ("theirs", "told"),
-    [("0.0.9", "w1 has learnetcd 0.0.9; install 0.1.0"), (None, "w1 has no learnetcd; install")],
+    [
+        ("0.0.9", "w1 has learnetcd 0.0.9; install 0.1.0"),
+        (None, "w1 does not have learnetcd; install"),
+    ],
 )
 def test_a_worker_with_another_version_is_refused(theirs: str | None, told: str):
     ours = {"packages": {"learnetcd": "0.1.0"}}

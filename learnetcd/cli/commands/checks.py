@@ -12,7 +12,10 @@ from learnetcd.cli.commands.row import Command, add_own_option, amount, bad_valu
 def add_own_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd exercise`."""
     parser.add_argument(
-        "file", metavar="FILE", nargs="?", help="a Python file with your parts of a member"
+        "file",
+        metavar="FILE",
+        nargs="?",
+        help=("a Python file with your implementation of parts of a member"),
     )
     parser.add_argument("--scene", metavar="NAME", help="compare in this scene only")
     parser.add_argument(
@@ -21,8 +24,10 @@ def add_own_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--stub",
         metavar="PART",
-        help="print a file to fill in, for a part: grant_vote, quorum, append_entries, wal, "
-        "advance_commit, serve_read, apply, compact or start_change",
+        help=(
+            "print a stub for a part: grant_vote, quorum, append_entries, wal, "
+            "advance_commit, serve_read, apply, compact or start_change"
+        ),
     )
 
 
@@ -32,7 +37,9 @@ def add_differences_options(parser: ArgumentParser) -> None:
         "word", metavar="WORD", nargs="?", help="only differences that mention WORD"
     )
     parser.add_argument(
-        "--markdown", action="store_true", help="print all of them as docs/differences.md"
+        "--markdown",
+        action="store_true",
+        help=("print them all as Markdown, for docs/differences.md"),
     )
 
 
@@ -47,7 +54,7 @@ def add_swarm_options(parser: ArgumentParser) -> None:
     ends.add_argument(
         "--minutes", type=duration, default=1.0, metavar="M", help="how long to run (default: 1)"
     )
-    ends.add_argument("--seeds", type=amount, metavar="N", help="run the seeds 1 to N")
+    ends.add_argument("--seeds", type=amount, metavar="N", help="run seeds 1 to N")
     ends.add_argument("--seed", type=int, metavar="N", help="run only this seed")
     add_own_option(parser)
     add_on_option(parser)
@@ -59,7 +66,7 @@ def add_on_option(parser: ArgumentParser) -> None:
         "--on",
         metavar="SCHEDULER",
         default="",
-        help="run on the workers of a dask scheduler, such as tcp://127.0.0.1:8786",
+        help="distribute the runs over a Dask cluster, such as tcp://127.0.0.1:8786",
     )
 
 
@@ -68,14 +75,14 @@ def add_search_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--broken",
         metavar="RULE",
-        help="switch this safety rule off and find a run that goes wrong; or: all",
+        help="disable this safety rule (or each in turn: all) and find a counterexample",
     )
     parser.add_argument(
         "--members",
         type=int,
         choices=(1, 2, 3, 4, 5),
         default=3,
-        help="the size of the cluster (default: 3)",
+        help="the number of members (default: 3)",
     )
     parser.add_argument(
         "--minutes", type=duration, default=1.0, metavar="M", help="the time limit (default: 1)"
@@ -85,16 +92,16 @@ def add_search_options(parser: ArgumentParser) -> None:
         type=amount,
         default=60,
         metavar="D",
-        help="the longest run, in steps (default: 60)",
+        help="the maximum number of steps in a run (default: 60)",
     )
     parser.add_argument(
         "--seed",
         type=int,
         default=1,
         metavar="N",
-        help="the start of all random choices (default: 1)",
+        help="the random seed (default: 1)",
     )
-    parser.add_argument("--scene", metavar="NAME", help="search from the first state of this scene")
+    parser.add_argument("--scene", metavar="NAME", help="search from this scene's initial state")
     add_own_option(parser)
     add_on_option(parser)
 
@@ -106,10 +113,10 @@ def add_crashes_options(parser: ArgumentParser) -> None:
         type=amount,
         default=20_000,
         metavar="N",
-        help="try at least this many crashes (default: 20000, about half a minute)",
+        help="test at least this many crash points (default: 20000, about half a minute)",
     )
     parser.add_argument(
-        "--seed", type=int, metavar="S", help="run only this data directory's history again"
+        "--seed", type=int, metavar="S", help="rerun only the workload with this seed"
     )
     add_on_option(parser)
 
@@ -123,14 +130,14 @@ def add_survival_options(parser: ArgumentParser) -> None:
         "--seed",
         type=int,
         metavar="S",
-        help="the start of all random choices: which faults, in which order",
+        help="the random seed, which determines the faults and their order",
     )
     parser.add_argument(
         "--etcd",
         type=int,
         choices=(1, 2),
         default=0,
-        help="run etcd, which must be installed, for this many of the three members",
+        help="run this many of the three members with etcd, which must be installed",
     )
 
 
@@ -153,7 +160,7 @@ def add_tiny_options(parser: ArgumentParser) -> None:
     )
     seeds = parser.add_mutually_exclusive_group()
     seeds.add_argument(
-        "--seeds", type=amount, default=50, metavar="N", help="run the seeds 1 to N (default: 50)"
+        "--seeds", type=amount, default=50, metavar="N", help="run seeds 1 to N (default: 50)"
     )
     seeds.add_argument("--seed", type=int, metavar="N", help="print every step of this seed")
 
@@ -180,7 +187,7 @@ def add_bench_options(parser: ArgumentParser) -> None:
         type=Path,
         default=Path("etcd-course"),
         metavar="DIR",
-        help="site: the folder that `learnetcd site` made (default: etcd-course)",
+        help="site: the folder that `learnetcd site` wrote (default: etcd-course)",
     )
     parser.add_argument(
         "--writes",
@@ -194,20 +201,20 @@ def add_bench_options(parser: ArgumentParser) -> None:
         type=amount,
         default=100_000,
         metavar="N",
-        help="http: start a server with N keys of the v3 API (default: 100,000)",
+        help="http: start a server with N v3 keys (default: 100,000)",
     )
     parser.add_argument(
         "--against",
         type=Path,
         metavar="DIR",
-        help="http: compare the v2 API with the learnetcd in this folder, and not with etcd",
+        help="http: compare the v2 API with the learnetcd in this folder instead of etcd",
     )
     parser.add_argument(
         "--kills",
         type=amount,
         default=30,
         metavar="N",
-        help="cluster: kill N leaders of each, to measure failover (default: 30)",
+        help="cluster: measure failover by killing N leaders of each cluster (default: 30)",
     )
     parser.add_argument(
         "--seeds",
@@ -223,20 +230,20 @@ def duration(words: str) -> float:
     with suppress(ValueError):
         if 0 < (number := float(words)) < float("inf"):
             return number
-    raise bad_value(f"it takes a number above zero, not {words!r}")
+    raise bad_value(f"expected a positive number, not {words!r}")
 
 
 CHECKS = (
     Command(
         words="exercise",
         old_words="own",
-        summary="write a part of a member yourself, and compare it with the reference",
+        summary="implement part of a member yourself, and compare it with the reference",
         story="""\
-Takes a Python file in which you wrote a part of a member: how it votes, appends entries,
-commits, applies a command, or writes its log. The command gives the same inputs to your
-code and to the reference, and reports the first difference and the rule behind it. The
+Tests a Python file in which you implement part of a member: how it votes, appends entries,
+commits, applies a command, or writes its log. Your code and the reference get the same
+inputs, and the command reports the first difference and the rule that explains it. The
 same file runs in a whole cluster: `tui --own`, `check model --own`, `check swarm --own`.
-Exit code 1 if there is a difference.
+Exits with status 1 if there is a difference.
 """,
         examples="""\
   learnetcd exercise --stub grant_vote       print a file to fill in
@@ -249,10 +256,10 @@ Exit code 1 if there is a difference.
     ),
     Command(
         words="differences",
-        summary="list where learnetcd differs from etcd on purpose, and why",
+        summary="list the deliberate differences from etcd, with their reasons",
         story="""\
-Lists every intended difference from etcd or from the Raft paper: the module, class or
-function, what it does, and why. The list comes from the `Differs:` notes in the sources.
+Lists every deliberate difference from etcd or from the Raft paper: where it is, what
+learnetcd does, and why. The list comes from the `Differs:` notes in the source code.
 """,
         examples="""\
   learnetcd differences                      all of them
@@ -263,15 +270,15 @@ function, what it does, and why. The list comes from the `Differs:` notes in the
     ),
     Command(
         words="check mutants",
-        summary="put one known bug at a time into the code; the checks must find each",
+        summary="mutation testing: plant one known bug at a time, and verify that a check finds it",
         story="""\
-Changes the working code so that it has one known bug (a member forgets its vote, say),
-and runs the checks until one of them fails. A mutant that passes all checks shows a gap
-in the checks. Exit code 1 if there is one.
+Plants one known bug in the code (for example, a member forgets its vote), and runs the
+checks until one of them fails. A mutant that passes them all reveals a gap in the checks,
+and the command then exits with status 1.
 """,
         examples="""\
   learnetcd check mutants                    all of them, one line each
-  learnetcd check mutants figure-8           one of them, with the change in the code
+  learnetcd check mutants figure-8           one of them, with its diff
 """,
         work="learnetcd.cli.check:run_mutants",
         add_options=add_mutants_options,
@@ -280,15 +287,15 @@ in the checks. Exit code 1 if there is one.
         words="check swarm",
         summary="random runs with faults; checks 20 invariants after each step",
         story="""\
-Runs one random simulation after another: messages are lost and duplicated, members
-crash, disks lose unsynced data. It checks every invariant after each step. If one is
-violated, it prints the seed and writes a recording that the tui opens.
+Runs random simulations in which messages are lost and duplicated, members crash, and
+disks lose unsynced data. Every invariant is checked after each step. On a violation, the
+command prints the seed and writes a recording that you can open in the TUI.
 """,
         examples="""\
-  learnetcd check swarm                      for a minute
-  learnetcd check swarm --minutes 10         for longer
-  learnetcd check swarm --seeds 100          the same seeds on every machine
-  learnetcd check swarm --seed 4711          only the seed that failed
+  learnetcd check swarm                      run for a minute
+  learnetcd check swarm --minutes 10         run for longer
+  learnetcd check swarm --seeds 100          run the same seeds on every machine
+  learnetcd check swarm --seed 4711          reproduce a failure
   learnetcd check swarm --on tcp://10.0.0.1:8786     on many machines: see docs/verification.md
 """,
         work="learnetcd.cli.check:run_swarm",
@@ -298,19 +305,18 @@ violated, it prints the seed and writes a recording that the tui opens.
     Command(
         words="check model",
         old_words="check search",
-        summary="model checker: tries all orders of events within bounds",
+        summary="model checker: explores every order of events, within bounds",
         story="""\
-Tries all possible next events, and all events after each of them, within bounds:
-messages in any order, crashes, elections. It runs the same code as the server. With
---broken it switches a safety rule off, finds a run that goes wrong without the rule,
-shortens it, prints it, and writes a recording that the tui opens.
+Explores every order of message deliveries, crashes and elections, within bounds, using
+the same code as the server. With --broken, it disables a safety rule, finds a run that
+violates an invariant, minimizes and prints it, and writes a recording for the TUI.
 """,
         examples="""\
-  learnetcd check model                      with all rules: it must find nothing
-  learnetcd check model --broken own-term    Figure 8 of the paper, or something shorter
-  learnetcd check model --broken all         every rule once; exit code 1 if one is not found
-  learnetcd check model --scene fig8-on      search from the first state of a scene
-  learnetcd check model --own mine.py        members run your code
+  learnetcd check model                      all rules enabled: it should find nothing
+  learnetcd check model --broken own-term    Figure 8 of the paper, or a shorter run
+  learnetcd check model --broken all         each rule in turn; fails if one has no counterexample
+  learnetcd check model --scene fig8-on      search from a scene's initial state
+  learnetcd check model --own mine.py        check your own code
 """,
         work="learnetcd.verification.jobs.findings:run_search",
         computes=True,
@@ -320,15 +326,15 @@ shortens it, prints it, and writes a recording that the tui opens.
         words="check crashes",
         summary="power failures at every disk operation; checks that no acknowledged data is lost",
         story="""\
-Generates random writes, snapshots and restarts on disks in memory, and cuts the power
-before each write, sync, rename and truncate. Unsynced data is then lost, kept, or kept
-in part. It also tries full disks, failing disks and killed processes. Each time a member
-must start, find all acknowledged data, and go on. Exit code 1 if something is lost.
+Generates random writes, snapshots and restarts on in-memory disks, and simulates a power
+failure before each write, sync, rename and truncate. Unsynced data is lost, kept, or partly
+kept. It also simulates full disks, I/O errors and killed processes. Each time, the member
+must restart with all acknowledged data. Exits with status 1 if any is lost.
 """,
         examples="""\
   learnetcd check crashes                    about half a minute
-  learnetcd check crashes --points 100000    some minutes
-  learnetcd check crashes --seed 41          only the history that lost data
+  learnetcd check crashes --points 100000    a few minutes
+  learnetcd check crashes --seed 41          reproduce a failure
 """,
         work="learnetcd.cli.check:run_crashes",
         computes=True,
@@ -338,21 +344,20 @@ must start, find all acknowledged data, and go on. Exit code 1 if something is l
         words="check cluster",
         summary="fault injection on a cluster of real processes; checks every guarantee",
         story="""\
-Runs three members as processes, and clients that write, read, compare-and-swap, append,
-refresh keys and watch. Meanwhile it kills one leader after another, with another fault in
-between: all members are killed, one is frozen, the network is cut, slow or lossy, a disk
-is full, slow or fails. At the end it checks that no acknowledged write is lost, that the
-clients' history is linearizable, that keys expired in time, that watchers got each event
-once, and that all stores are equal. Exit code 1 if a check fails, or if there was too
-little traffic for a verdict.
+Runs three members as processes, with clients that write, read, compare-and-swap, append,
+refresh keys and watch. It repeatedly kills the leader, and injects other faults in between:
+killing all members, pausing one, a partitioned, slow or lossy network, and a full, slow or
+failing disk. It then checks that no acknowledged write was lost, the clients' history is
+linearizable, keys expired on time, watchers received each event exactly once, and all stores
+are equal. Exits with status 1 if a check fails or there was too little traffic for a verdict.
 
-With --etcd some members run etcd; disk faults hit only the others.
+With --etcd, some members run etcd; disk faults affect only the others.
 """,
         examples="""\
-  learnetcd check cluster                    three minutes: 20 leaders, 5,000 writes at least
-  learnetcd check cluster --minutes 1        a short one
+  learnetcd check cluster                    three minutes: at least 20 leaders, 5,000 writes
+  learnetcd check cluster --minutes 1        a short run
   learnetcd check cluster --etcd 1           one of the members runs etcd
-  learnetcd check cluster --seed 7           the same faults again, at other moments
+  learnetcd check cluster --seed 7           repeat the same faults (their timing varies)
 """,
         work="learnetcd.cli.check_cluster:run",
         computes=True,
@@ -362,9 +367,9 @@ With --etcd some members run etcd; disk faults hit only the others.
         words="check tiny",
         summary="random runs with faults on the tiny edition, or on your copy of it",
         story="""\
-Runs three members of the tiny edition (learnetcd/tiny) on a simulated clock, network and
-disk, while messages are lost and members crash. It checks Raft's safety properties after
-each step, and that the clients' history is linearizable. Exit code 1 if a check fails.
+Runs three members of the tiny edition (learnetcd/tiny) with a simulated clock, network and
+disk, while messages are lost and members crash. It checks Raft's safety properties after each
+step, and that the clients' history is linearizable. Exits with status 1 if a check fails.
 """,
         examples="""\
   learnetcd check tiny                       about ten seconds
@@ -378,10 +383,10 @@ each step, and that the clients' history is linearizable. Exit code 1 if a check
     ),
     Command(
         words="check scenes",
-        summary="run all scenes and check that each shows what it claims",
+        summary="run all scenes and check their expected results",
         story="""\
-Runs the scenes that come with learnetcd and compares each result with the claim of the
-scene. Exit code 1 if a scene does not show its claim.
+Runs the built-in scenes and compares each run with the scene's expected results. Exits
+with status 1 if a scene fails.
 """,
         examples="""\
   learnetcd check scenes                     all of them, one line each
@@ -395,9 +400,9 @@ scene. Exit code 1 if a scene does not show its claim.
         words="bench",
         summary="measure the speed of the core, the simulator and the server on this machine",
         story="""\
-Measures how many steps, events and replicated writes the core and the simulator do in a
-second on this machine. The other benchmarks measure the checks, a server, a cluster,
-the students' pages of `learnetcd class` and the web pages of `learnetcd site`.
+Measures how many steps, events and replicated writes per second the core and the simulator
+achieve on this machine. The other benchmarks measure the checks, a server, a cluster, the
+students' pages of `learnetcd class`, and the web pages of `learnetcd site`.
 """,
         examples="""\
   learnetcd bench                            takes about a minute
@@ -405,11 +410,11 @@ the students' pages of `learnetcd class` and the web pages of `learnetcd site`.
   learnetcd bench http                       a server, compared with etcd, if it is installed
   learnetcd bench http --writes 1000000      also check that memory stays flat
   learnetcd bench http --against ../older    a server, compared with another version
-  learnetcd bench cluster                    three members, compared with etcd: some minutes
+  learnetcd bench cluster                    three members, compared with etcd: a few minutes
   learnetcd bench stalls                     how long one large request blocks a member
-  learnetcd bench class                      500 students follow a lecture: some seconds
+  learnetcd bench class                      500 students follow a lecture: a few seconds
   learnetcd bench site --site etcd-course    web pages in headless Chromium: half a minute
-  learnetcd bench --seeds 1000               repeat more runs: some minutes
+  learnetcd bench --seeds 1000               repeat more runs: a few minutes
 """,
         work="learnetcd.verification.bench.benches:run",
         computes=True,

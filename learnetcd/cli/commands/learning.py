@@ -21,23 +21,23 @@ def add_tui_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--narrate",
         action="store_true",
-        help="print sentences instead of a screen, and read keys from stdin, one a line",
+        help="print text instead of drawing the TUI, and read keys from stdin, one per line",
     )
     parser.add_argument("--recording", metavar="FILE", help="open a recording instead of a scene")
     parser.add_argument(
         "--live",
         action="store_true",
-        help="run real members, with ports for curl and etcdctl, that you step",
+        help="step through real members that serve curl and etcdctl on real ports",
     )
     parser.add_argument(
         "--attach",
         nargs="+",
         metavar="URL",
-        help="watch running servers: etcd, or learnetcd with --trace-stream",
+        help="observe running servers: etcd, or learnetcd with --trace-stream",
     )
     add_credentials_options(parser, "--attach")
     parser.add_argument(
-        "--size", type=int, metavar="N", help="--live: how many members (default: 3)"
+        "--size", type=int, metavar="N", help="--live: the number of members (default: 3)"
     )
     parser.add_argument(
         "--data",
@@ -47,7 +47,7 @@ def add_tui_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--proxy",
         action="store_true",
-        help="--live: also run a proxy before them, with a port of its own",
+        help="--live: also run a proxy in front of them, on its own port",
     )
     parser.add_argument(
         "--stop-at",
@@ -61,7 +61,9 @@ def add_tui_options(parser: ArgumentParser) -> None:
     add_look_options(parser)
     add_own_option(parser)
     parser.add_argument(
-        "--own-at", metavar="S1,S2", help="--own: only in these members (default: in all)"
+        "--own-at",
+        metavar="S1,S2",
+        help=("--own: run your code only in these members (default: all)"),
     )
     parser.set_defaults(lessons="learnetcd_lessons.terminal.menu:lessons")
 
@@ -72,9 +74,18 @@ def add_look_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--view",
         choices=("stage", "inspect"),
-        help="the simple picture or the detailed view (default: the one you last chose with I)",
+        help="start on the stage or in Inspect (default: the view that you last used)",
     )
-    parser.add_argument("--no-animation", action="store_true", help="show each beat at once")
+    parser.add_argument(
+        "--no-animation",
+        action="store_true",
+        help=("show each step immediately, without animation"),
+    )
+    parser.add_argument(
+        "--no-animation",
+        action="store_true",
+        help=("show each step immediately, without animation"),
+    )
 
 
 def add_kubernetes_options(parser: ArgumentParser) -> None:
@@ -99,7 +110,7 @@ def add_lab_options(parser: ArgumentParser) -> None:
         "folder",
         nargs="?",
         metavar="DIR",
-        help="your folder of lessons (default: the current one, or a new learnetcd-lessons)",
+        help="your lesson folder (default: the current one, or a new learnetcd-lessons)",
     )
     parser.add_argument(
         "--no-browser", action="store_true", help="print the address instead of opening a browser"
@@ -111,12 +122,12 @@ def add_lab_options(parser: ArgumentParser) -> None:
 
 def add_site_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd site`."""
-    parser.add_argument("folder", metavar="DIR", help="the folder for the pages")
+    parser.add_argument("folder", metavar="DIR", help="the output folder")
     parser.add_argument(
         "--pyodide",
         type=Path,
         metavar="DIR",
-        help="the files of Pyodide (default: npm fetches them)",
+        help="a folder with Pyodide's files (default: download them with npm)",
     )
 
 
@@ -127,7 +138,7 @@ def add_book_options(parser: ArgumentParser) -> None:
         nargs="?",
         metavar="DIR",
         default="learnetcd-book",
-        help="the folder for the pages (default: learnetcd-book)",
+        help="the output folder (default: learnetcd-book)",
     )
     parser.add_argument("--open", action="store_true", help="open it in the browser")
 
@@ -135,32 +146,44 @@ def add_book_options(parser: ArgumentParser) -> None:
 def add_class_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd class`."""
     parser.add_argument(
-        "lecture", nargs="?", metavar="LECTURE", help="a name, the number of a chapter, or a file"
+        "lecture", nargs="?", metavar="LECTURE", help="a lecture name, a chapter number, or a file"
     )
     parser.add_argument(
         "--notes",
         action="store_true",
-        help="in a second terminal: what to say, the next key, the time left, the answers",
+        help=(
+            "in a second terminal, show speaker notes, the next key, the time left and the answers"
+        ),
     )
     parser.add_argument(
         "--host",
         metavar="HOST",
-        help="the address of yours at which students answer with their phones "
-        "(default: only this machine reaches the pages)",
+        help=(
+            "the address of this machine that students' phones connect to (default: only this "
+            "machine can connect)"
+        ),
     )
     parser.add_argument(
         "--port",
         type=port,
         metavar="N",
-        help="the port of the pages (default: 8000 with --host, otherwise any free port)",
+        help=(
+            "the port for the students' pages (default: 8000 with --host, otherwise any free port)"
+        ),
     )
-    parser.add_argument("--anew", action="store_true", help="begin anew after an interruption")
+    parser.add_argument(
+        "--anew",
+        action="store_true",
+        help=("start from the beginning instead of resuming an interrupted lecture"),
+    )
     parser.add_argument(
         "--new",
         nargs="?",
         const="lecture.txt",
         metavar="FILE",
-        help="write a skeleton, or the lecture that you named, to this file (default: lecture.txt)",
+        help=(
+            "write a template, or a copy of the named lecture, to this file (default: lecture.txt)"
+        ),
     )
     parser.add_argument(
         "--refresh",
@@ -171,7 +194,7 @@ def add_class_options(parser: ArgumentParser) -> None:
         "--results",
         nargs="*",
         metavar="FILE",
-        help="compare how your classes answered each question, or those in these recordings",
+        help="compare the answers of your classes, or of these recordings, for each question",
     )
     parser.add_argument("--light", action="store_true", help="dark text on a light background")
 
@@ -186,17 +209,17 @@ the right arrow shows what happens next, and ? explains why. Press I for Inspect
 the detailed view, and F1 for all keys.
 """,
         examples="""\
-  learnetcd tui                              three members without a leader
+  learnetcd tui                              three members, before the first election
   learnetcd tui --scene cut-leader           start with a scene
-  learnetcd tui --members 5 --seed 3         five members, other random choices
-  learnetcd tui --profile etcd-3.5           with pre-vote, as in etcd 3.5
-  learnetcd tui --narrate                    text only: for pipes and screen readers
+  learnetcd tui --members 5 --seed 3         five members and a different random seed
+  learnetcd tui --profile etcd-3.5           with PreVote, as in etcd 3.5
+  learnetcd tui --narrate                    text only, for pipes and screen readers
   learnetcd tui --recording run.recording    step through a recorded run
-  learnetcd tui --live                       real members: curl hangs until you step its commit
+  learnetcd tui --live                       real members: curl blocks until you step its commit
   learnetcd tui --live --scene one-write     the same, starting with a scene
-  learnetcd tui --live --proxy               with a proxy before them
-  learnetcd tui --attach http://127.0.0.1:2379    watch a running server
-  learnetcd tui --own mine.py                members run your code
+  learnetcd tui --live --proxy               with a proxy in front of them
+  learnetcd tui --attach http://127.0.0.1:2379    observe a running server
+  learnetcd tui --own mine.py                run your code in the members
 """,
         work="learnetcd_tui.main:run",
         add_options=add_tui_options,
@@ -227,47 +250,47 @@ command explains how to install them. It does not use or change ~/.kube.
         words="class",
         summary="give a lecture in which the class votes on what happens next",
         story="""\
-Opens a lecture on the projector: title cards, a cluster that you step, and questions
-to the class. Page down leads through it, and the run finds the right answers. Without
-LECTURE, the command lists the lectures.
+Opens a lecture for the projector: title cards, a cluster that you step through, and
+questions for the class. Page Down advances, and the simulation determines the correct
+answers. Without LECTURE, the command lists the lectures.
 """,
         examples="""\
-  learnetcd class election                   the first one: who leads?
-  learnetcd class election --host 192.168.1.23    students answer with their phones
-  learnetcd class --notes                    your notes, in a second terminal
-  learnetcd class 3                          ten minutes from chapter 3
-  learnetcd class --new                      write a skeleton for your own lecture
+  learnetcd class election                   the first lecture: leader election
+  learnetcd class election --host 192.168.1.23    students answer on their phones
+  learnetcd class --notes                    your speaker notes, in a second terminal
+  learnetcd class 3                          a ten-minute lecture from chapter 3
+  learnetcd class --new                      write a template for your own lecture
   learnetcd class election --results         compare your classes, question by question
-  learnetcd class --results *.recording      compare those in recordings
+  learnetcd class --results *.recording      compare the classes in these recordings
 """,
         work="learnetcd_lectures.command:run",
         add_options=add_class_options,
     ),
     Command(
         words="lab",
-        summary="the chapters as notebooks, in JupyterLab",
+        summary="open the chapters as notebooks in JupyterLab",
         story="""\
-Writes a notebook for each chapter into your folder of lessons and opens chapter 1 in
-JupyterLab. `learnetcd lesson` and the notebooks share your answers and solutions. It
-needs the extra `lab`; without it, the command says how to install it.
+Writes a notebook for each chapter into your lesson folder, and opens chapter 1 in
+JupyterLab. `learnetcd lesson` and the notebooks share your answers and solutions.
+Requires the `lab` extra; if it is missing, the command says how to install it.
 
-In a cell or a terminal of JupyterLab it only writes the notebooks: open them there.
+When run from inside JupyterLab, it only writes the notebooks.
 """,
         examples="""\
-  learnetcd lab                              in the current folder of lessons, or a new one
-  learnetcd lab raft                         in the folder `raft`
-  learnetcd lab --no-browser                 print the address, open no browser
+  learnetcd lab                              use the current lesson folder, or a new one
+  learnetcd lab raft                         use the folder `raft`
+  learnetcd lab --no-browser                 print the address instead of opening a browser
 """,
         work="learnetcd_lessons.jupyter.lab:run",
         add_options=add_lab_options,
     ),
     Command(
         words="book",
-        summary="the chapters as a book of web pages, made on this machine",
+        summary="build the chapters as a book of web pages",
         story="""\
-Makes web pages of all chapters, with a glossary, indexes of rules, trace events and
-claims, and a search that needs no server. It runs every cell and draws every figure.
-It needs the extra `book`; without it, the command says how to install it.
+Builds web pages for all chapters, with a glossary, indexes and offline search. It runs
+every cell and draws every figure. Requires the `book` extra; if it is missing, the
+command says how to install it.
 """,
         examples="""\
   learnetcd book --open                      write it to `learnetcd-book` and open it
@@ -278,17 +301,17 @@ It needs the extra `book`; without it, the command says how to install it.
     ),
     Command(
         words="site",
-        summary="the whole course as a folder of web pages, with Python in them",
+        summary="build the whole course as a static website that runs Python in the browser",
         story="""\
-Makes the book, a page for each scene, a page for links to a run, and the notebooks.
-Python itself runs in these pages: readers step, break and question clusters without
+Builds the book, a page for each scene, a page for links to a run, and the notebooks.
+Python runs in the browser, so readers can step through clusters and break them without
 installing anything. Put the folder on any web server, or try it with
-`python3 -m http.server -d etcd-course`. The pages load nothing from elsewhere. It needs
-the extra `site`, and npm, which fetches Python for web pages.
+`python3 -m http.server -d etcd-course`. The pages load nothing from other sites.
+Requires the `site` extra, and npm to download Pyodide (Python for the browser).
 """,
         examples="""\
   learnetcd site etcd-course                 write it to the folder `etcd-course`
-  learnetcd site etcd-course --pyodide DIR   take Python for web pages from a folder
+  learnetcd site etcd-course --pyodide DIR   use a local copy of Pyodide
 """,
         work="learnetcd_book.site:run",
         add_options=add_site_options,

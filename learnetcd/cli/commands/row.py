@@ -49,13 +49,13 @@ def add_cluster_options(parser: ArgumentParser) -> None:
         "--seed",
         type=int,
         metavar="N",
-        help="the start of all random choices: the same seed gives the same run",
+        help="the random seed: the same seed always gives the same run",
     )
-    parser.add_argument("--members", type=int, metavar="N", help="how many members the cluster has")
+    parser.add_argument("--members", type=int, metavar="N", help="the number of members")
     parser.add_argument(
         "--profile",
         metavar="NAME",
-        help="the rules of Raft: 'paper' (as in the paper), 'etcd-3.3' or 'etcd-3.5'",
+        help="the Raft variant: 'paper', 'etcd-3.3' or 'etcd-3.5'",
     )
 
 
@@ -64,23 +64,23 @@ def add_own_option(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--own",
         metavar="FILE",
-        help="members run your code: see `learnetcd exercise`",
+        help="run your own code in the members (see `learnetcd exercise`)",
     )
 
 
 def add_credentials_options(parser: ArgumentParser, whose: str) -> None:
     """Add the options for certificates and a user name, named as in `learnetcd ctl`."""
     for name, file in {
-        "ca-file": "the authority that signed the certificates of the servers",
-        "cert-file": "the client certificate, if the servers want one",
-        "key-file": "the key of the client certificate",
+        "ca-file": "the certificate authority (CA) that signed the servers' certificates",
+        "cert-file": "the client certificate, if the servers require one",
+        "key-file": "the client certificate's private key",
     }.items():
         parser.add_argument(f"--{name}", metavar="FILE", help=f"{whose}: {file}")
     parser.add_argument(
         "--username",
         "-u",
         metavar="NAME[:PASSWORD]",
-        help=f"{whose}: the user; without a password, the command asks for it",
+        help=f"{whose}: the user to authenticate as; prompts for the password if you omit it",
     )
 
 
@@ -89,7 +89,7 @@ def port(words: str) -> int:
     number = amount(words)
     if number > HIGHEST_FIRST_PORT:
         raise bad_value(
-            f"{number} is too high for the first of several ports: the highest port is 65535"
+            f"{number} leaves no room for the following ports; the highest port is 65535"
         )
     return number
 
@@ -99,7 +99,7 @@ def amount(words: str) -> int:
     with suppress(ValueError):
         if (number := int(words)) > 0:
             return number
-    raise bad_value(f"it takes a whole number above zero, not {words!r}")
+    raise bad_value(f"expected a positive integer, not {words!r}")
 
 
 def bad_value(sentence: str) -> Exception:

@@ -9,14 +9,12 @@ from learnetcd.cli.commands.row import Command, add_cluster_options
 
 def add_narrate_option(parser: ArgumentParser) -> None:
     """Add the switch that prints a sentence for each step."""
-    parser.add_argument("--narrate", action="store_true", help="print a sentence for each step")
+    parser.add_argument("--narrate", action="store_true", help="explain each step in a sentence")
 
 
 def add_simulate_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd simulate`."""
-    parser.add_argument(
-        "scene", metavar="SCENE", help="the name of a scene, or a file with a scene"
-    )
+    parser.add_argument("scene", metavar="SCENE", help="a scene name or a scene file")
     add_cluster_options(parser)
     add_narrate_option(parser)
     parser.add_argument("--record", metavar="FILE", help="write a recording of the run to FILE")
@@ -58,18 +56,18 @@ def add_export_options(parser: ArgumentParser) -> None:
         "--of",
         default="",
         metavar="EVENT",
-        help="causes: a step, or words of its sentence; operations: a key",
+        help="causes: a step number, or part of its sentence; operations: a key",
     )
     parser.add_argument(
         "--axis",
         default="logical",
         metavar="AXIS",
-        help="space-time: logical (one row for each step) or real (by the clock); default: logical",
+        help="space-time: logical (one row per step; the default) or real (proportional to time)",
     )
     parser.add_argument(
         "--light", action="store_true", help="cast, html: dark text on a light background"
     )
-    parser.add_argument("-o", dest="output", metavar="FILE", help="write to FILE, not to stdout")
+    parser.add_argument("-o", dest="output", metavar="FILE", help="write to FILE instead of stdout")
 
 
 RUNS = (
@@ -77,15 +75,15 @@ RUNS = (
         words="simulate",
         summary="run a scene and print what happened",
         story="""\
-Runs a scene and prints what happened. A scene is a short text: a claim, and the
-commands that show it. The same scene with the same seed prints the same bytes on
-every machine.
+Runs a scene and prints what happened. A scene is a short text file with a claim and the
+commands that demonstrate it. The same scene and seed give identical output on every
+machine.
 """,
         examples="""\
   learnetcd simulate cut-leader              the commands and their results
-  learnetcd simulate cut-leader --narrate    a sentence for each step, with its reason
+  learnetcd simulate cut-leader --narrate    explain each step
   learnetcd simulate cut-leader --record run.recording
-  learnetcd simulate my-scene.txt            a scene of your own
+  learnetcd simulate my-scene.txt            run your own scene
 """,
         work="learnetcd.cli.simulate:run_simulate",
         computes=True,
@@ -93,16 +91,16 @@ every machine.
     ),
     Command(
         words="replay",
-        summary="run a recording again, with the same result",
+        summary="replay a recording",
         story="""\
-Runs a recording again. A recording holds only the decisions of a run (this message
-arrived, that timer fired, this disk was synced); everything else follows from them,
-byte for byte. So you can send a run to a colleague, who sees the same. If the file is
-cut off, or if this version behaves differently, the replay stops at that step.
+Replays a recording. A recording contains only a run's decisions (this message arrived,
+that timer fired, this disk was synced), which determine everything else. A colleague who
+replays it therefore sees exactly the same run. If the file is truncated, or this version
+behaves differently, the replay stops at that step.
 """,
         examples="""\
-  learnetcd replay run.recording             run it again and print the result
-  learnetcd replay run.recording --narrate   print a sentence for each step
+  learnetcd replay run.recording             replay it and print the result
+  learnetcd replay run.recording --narrate   explain each step
   learnetcd tui --recording run.recording    step through it instead
 """,
         work="learnetcd.cli.simulate:run_replay",
@@ -111,12 +109,12 @@ cut off, or if this version behaves differently, the replay stops at that step.
     ),
     Command(
         words="export",
-        summary="make a picture, a film or a log from a recording",
+        summary="export a recording as a diagram, an animation or a log",
         story="""\
 Draws a recorded run: the messages between members, the causes of one event, or the
-state of the cluster at one step. The result is SVG for a web page, text for a terminal
-or a screen reader, DOT for Graphviz, a film of the screen (asciinema), or a log with
-vector clocks (ShiViz). The same run gives the same bytes.
+state of the cluster at one step. The output is SVG for a web page, text for a terminal
+or a screen reader, DOT for Graphviz, a screencast (asciinema), or a log with vector
+clocks (ShiViz). The same run always gives the same output.
 """,
         examples="""\
   learnetcd export run.recording --from 1 --to 40 -o election.svg

@@ -15,16 +15,18 @@ def add_real_cluster_options(parser: ArgumentParser) -> None:
         "what",
         nargs="?",
         choices=("article",),
-        help="the three hosts of the etcd tutorial, with its configuration files and ids",
+        help="the three hosts of an etcd tutorial, with its configuration files and member IDs",
     )
     parser.add_argument(
-        "--size", type=cluster_size, metavar="N", help="how many members (default: 3)"
+        "--size", type=cluster_size, metavar="N", help="the number of members (default: 3)"
     )
-    parser.add_argument("--profile", metavar="NAME", help="the rules of Raft (default: etcd-3.3)")
+    parser.add_argument("--profile", metavar="NAME", help="the Raft variant (default: etcd-3.3)")
     parser.add_argument(
         "--etcd", action="store_true", help="run etcd instead of learnetcd; it must be installed"
     )
-    parser.add_argument("--own", metavar="FILE", help="m1 runs your code: see `learnetcd exercise`")
+    parser.add_argument(
+        "--own", metavar="FILE", help=("run your own code in m1 (see `learnetcd exercise`)")
+    )
     parser.add_argument(
         "--tls",
         action="store_true",
@@ -33,34 +35,34 @@ def add_real_cluster_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--trace-stream",
         action="store_true",
-        help="let `learnetcd tui --attach URL...` watch and hold the members",
+        help="allow `learnetcd tui --attach URL...` to observe and pause the members",
     )
     parser.add_argument(
-        "--data-dir", metavar="DIR", help="keep the data there (default: a temporary folder)"
+        "--data-dir", metavar="DIR", help="keep the data in this folder (default: a temporary one)"
     )
     parser.add_argument(
         "--first-port",
         type=port,
         metavar="N",
-        help="use the ports from N on, two for each member (default: 2379)",
+        help="use ports starting at N, two per member (default: 2379)",
     )
 
 
 def add_certs_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd certs`."""
-    parser.add_argument("folder", metavar="DIR", help="the folder for the files")
+    parser.add_argument("folder", metavar="DIR", help="the output folder")
     parser.add_argument(
         "--hosts",
         default="",
         metavar="NAME,...",
-        help="host names and addresses of the members, besides those of this machine",
+        help="the members' host names and addresses, in addition to this machine's",
     )
     parser.add_argument(
         "--client",
         action="append",
         default=[],
         metavar="USER",
-        help="also a certificate for this user (repeatable; also for an existing authority)",
+        help="also issue a certificate for this user (repeatable; works with an existing CA)",
     )
     parser.add_argument(
         "--check", action="store_true", help="show when the certificates in DIR expire"
@@ -78,22 +80,22 @@ def add_demo_options(parser: ArgumentParser) -> None:
         help="discovery, pubsub, balance, coordinate, lock, queue or election",
     )
     parser.add_argument(
-        "--naive", action="store_true", help="run the naive form instead of the recipe"
+        "--naive", action="store_true", help="run the naive version instead of the recipe"
     )
     parser.add_argument(
         "--fault",
         metavar="NAME",
-        help="killed, paused or cut (hits a program), or leader (kills the cluster's leader)",
+        help="killed, paused or cut (affects a client), or leader (kills the cluster's leader)",
     )
     parser.add_argument(
         "--v3",
         action="store_true",
-        help="use leases and transactions of the v3 API (default: the v2 API)",
+        help="use the v3 API's leases and transactions (default: the v2 API)",
     )
     parser.add_argument(
         "--against",
         metavar="URL",
-        help="use this cluster of learnetcd or etcd (default: start a new one)",
+        help="use this learnetcd or etcd cluster (default: start a new one)",
     )
     add_credentials_options(parser, "--against")
 
@@ -102,7 +104,7 @@ def cluster_size(words: str) -> int:
     """Parse the size of a cluster. More than seven members only make each commit slower."""
     number = amount(words)
     if number > MOST_MEMBERS:
-        raise bad_value(f"a cluster has 1 to {MOST_MEMBERS} members, not {number}")
+        raise bad_value(f"a cluster must have 1 to {MOST_MEMBERS} members, not {number}")
     return number
 
 
@@ -118,16 +120,16 @@ SERVERS = (
         words="cluster",
         summary="run a cluster of real members on this machine, until Ctrl+C",
         story="""\
-Starts several members, each as a process of its own, and prints their logs with the
-name of the member before each line. When all are ready, a line says how to reach them.
-Kill one of them and watch the others. Ctrl+C ends all of them.
+Starts several members, each in its own process, and prints their logs prefixed with the
+member's name. Once all are ready, it prints how to connect to them. Try killing one and
+watching the others. Ctrl+C stops them all.
 """,
         examples="""\
   learnetcd cluster                          m1 on port 2379, m2 on 2381, m3 on 2383
   learnetcd cluster --size 5 --profile paper
   learnetcd cluster --etcd                   the same with etcd, which must be installed
-  learnetcd cluster --own mine.py --etcd     m1 runs your code, beside two etcds
-  learnetcd cluster --tls                    encrypted; a line names the files for clients
+  learnetcd cluster --own mine.py --etcd     m1 runs your code, alongside two etcd members
+  learnetcd cluster --tls                    with TLS; prints the flags that clients need
   learnetcd cluster article                  etcd-0-8, etcd-0-17 and etcd-0-14
 """,
         work="learnetcd.server.local.local_cluster:run",
@@ -136,34 +138,34 @@ Kill one of them and watch the others. Ctrl+C ends all of them.
     ),
     Command(
         words="certs",
-        summary="make test certificates for members and clients",
+        summary="generate test certificates for members and clients",
         story="""\
-Makes a certificate authority, and certificates for members (for their clients and for
-each other) and for a client. They are valid for a year and meant for lessons and tests.
-The command then prints the flags with which members and clients use them.
+Generates a certificate authority (CA), server and peer certificates for the members, and
+a client certificate. They are valid for a year, and are meant for lessons and tests. The
+command then prints the flags that members and clients need to use them.
 """,
         examples="""\
   learnetcd certs pki                        for members on this machine
   learnetcd certs pki --hosts infra0.example.com,10.0.0.1
-  learnetcd certs pki --client alice         its owner is the user alice, without a password
+  learnetcd certs pki --client alice         a certificate that authenticates the user alice
 """,
         work="learnetcd.server.secure.certificates:run",
         add_options=add_certs_options,
     ),
     Command(
         words="demo",
-        summary="seven uses of etcd under faults: the naive form and a recipe that works",
+        summary="seven uses of etcd under faults, each as a naive version and a correct recipe",
         story="""\
-Runs one of seven uses of etcd with a few programs and a cluster of three members:
-service discovery, publish and subscribe, load balancing, coordination, a lock, a queue,
-an election. A fault hits one of the programs. The naive form breaks its guarantee; the
-recipe keeps it. Exit code 0 if the guarantee was kept, 1 if not.
+Runs one of seven uses of etcd with a few clients and a three-member cluster: service
+discovery, publish/subscribe, load balancing, coordination, a lock, a queue or an election.
+It injects a fault into one of the clients. The naive version violates its guarantee, and
+the recipe keeps it. Exits with status 1 if the guarantee was violated.
 """,
         examples="""\
   learnetcd demo lock --naive --fault paused       a paused holder overwrites a later one
   learnetcd demo lock --fault paused               the same with a fencing token
   learnetcd demo queue --fault leader              no job is lost when the cluster's leader dies
-  learnetcd demo lock --v3 --fault paused          by the v3 API
+  learnetcd demo lock --v3 --fault paused          with the v3 API
   learnetcd demo discovery --against http://127.0.0.1:2379
   learnetcd demo lock --against https://127.0.0.1:2379 --ca-file pki/ca.pem -u alice
 """,

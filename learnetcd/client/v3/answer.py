@@ -39,7 +39,7 @@ def in_bytes(text: str | bytes) -> bytes:
         return text_to_bytes(text)
     if isinstance(text, bytes):
         return text
-    raise TypeError(f"a key or a value is a str or bytes, and this is {text!r}")
+    raise TypeError(f"a key or value must be str or bytes, not {text!r}")
 
 
 # --- results ------------------------------------------------------------------------------------
@@ -156,11 +156,11 @@ class Forbidden(V3Refused, NotAllowed):
 
 
 KINDS: dict[str, tuple[type[V3Refused], str]] = {
-    LEASE_NOT_FOUND.message: (LeaseMissing, "there is no such lease: perhaps its time was over"),
-    COMPACTED.message: (Compacted, "the cluster has forgotten this revision: read a later one"),
-    PERMISSION_DENIED.message: (Forbidden, "the user may not do this"),
-    USER_EMPTY.message: (Forbidden, "the cluster wants a user name and a password"),
-    AUTH_FAILED.message: (Forbidden, "the user name or the password is wrong"),
+    LEASE_NOT_FOUND.message: (LeaseMissing, "the lease does not exist; it may have expired"),
+    COMPACTED.message: (Compacted, "this revision has been compacted; read a later one"),
+    PERMISSION_DENIED.message: (Forbidden, "the user does not have permission"),
+    USER_EMPTY.message: (Forbidden, "the cluster requires a user name and password"),
+    AUTH_FAILED.message: (Forbidden, "the user name or password is incorrect"),
 }
 """The errors that have their own class or explanation, indexed by etcd's error message."""
 
@@ -168,5 +168,7 @@ KINDS: dict[str, tuple[type[V3Refused], str]] = {
 def refused(status: Status) -> Refused:
     """Return the exception for an error that retrying can't fix."""
     said = status.message.removeprefix("etcdserver: ").removeprefix("mvcc: ")
-    kind, sentence = KINDS.get(status.message, (V3Refused, f"the cluster refuses: {said}"))
+    kind, sentence = KINDS.get(
+        status.message, (V3Refused, (f"the cluster rejected the request: {said}"))
+    )
     return kind(sentence, status)

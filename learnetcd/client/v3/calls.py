@@ -147,7 +147,7 @@ class Stream(Generic[Some]):
                 if self._unread:
                     end = seen
                     break
-                raise NoAnswer("the member has ended the call")
+                raise NoAnswer("the member closed the stream")
             self._unread += piece
         line = bytes(self._unread[:end])
         del self._unread[: end + 1]
@@ -177,4 +177,4 @@ def failure(url: str, status: int, body: bytes) -> ClientError:
     text = body[:80].decode(errors="replace").strip()
     if found is not None or status >= 500:
         return Unknown(f"{url}: {found.message if found else f'{status} {text}'}")
-    return NotAnEtcd(f"{url} is no etcd with the v3 API: it answers {status} {text!r}")
+    return NotAnEtcd(f"{url} does not serve etcd's v3 API: it responded with {status} {text!r}")

@@ -178,7 +178,7 @@ def operation(request: Request) -> RequestOp:
 def answer_of(operation: ResponseOp) -> Answer:
     """Extract one operation's result from a transaction response."""
     told = operation.response_range or operation.response_put or operation.response_delete_range
-    assert told is not None, "an answer to nothing"
+    assert told is not None, "a response without a request"
     return answer_in(told)
 
 

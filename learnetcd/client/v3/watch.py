@@ -116,7 +116,7 @@ class Watch:
 
 def change(event: Event) -> Change:
     """Convert a protocol event to a `Change`."""
-    assert event.kv is not None, "an event of no key"
+    assert event.kv is not None, "an event without a key"
     previous = Pair.of(event.prev_kv) if event.prev_kv else None
     return Change(Pair.of(event.kv), previous, event.type is EventType.DELETE)
 
@@ -125,8 +125,8 @@ def why_canceled(response: WatchResponse, after: int) -> Refused:
     """Return the exception for a watch that the member canceled."""
     if response.compact_revision:
         return Compacted(
-            f"the cluster has forgotten the changes before revision {response.compact_revision}, "
-            f"and this watch needs those after {after}: read the keys again",
+            f"the history before revision {response.compact_revision} has been compacted, but "
+            f"this watch needs all changes after {after}: read the keys again",
             COMPACTED,
         )
     # "rpc error: code = PermissionDenied desc = etcdserver: permission denied"

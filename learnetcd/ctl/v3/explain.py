@@ -26,22 +26,22 @@ from learnetcd.etcd.v3 import lock_queue
 from learnetcd.etcd.v3.message_json import from_json
 
 LOGGED = (
-    "The request became an entry of the Raft log. A majority of the members has it on disk, so "
-    "the crash of a minority can't undo it."
+    "The request became a Raft log entry. A majority of the members has it on disk, so it "
+    "survives the failure of any minority."
 )
 FRESH = (
-    "Before it read its store, the member learned from the leader how far the log is committed, "
-    "and applied all of that. So the answer is up to date, though the log has no entry of it."
+    "This was a linearizable read (ReadIndex): the member got the commit index from the leader, "
+    "and applied all entries up to it before reading its store. No log entry was needed."
 )
 OLD = (
-    "This member answered alone, from its own store. If other members were further, the answer is "
-    "old."
+    "This was a serializable read: the member served it from its own store. If the member was "
+    "lagging, the result is stale."
 )
-ALONE = "This member answered alone."
-OF_THE_LEADER = "Only the leader knows how long a lease still lives: this member asked it."
+ALONE = "This member responded locally."
+OF_THE_LEADER = "Only the leader tracks a lease's remaining TTL, so the request went to the leader."
 QUEUE = (
-    "A lock and an election are queues of keys. The client whose key is the oldest holds the lock, "
-    "or leads."
+    "Locks and elections are queues of keys. The client with the oldest key holds the lock, or is "
+    "the leader."
 )
 
 WAYS = {
@@ -52,7 +52,9 @@ WAYS = {
     "cluster/member/list": ALONE,
     "maintenance/status": ALONE,
     "maintenance/defragment": ALONE,
-    "maintenance/transfer-leadership": "The leader told the other member to stand for election.",
+    "maintenance/transfer-leadership": (
+        "The leader told the other member to start an election immediately."
+    ),
 }
 """Explanations by path. All other requests go through the Raft log."""
 
@@ -60,7 +62,7 @@ WAYS = {
 def sentences(request: Request, answer: HttpAnswer, *, is_traced: bool) -> Iterator[str]:
     """Explain one request. If `is_traced`, the member's trace already covers its replication."""
     if answer.status != HTTPStatus.OK:
-        yield f"The member refused it: {refusal(answer.body)}. Nothing changed."
+        yield f"The member rejected it: {refusal(answer.body)}. Nothing changed."
         return
     way = WAYS.get(request.path.removeprefix("/v3/"), LOGGED)
     if way is FRESH and json.loads(request.body or "{}").get("serializable"):
@@ -71,7 +73,7 @@ def sentences(request: Request, answer: HttpAnswer, *, is_traced: bool) -> Itera
         yield way
     header = header_of(answer)
     if "member_id" in header:
-        when = f"Member {int(header['member_id']):x} answered in term {header['raft_term']}"
+        when = f"Member {int(header['member_id']):x} responded in term {header['raft_term']}"
         at = (
             f", when its store was at revision {header['revision']}" if "revision" in header else ""
         )

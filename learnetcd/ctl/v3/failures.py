@@ -23,8 +23,8 @@ INTERRUPTED = 5
 BAD_ARGUMENTS = 128
 
 HUNG_UP = (
-    "The member ended the connection. If it speaks TLS, write https:// before its address and "
-    "give --cacert; if not, write http://.\n"
+    "The member closed the connection. If it uses TLS, prefix its address with https:// and set "
+    "--cacert; otherwise, use http://.\n"
 )
 """A hint printed after `EOF`, which usually means that only one side uses TLS."""
 

@@ -42,9 +42,9 @@ def hint(name: str) -> str:
     if name in OF_V2:
         return f"`{name}` belongs to the v2 API; with ETCDCTL_API=3 type `{OF_V2[name]}`.\n"
     if name in NOT_IN_V3:
-        return f"`{name}` belongs to the v2 API; v3 has no directories, so `put` a key at once.\n"
+        return f"`{name}` belongs to the v2 API; v3 has no directories, so just `put` the key.\n"
     if name in NOT_YET:
-        return f"learnetcd ctl has no `{name}` for the v3 API yet: use etcdctl.\n"
+        return f"learnetcd ctl does not support `{name}` in the v3 API; use etcdctl.\n"
     return ""
 
 

@@ -144,7 +144,7 @@ def help_of(group: str) -> str:
     """Return the help: all verbs or those of a group, and the global flags."""
     listed = [(verb.name, verb.usage) for verb in VERBS if verb.name.startswith(group)]
     return helps.sections(
-        ("NAME", f"{PROGRAM} - A simple command line client for etcd, by the v3 API."),
+        ("NAME", f"{PROGRAM} - A simple command line client for etcd's v3 API."),
         ("USAGE", " ".join([PROGRAM, *group.split(), "command [options] [arguments...]"])),
         ("COMMANDS", helps.columns(listed)),
         ("GLOBAL OPTIONS", helps.options([*GLOBAL_FLAGS, HELP])),

@@ -26,7 +26,7 @@ from learnetcd.ctl.v3.flags import value_of
 DEFAULT = "127.0.0.1:2379"
 
 GLOBAL_FLAGS = (
-    Flag(("endpoints",), FlagKind.TEXT, "the members to ask, in turn", DEFAULT),
+    Flag(("endpoints",), FlagKind.TEXT, "the members to try, in order", DEFAULT),
     Flag(
         ("write-out", "w"),
         FlagKind.TEXT,
@@ -34,23 +34,36 @@ GLOBAL_FLAGS = (
         '"simple"',
     ),
     Flag(("hex",), FlagKind.SWITCH, "print byte strings as hex encoded strings"),
-    Flag(("cacert",), FlagKind.TEXT, "verify the certificates of members by this CA bundle"),
-    Flag(("cert",), FlagKind.TEXT, "identify this client by this TLS certificate file"),
-    Flag(("key",), FlagKind.TEXT, "identify this client by this TLS key file"),
+    Flag(("cacert",), FlagKind.TEXT, "verify server certificates using this CA bundle"),
+    Flag(("cert",), FlagKind.TEXT, "identify this client using this TLS certificate file"),
+    Flag(("key",), FlagKind.TEXT, "identify this client using this TLS key file"),
     Flag(
-        ("insecure-transport",), FlagKind.SWITCH, "use no TLS for HOST:PORT without files", "true"
+        ("insecure-transport",),
+        FlagKind.SWITCH,
+        "do not use TLS for HOST:PORT unless a TLS file is given",
+        "true",
     ),
     Flag(
         ("insecure-skip-tls-verify",),
         FlagKind.SWITCH,
-        "accept any certificate of a member (CAUTION: for tests only)",
+        "skip server certificate verification (CAUTION: for tests only)",
     ),
     Flag(("user",), FlagKind.TEXT, "username[:password] (prompt if no password is given)"),
-    Flag(("password",), FlagKind.TEXT, "the password, if --user has none"),
-    Flag(("command-timeout",), FlagKind.DURATION, "limit for a command (except watch)", "5s"),
-    Flag(("dial-timeout",), FlagKind.DURATION, "limit for a connection", "2s"),
-    Flag(("keepalive-time",), FlagKind.DURATION, "no effect: connections are short", "2s"),
-    Flag(("keepalive-timeout",), FlagKind.DURATION, "no effect: connections are short", "6s"),
+    Flag(("password",), FlagKind.TEXT, "the password, if --user does not include one"),
+    Flag(("command-timeout",), FlagKind.DURATION, "timeout for a command (except watch)", "5s"),
+    Flag(("dial-timeout",), FlagKind.DURATION, "timeout for connecting", "2s"),
+    Flag(
+        ("keepalive-time",),
+        FlagKind.DURATION,
+        "has no effect, because connections are short-lived",
+        "2s",
+    ),
+    Flag(
+        ("keepalive-timeout",),
+        FlagKind.DURATION,
+        "has no effect, because connections are short-lived",
+        "6s",
+    ),
     Flag(("debug",), FlagKind.SWITCH, "show each request as a curl command"),
     Flag(("explain",), FlagKind.SWITCH, "explain what the cluster did for this command"),
 )

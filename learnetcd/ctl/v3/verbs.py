@@ -9,13 +9,13 @@ from __future__ import annotations
 from learnetcd.ctl.flags import Flag, FlagKind
 from learnetcd.ctl.verbs import NEW_CLUSTER, Verb, switch, text
 
-PREFIX = switch("prefix", "all keys that begin with <key>")
-FROM_KEY = switch("from-key", "all keys from <key> on, compared byte by byte")
-PREV_KV = switch("prev-kv", "also show the key as it was before")
+PREFIX = switch("prefix", "all keys with the prefix <key>")
+FROM_KEY = switch("from-key", "all keys greater than or equal to <key>, in byte order")
+PREV_KV = switch("prev-kv", "also show the previous key-value pair")
 CLUSTER = switch("cluster", "use all endpoints from the cluster member list")
-PEER_URLS = text("peer-urls", "where the other members reach it: URLs, separated by commas")
+PEER_URLS = text("peer-urls", "the member's peer URLs, separated by commas")
 DECODE = switch("decode", "print Kubernetes objects in a readable form")
-REV = Flag(("rev",), FlagKind.NUMBER, "the revision to read, or to begin with", "0")
+REV = Flag(("rev",), FlagKind.NUMBER, "the revision to read or start at", "0")
 
 
 def about_lease(verb: str, usage: str, work: str, needs: str, *flags: Flag) -> Verb:
@@ -60,18 +60,18 @@ def about_accounts(verb: str, usage: str, arguments: str, needs: str, *flags: Fl
 
 ONE_USER = "command requires user name as its argument"
 ONE_ROLE = "command requires role name as its argument"
-INTERACTIVE = switch("interactive", "ask at the terminal; =false: read the password from stdin")
+INTERACTIVE = switch("interactive", "prompt for the password; =false reads it from stdin")
 
 ACCOUNTS = (
     about_accounts(
         "auth enable",
-        "demand a user from each client",
+        "enable authentication",
         " ",
         "auth enable command does not accept any arguments",
     ),
     about_accounts(
         "auth disable",
-        "let every client do everything",
+        "disable authentication",
         " ",
         "auth disable command does not accept any arguments",
     ),
@@ -81,44 +81,46 @@ ACCOUNTS = (
         "<user name or user:password>",
         f"user add {ONE_USER}",
         text("new-user-password", "the password"),
-        switch("no-password", "the user has a certificate in place of a password"),
+        switch(
+            "no-password", "create the user without a password (certificate authentication only)"
+        ),
         INTERACTIVE,
     ),
     about_accounts("user delete", "delete a user", "<user name>", f"user delete {ONE_USER}"),
     about_accounts(
         "user get",
-        "show the roles of a user",
+        "show a user's roles",
         "<user name>",
         f"user get {ONE_USER}",
-        switch("detail", "show also the permissions of each role"),
+        switch("detail", "also show each role's permissions"),
     ),
     about_accounts("user list", "list all users", " ", "user list command requires no arguments"),
     about_accounts(
         "user passwd",
-        "change the password of a user",
+        "change a user's password",
         "<user name>",
         f"user passwd {ONE_USER}",
         INTERACTIVE,
     ),
     about_accounts(
         "user grant-role",
-        "give a user a role",
+        "grant a role to a user",
         "<user name> <role name>",
         "user grant command requires user name and role name as its argument",
     ),
     about_accounts(
         "user revoke-role",
-        "take a role from a user",
+        "revoke a role from a user",
         "<user name> <role name>",
         "user revoke-role requires user name and role name as its argument",
     ),
     about_accounts("role add", "add a role", "<role name>", f"role add {ONE_ROLE}"),
     about_accounts("role delete", "delete a role", "<role name>", f"role delete {ONE_ROLE}"),
-    about_accounts("role get", "show what a role may do", "<role name>", f"role get {ONE_ROLE}"),
+    about_accounts("role get", "show a role's permissions", "<role name>", f"role get {ONE_ROLE}"),
     about_accounts("role list", "list all roles", " ", "role list command requires no arguments"),
     about_accounts(
         "role grant-permission",
-        "let a role read, write or readwrite keys",
+        "grant a role read, write or readwrite permission on keys",
         "<role name> <permission type> <key> [endkey]",
         "",
         PREFIX,
@@ -126,7 +128,7 @@ ACCOUNTS = (
     ),
     about_accounts(
         "role revoke-permission",
-        "take a permission from a role",
+        "revoke a permission from a role",
         "<role name> <key> [endkey]",
         "",
         PREFIX,
@@ -139,11 +141,14 @@ def a_check(verb: str, usage: str) -> Verb:
     """Return a verb that writes many keys and then deletes them."""
     flags = (
         Flag(
-            ("load",), FlagKind.TEXT, "how much: s(small), m(medium), l(large), xl(xLarge)", '"s"'
+            ("load",),
+            FlagKind.TEXT,
+            "the workload: s(small), m(medium), l(large), xl(xLarge)",
+            '"s"',
         ),
-        text("prefix", f"what these keys begin with (default: /etcdctl-check-{verb}/)"),
-        switch("auto-compact", "then forget the old revisions"),
-        switch("auto-defrag", "then give the free space back to the disk"),
+        text("prefix", f"the prefix of the test keys (default: /etcdctl-check-{verb}/)"),
+        switch("auto-compact", "compact afterward"),
+        switch("auto-defrag", "defragment afterward"),
     )
     return Verb(f"check {verb}", usage, " ", f"v3.commands.check:{verb}", flags)
 
@@ -157,8 +162,8 @@ VERBS = (
         (
             text("lease", "lease ID (in hexadecimal) to attach to the key"),
             PREV_KV,
-            switch("ignore-value", "keep the value that the key has"),
-            switch("ignore-lease", "keep the lease that the key has"),
+            switch("ignore-value", "keep the key's current value"),
+            switch("ignore-lease", "keep the key's current lease"),
         ),
         description="""\
 When <value> begins with '-', it is read as a flag.
@@ -175,12 +180,12 @@ $ put <key> -- <value>""",
             PREFIX,
             FROM_KEY,
             REV,
-            Flag(("limit",), FlagKind.NUMBER, "show no more keys than this", "0"),
+            Flag(("limit",), FlagKind.NUMBER, "the maximum number of keys", "0"),
             text("order", "ASCEND or DESCEND"),
             text("sort-by", "CREATE, KEY, MODIFY, VALUE or VERSION"),
-            switch("keys-only", "show no values"),
-            switch("print-value-only", "show no keys"),
-            text("consistency", "l: up to date; s: what this member knows"),
+            switch("keys-only", "show only the keys"),
+            switch("print-value-only", "show only the values"),
+            text("consistency", "l: linearizable; s: serializable (may be stale)"),
             DECODE,
             text("snapshot", "read this snapshot file instead of a server"),
         ),
@@ -198,13 +203,13 @@ $ put <key> -- <value>""",
     ),
     Verb(
         "txn",
-        "do several requests at once, under conditions",
+        "run several requests as one atomic transaction",
         " ",
         "v3.commands.txn:txn",
-        (switch("interactive, i", "say what comes next"),),
+        (switch("interactive, i", "prompt for each part"),),
         description="""\
-Reads conditions, requests and other requests from stdin, each list up to
-an empty line. If all conditions hold, it does the first list, else the second:
+Reads three lists from stdin, each ending with an empty line: comparisons, the
+requests to run if they all succeed, and the requests to run otherwise:
 
 mod("a") > "0"
 
@@ -214,7 +219,7 @@ del b""",
     ),
     Verb(
         "watch",
-        "show each change of a key or of a range of keys",
+        "watch a key or a range of keys for changes",
         "<key> [range_end] [-- command args...]",
         "v3.commands.watching:watch",
         (
@@ -222,14 +227,14 @@ del b""",
             REV,
             PREV_KV,
             DECODE,
-            switch("interactive, i", "begin a watch for each line of stdin"),
+            switch("interactive, i", "start a watch for each line of stdin"),
         ),
     ),
-    about_lease("grant", "make a lease", "grant", "TTL argument"),
-    about_lease("revoke", "end a lease, and its keys with it", "revoke", "1 argument"),
+    about_lease("grant", "grant a lease", "grant", "TTL argument"),
+    about_lease("revoke", "revoke a lease and delete its keys", "revoke", "1 argument"),
     about_lease(
         "timetolive",
-        "show how long a lease will live",
+        "show a lease's remaining TTL",
         "time_to_live",
         "lease ID as argument",
         switch("keys", "also show its keys"),
@@ -244,10 +249,14 @@ del b""",
     ),
     Verb(
         "lock",
-        "wait for a lock; hold it while a command runs, or until Ctrl+C",
+        "acquire a lock, and hold it while a command runs or until Ctrl+C",
         "<lockname> [exec-command arg1 arg2 ...]",
         "v3.commands.locks:lock",
-        (Flag(("ttl",), FlagKind.NUMBER, "so many seconds after a crash the lock is free", "10"),),
+        (
+            Flag(
+                ("ttl",), FlagKind.NUMBER, "release the lock this many seconds after a crash", "10"
+            ),
+        ),
         description="""\
 When the command has flags, insert '--' before it:
 
@@ -255,10 +264,10 @@ $ lock <lockname> -- make -j 4""",
     ),
     Verb(
         "elect",
-        "wait until this client leads, and lead until Ctrl+C",
+        "campaign in an election, and stay the leader until Ctrl+C",
         "<election-name> [proposal]",
         "v3.commands.locks:elect",
-        (switch("listen, l", "show who leads"),),
+        (switch("listen, l", "observe the election instead"),),
     ),
     Verb("member list", "list the members", " ", "v3.commands.members:show_members"),
     Verb(
@@ -266,55 +275,61 @@ $ lock <lockname> -- make -j 4""",
         "add a member",
         "<memberName>",
         "v3.commands.members:add",
-        (PEER_URLS, switch("learner", "give it no vote yet")),
+        (PEER_URLS, switch("learner", "add it as a non-voting learner")),
         exactly=1,
         otherwise="member name not provided",
     ),
-    about_member("remove", "remove a member for good"),
-    about_member("update", "tell the cluster the new address of a member", PEER_URLS),
-    about_member("promote", "give a learner a vote"),
+    about_member("remove", "remove a member permanently"),
+    about_member("update", "update a member's peer URLs", PEER_URLS),
+    about_member("promote", "promote a learner to a voting member"),
     Verb(
         "move-leader",
-        "let another member lead",
+        "transfer leadership to another member",
         "<transferee-member-id>",
         "v3.commands.members:move_leader",
         exactly=1,
         otherwise="move-leader command needs 1 argument",
     ),
-    Verb("endpoint health", "check each endpoint", " ", "v3.commands.cluster:health", (CLUSTER,)),
+    Verb(
+        "endpoint health",
+        "check each endpoint's health",
+        " ",
+        "v3.commands.cluster:health",
+        (CLUSTER,),
+    ),
     Verb(
         "endpoint hashkv",
-        "show a checksum of the keys on each endpoint",
+        "show a hash of each endpoint's key history",
         " ",
         "v3.commands.cluster:hash_keys",
         (CLUSTER, Flag(("rev",), FlagKind.NUMBER, "hash the keys up to this revision", "all")),
     ),
     Verb(
         "endpoint status",
-        "show what each endpoint knows of itself",
+        "show each endpoint's status",
         " ",
         "v3.commands.cluster:status",
         (CLUSTER,),
     ),
     Verb(
         "compaction",
-        "forget what keys were like before a revision",
+        "discard the history before a revision",
         "<revision>",
         "v3.commands.maintenance:compaction",
-        (switch("physical", "wait until the old values have left the database"),),
+        (switch("physical", "wait until the old revisions are removed from the database"),),
         exactly=1,
         otherwise="compaction command needs 1 argument",
     ),
     Verb(
         "defrag",
-        "give the free space of the databases back to the disk",
+        "defragment the members' databases to release free space",
         " ",
         "v3.commands.maintenance:defragment",
-        (CLUSTER, text("data-dir", "the data directory of a member that does not run")),
+        (CLUSTER, text("data-dir", "defragment this stopped member's data directory")),
     ),
     Verb(
         "snapshot save",
-        "copy the database of a member into a file",
+        "save a member's database to a file",
         "<filename>",
         "v3.commands.snapshot:save",
         exactly=1,
@@ -322,7 +337,7 @@ $ lock <lockname> -- make -j 4""",
     ),
     Verb(
         "snapshot status",
-        "show what is in a snapshot",
+        "show a snapshot file's status",
         "<filename>",
         "v3.commands.snapshot:status",
         description="In the simple format: hash, revision, total keys, total size.",
@@ -331,15 +346,18 @@ $ lock <lockname> -- make -j 4""",
     ),
     Verb(
         "snapshot restore",
-        "make the data directory of a new member from a snapshot",
+        "create a new member's data directory from a snapshot",
         "<filename>",
         "v3.commands.restore:restore",
         (
             text("data-dir", "the new data directory (default: NAME.etcd)"),
-            text("wal-dir", "the directory for the log, if it is another one"),
+            text("wal-dir", "the WAL directory, if it is separate"),
             *NEW_CLUSTER,
-            text("initial-advertise-peer-urls", "the peer URLs of this member, as a check"),
-            switch("skip-hash-check", "take a file without checksum, such as member/snap/db"),
+            text(
+                "initial-advertise-peer-urls",
+                "this member's peer URLs, which must match --initial-cluster",
+            ),
+            switch("skip-hash-check", "accept a file without a checksum, such as member/snap/db"),
             Flag(("bump-revision",), FlagKind.NUMBER, "add this to the latest revision", "0"),
             switch(
                 "mark-compacted", "compact up to that revision, so that watchers must list again"
@@ -350,29 +368,32 @@ $ lock <lockname> -- make -j 4""",
     ),
     Verb(
         "make-mirror",
-        "copy all keys to another cluster, then each change, until Ctrl+C",
+        "copy all keys to another cluster, and mirror changes until Ctrl+C",
         "<destination>",
         "v3.commands.mirror:make_mirror",
         (
-            text("prefix", "only keys that begin so"),
-            text("dest-prefix", "what they begin with in the other cluster, in place of this"),
-            switch("no-dest-prefix", "leave this out in the other cluster"),
-            text("dest-cacert", "verify the certificates of its members by this CA bundle"),
-            text("dest-cert", "identify this client there by this TLS certificate file"),
-            text("dest-key", "identify this client there by this TLS key file"),
-            switch("dest-insecure-transport", "use no TLS there, unless a file is given"),
+            text("prefix", "mirror only keys with this prefix"),
+            text("dest-prefix", "replace the prefix with this one in the destination cluster"),
+            switch("no-dest-prefix", "remove the prefix in the destination cluster"),
+            text("dest-cacert", "verify the destination's certificates using this CA bundle"),
+            text("dest-cert", "the TLS certificate file for the destination cluster"),
+            text("dest-key", "the TLS key file for the destination cluster"),
+            switch(
+                "dest-insecure-transport",
+                "do not use TLS for the destination unless a TLS file is given",
+            ),
         ),
         exactly=1,
         otherwise="make-mirror takes one destination argument",
     ),
-    a_check("perf", "write 150 keys a second for a minute, and say whether that was quick"),
-    a_check("datascale", "write many keys, and say how much memory they take"),
+    a_check("perf", "check performance by writing 150 keys per second for a minute"),
+    a_check("datascale", "write many keys, and report how much memory they use"),
     about_alarms("list", "list the alarms", "list_alarms"),
-    about_alarms("disarm", "end all alarms", "disarm"),
+    about_alarms("disarm", "disarm all alarms", "disarm"),
     *ACCOUNTS,
     Verb(
         "shell",
-        "a prompt for these commands, with completion; shows the curl line of each",
+        "an interactive shell with completion, which shows each request as a curl command",
         " ",
         "v3.shell:shell",
     ),

@@ -62,6 +62,6 @@ def misdirected(host: str) -> HttpResponse:
     # RFC 9110 §15.5.20
     return refusal(
         421,
-        f"This server does not answer to the name {host!a}. To let it, start the server with"
-        f" --host-whitelist {host!a}, or call it by a name that is listed there.",
+        f"The host name {host!a} is not allowed. Start the server with --host-whitelist {host!a}, "
+        "or use a name that is already listed.",
     )

@@ -62,7 +62,7 @@ def object_in(body: bytes) -> dict[str, object]:
     except ValueError as error:  # a number with too many digits for Python
         raise NotUnderstood(400, str(error)) from None
     if not isinstance(value, dict | None):
-        raise NotUnderstood(400, f"expected a JSON object, and found {json.dumps(value)[:40]}")
+        raise NotUnderstood(400, f"expected a JSON object, found {json.dumps(value)[:40]}")
     return value or {}
 
 

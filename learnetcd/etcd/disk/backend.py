@@ -214,9 +214,9 @@ class Backend:
 
     def take(self, index: int, data: bytes) -> Mvcc:
         """Hold the database received with the snapshot at `index` until the snapshot is saved."""
-        store = read(Bytes(data, "the database that came with a snapshot"))
+        store = read(Bytes(data, "the database received with a snapshot"))
         if store is None:
-            raise DataRefused("a snapshot", None, "it came without a database")
+            raise DataRefused("a snapshot", None, "it has no database")
         self._came = index, data, store
         return store
 

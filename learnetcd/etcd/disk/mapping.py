@@ -121,7 +121,7 @@ def from_hard_state(hard_state: raftpb.HardState) -> HardState:
 
 def to_snapshot(snapshot: Snapshot) -> raftpb.Snapshot:
     """Convert a snapshot to etcd's form. This modifies nothing, so it is safe in any thread."""
-    assert isinstance(snapshot.state, Store), f"this is no store: {snapshot.state!r}"
+    assert isinstance(snapshot.state, Store), f"not a store: {snapshot.state!r}"
     members = snapshot.configuration
     conf_state = raftpb.ConfState(
         members.voters,

@@ -39,8 +39,8 @@ class Fault(Enum):
     """A fault that can be injected at one call."""
 
     POWER = "the power fails before the call"
-    NO_SPACE = "the disk is full; half of a write is done"
-    FAILS = "input/output error; unsynced bytes of the file are lost"
+    NO_SPACE = "the disk fills up halfway through a write"
+    FAILS = "an I/O error loses the file's unsynced bytes"
 
 
 class PowerFailed(Exception):
@@ -247,7 +247,7 @@ class MemoryFiles:
         self.call(f"rename {old} {new}")
         folder, name = self._place(old)
         new_folder, new_name = self._place(new)
-        assert folder is new_folder, f"{new} is in another folder than {old}"
+        assert folder is new_folder, f"{new} is not in the same folder as {old}"
         folder.now[new_name] = folder.now.pop(name)
         self._changed(folder)
 
@@ -270,7 +270,7 @@ class MemoryFiles:
 
     def _folder(self, path: str) -> _Folder:
         found = self._at(path)
-        assert isinstance(found, _Folder), f"{path} is no folder"
+        assert isinstance(found, _Folder), f"{path} is not a folder"
         return found
 
     def _place(self, path: str) -> tuple[_Folder, str]:

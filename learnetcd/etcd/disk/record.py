@@ -116,7 +116,7 @@ def unpacked(data: bytes, offset: int) -> Unpacked | None:
     if not any(word):
         return None
     if len(word) < LENGTH_BYTES:
-        raise Damaged(offset, "the file ends inside the length of a record")
+        raise Damaged(offset, "the file ends inside a record's length field")
     size, padding = _sizes(word, offset)
     start = offset + LENGTH_BYTES
     end = start + size + padding
@@ -126,14 +126,14 @@ def unpacked(data: bytes, offset: int) -> Unpacked | None:
     try:
         record = walpb.Record.decode(data[start : start + size])
     except Malformed as error:
-        raise Damaged(offset, f"this is no record: {error}", end) from None
+        raise Damaged(offset, f"invalid record: {error}", end) from None
     kind = TYPES.get(record.type)
     if kind is None:
-        raise Damaged(offset, f"there are no records of type {record.type}", end)
+        raise Damaged(offset, f"unknown record type {record.type}", end)
     if (record.data is None) != (kind is RecordType.CRC):
-        raise Damaged(offset, f"a record of type {record.type} is with or without data", end)
+        raise Damaged(offset, f"a record of type {record.type} has missing or unexpected data", end)
     if any(data[start + size : end]):
-        raise Damaged(offset, "the padding behind a record is not zero", end)
+        raise Damaged(offset, "the padding after a record is not zero", end)
     return Unpacked(record, kind, offset, end)
 
 
@@ -142,9 +142,9 @@ def _sizes(word: bytes, offset: int) -> tuple[int, int]:
     size = int.from_bytes(word[:7], "little")
     padding = -size % 8
     if word[7] != (0x80 | padding if padding else 0):
-        raise Damaged(offset, f"{word.hex(' ')} is not the length of a record")
+        raise Damaged(offset, f"{word.hex(' ')} is not a valid record length")
     if size + padding >= MAX_BYTES:
-        raise Damaged(offset, f"a record can't have {size} bytes")
+        raise Damaged(offset, f"invalid record size of {size} bytes")
     return size, padding
 
 
@@ -154,15 +154,18 @@ def checked(found: Unpacked, running: int) -> int:
     if found.type is RecordType.CRC:
         # `running` is 0 when reading has just started, possibly in the middle of the log.
         if running not in (0, record.crc):
-            reason = f"the file does not continue the one before it: {_sums(running, record.crc)}"
+            reason = (
+                "the file's first checksum does not match the previous file: "
+                f"{_sums(running, record.crc)}"
+            )
             raise Damaged(found.offset, reason, found.end)
         return record.crc
     running = crc32c.extend(running, record.data or b"")
     if running != record.crc:
-        reason = f"the checksum of a record is wrong: {_sums(running, record.crc)}"
+        reason = f"record checksum mismatch: {_sums(running, record.crc)}"
         raise Damaged(found.offset, reason, found.end)
     return running
 
 
 def _sums(found: int, expected: int) -> str:
-    return f"the data give {found:08x}, the record says {expected:08x}"
+    return f"computed {found:08x}, stored {expected:08x}"

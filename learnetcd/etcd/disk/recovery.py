@@ -83,10 +83,10 @@ def is_new(files: Files, directory: Directory) -> bool:
     raise DataRefused(
         directory.member,
         None,
-        f"there is {left}, and no file of a log in {directory.wal}. A member was here. If its log "
-        "is elsewhere, say so with --wal-dir. If it is gone, so is what the member promised, and "
-        "it must not come back under its old name: remove it from the cluster, delete this "
-        "folder, and add it anew",
+        f"found {left}, but no WAL files in {directory.wal}. A member has used this directory. If "
+        "its WAL is elsewhere, set --wal-dir. If the WAL is lost, the member has lost its votes "
+        "and acknowledged entries, and must not rejoin with its old ID: remove it from the "
+        "cluster, delete this folder, and add it as a new member",
     )
 
 
@@ -101,7 +101,7 @@ def recover(
     """Read a data directory without modifying it. Raises `DataRefused` if it cannot be trusted."""
     found = scan(files, directory, segment_bytes, rules)
     if not found.segments:
-        raise DataRefused(directory.wal, None, "there is no file of a log")
+        raise DataRefused(directory.wal, None, "no WAL files found")
     markers = _markers(directory, found)
     chosen, broken = snapshots.newest(files, directory, markers)
     snapshot = Snapshot(0, 0, Configuration(())) if chosen is None else _meaning(directory, chosen)
@@ -158,8 +158,12 @@ def _first_segment(directory: Directory, found: Scan, index: int) -> SegmentName
         return fitting[-1]
     first = found.segments[0]
     between = f", and files between {found.gap} and it are missing" if found.gap else ""
-    newest = f"the newest good snapshot is at {index}" if index else "there is no good snapshot"
-    reason = f"the log begins after entry {first.index - 1}{between}; {newest}"
+    newest = (
+        (f"the latest valid snapshot is at index {index}")
+        if index
+        else "there is no valid snapshot"
+    )
+    reason = f"the WAL starts after entry {first.index - 1}{between}; {newest}"
     raise DataRefused(f"{directory.wal}/{first}", None, reason)
 
 

@@ -73,16 +73,16 @@ class Replay:
         # Reading may start in the middle of the log, but must not leave a gap after the snapshot.
         end = self.last_written if self._has_read_an_entry else self.snapshot.index
         if not 0 < entry.index <= end + 1:
-            raise NoHistory(f"entry {entry} follows a log that ends at {end}")
+            raise NoHistory(f"entry {entry} leaves a gap: the log ends at {end}")
         if entry.term < 1:
-            raise NoHistory(f"entry {entry} is of no term")
+            raise NoHistory(f"entry {entry} has no term")
         before = self.term_at(entry.index - 1)
         if before is not None and entry.term < before:
-            raise NoHistory(f"entry {entry} follows one of term {before}")
+            raise NoHistory(f"entry {entry} follows an entry with the higher term {before}")
         commit_index = self.hard_state.commit_index
         if entry.index <= commit_index:
             raise NoHistory(
-                f"entry {entry} replaces one, but up to {commit_index} all is committed"
+                f"entry {entry} overwrites a committed entry (the commit index is {commit_index})"
             )
 
     def term_at(self, index: int) -> int | None:
@@ -95,12 +95,16 @@ class Replay:
         """Update the term, vote and commit index."""
         old = self.hard_state
         if hard_state.term < old.term:
-            raise NoHistory(f"term {hard_state.term} follows term {old.term}")
+            raise NoHistory(f"the term decreases from {old.term} to {hard_state.term}")
         if hard_state.commit_index < old.commit_index:
-            raise NoHistory(f"commit index {hard_state.commit_index} follows {old.commit_index}")
+            raise NoHistory(
+                f"the commit index decreases from {old.commit_index} to {hard_state.commit_index}"
+            )
         is_second_vote = old.vote not in (NO_MEMBER, hard_state.vote)
         if hard_state.term == old.term and is_second_vote:
-            raise NoHistory(f"a vote for {hard_state.vote:x} follows one for {old.vote:x}")
+            raise NoHistory(
+                f"the vote changes from {old.vote:x} to {hard_state.vote:x} within one term"
+            )
         self.hard_state = hard_state
         self._refuse_another_base()
 
@@ -131,9 +135,7 @@ class Replay:
         for index, term in [newer for newer in self._newer if newer[0] <= commit_index]:
             self._newer.remove((index, term))
             if self.term_at(index) != term:
-                raise NoHistory(
-                    f"the snapshot {index}@{term} took the place of the log, and can't be read"
-                )
+                raise NoHistory(f"the snapshot {index}@{term} replaced the log, but cannot be read")
 
     def _stands_on(self, term: int) -> bool:
         """Whether the first entry read is the one immediately after the snapshot.
@@ -149,8 +151,8 @@ class Replay:
         """Return the member's initial state."""
         if self.hard_state.commit_index > self.last_index:
             raise NoHistory(
-                f"{self.hard_state.commit_index} is recorded as committed, "
-                f"but the log ends at {self.last_index}"
+                f"the commit index is {self.hard_state.commit_index}, but the log ends at "
+                f"{self.last_index}"
             )
         return Stored(self.snapshot, self.hard_state, tuple(self.entries))
 

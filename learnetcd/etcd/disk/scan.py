@@ -138,7 +138,7 @@ def _records(data: bytes, result: Scan, segment: SegmentName, rules: Rules) -> I
     while (found := unpacked(data, at)) is not None:
         result.running = sum_after(found, result.running, rules)
         if at == 0 and segment.sequence == 0 and found.record.crc:
-            raise Damaged(0, f"the first checksum of a log is 0, not {found.record.crc:08x}")
+            raise Damaged(0, f"the WAL's first checksum must be 0, not {found.record.crc:08x}")
         yield found
         at = found.end
     if at == 0:
@@ -159,14 +159,14 @@ def _check_head(path: str, result: Scan, first: int) -> None:
     """Check that a segment starts with crc and metadata records, and belongs to the same member."""
     records = result.records[first:]
     if tuple(placed.type for placed in records[: len(HEAD)]) != HEAD:
-        raise DataRefused(path, 0, "a file of the log begins with a crc and a metadata record")
+        raise DataRefused(path, 0, "a WAL file must start with a crc record and a metadata record")
     for placed in records[len(HEAD) :]:
         if placed.type in HEAD and placed.data != result.records[1].data:
-            reason = f"a second {placed.type.name.lower()} record"
+            reason = f"unexpected second {placed.type.name.lower()} record"
             raise DataRefused(path, placed.at.offset, reason)
     own = records[1]
     if own.data != result.records[1].data:
-        raise DataRefused(path, own.at.offset, "this file is of another member or cluster")
+        raise DataRefused(path, own.at.offset, "this file belongs to another member or cluster")
     try:
         etcdserverpb.Metadata.decode(own.data)
     except Malformed as error:
@@ -179,7 +179,7 @@ def _look_behind(path: str, data: bytes, result: Scan, segment_bytes: int) -> No
     result.remains = _end_of_content(data, result.end) - result.end
     if result.remains and not result.torn:
         # A zero length followed by nonzero bytes means a hole at the start of a record.
-        damage = Damaged(result.end, "a record has vanished, but there is something behind it")
+        damage = Damaged(result.end, "a record is missing here, but more data follows")
         if not tail.is_torn(data, damage):
             raise DataRefused(path, damage.offset, damage.reason)
     if result.end == result.size and result.size >= segment_bytes:
@@ -187,8 +187,8 @@ def _look_behind(path: str, data: bytes, result: Scan, segment_bytes: int) -> No
         raise DataRefused(
             path,
             result.size,
-            f"this file is full, so the one after it ({following}) is missing. If etcd was killed "
-            "at the moment of making it, append eight zero bytes to this file: truncate -s +8",
+            f"this file is full, but the next one ({following}) is missing. If etcd was killed "
+            "while creating it, append eight zero bytes to this file: truncate -s +8",
         )
 
 

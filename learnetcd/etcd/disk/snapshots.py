@@ -70,15 +70,17 @@ def read(files: Files, directory: Directory, name: SnapshotName) -> raftpb.Snaps
     try:
         wrapping = snappb.Snapshot.decode(data)
         if not wrapping.data:
-            raise Unreadable("there is no snapshot in it")
+            raise Unreadable("the file contains no snapshot")
         found = checksum(wrapping.data)
         if found != wrapping.crc:
-            raise Unreadable(f"the data give the checksum {found:08x}, not {wrapping.crc:08x}")
+            raise Unreadable(f"checksum mismatch: computed {found:08x}, stored {wrapping.crc:08x}")
         snapshot = raftpb.Snapshot.decode(wrapping.data)
     except Malformed as error:
         raise Unreadable(str(error)) from None
     if name_of(snapshot) != name:
-        raise Unreadable(f"it holds the snapshot {name_of(snapshot)}")
+        raise Unreadable(
+            f"its name does not match the snapshot that it contains, {name_of(snapshot)}"
+        )
     return snapshot
 
 

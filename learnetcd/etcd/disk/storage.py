@@ -195,13 +195,13 @@ def create(
     The initial `stored` state, which lists the first members, is created atomically with the WAL.
     """
     directory = Directory(root, wal_dir)
-    with _or_none(f"{root} can't be made") as opened:
+    with _or_none(f"cannot create {root}") as opened:
         for folder in (directory.root, directory.member, directory.snap, directory.above_wal):
             _make_folder(files, folder)
         backend = Backend(files, directory)
         opened.callback(backend.close)
         # Check only after locking, because another process might have started in the meantime.
-        assert is_new(files, directory), f"there is a log in {directory.wal} already"
+        assert is_new(files, directory), f"{directory.wal} already contains a WAL"
         first = Window(
             entries=list(map(mapping.to_entry, stored.entries)),
             hard_state=mapping.to_hard_state(stored.hard_state) if stored.entries else None,
@@ -249,7 +249,7 @@ def open_storage(
 ) -> tuple[Storage, Stored]:
     """Open an existing data directory. Return the storage and the member's initial state."""
     directory = Directory(root, wal_dir)
-    with _or_none(f"{root} can't be opened") as opened:
+    with _or_none(f"cannot open {root}") as opened:
         held = _locked(files, directory, opened)
         found = recover(files, directory, segment_bytes, rules)
         files.make_folder(directory.snap, PRIVATE_FOLDER)  # may be missing from a backup
@@ -293,13 +293,13 @@ def _repairs(directory: Directory, found: Recovered) -> Iterator[str]:
     path = f"{directory.wal}/{found.scan.segments[-1]}"
     if found.scan.torn:
         yield (
-            f"a crash has cut off a record at the end of the log ({found.scan.torn}): it is wiped "
-            f"out, and {path}.broken is a copy of the file as it was"
+            f"discarded a torn record at the end of the WAL ({found.scan.torn}); the original "
+            f"file is saved as {path}.broken"
         )
     elif found.scan.remains:
-        yield f"what a crash has left behind the last record of {path} is wiped out"
+        yield f"discarded data that a crash left after the last record of {path}"
     for name in found.broken:
-        yield f"a snapshot can't be read: it is set aside as {directory.snap}/{name}.broken"
+        yield f"moved an unreadable snapshot to {directory.snap}/{name}.broken"
 
 
 def _copy_aside(files: Files, directory: Directory, found: Recovered) -> None:

@@ -88,11 +88,11 @@ def lost_after(index: int, directory: Directory) -> str:
     if directory.wal_dir:
         places += f" --wal-dir={directory.wal_dir}"
     return (
-        f"it has the v3 keys as of entry {index}, and the log has lost later changes of them. All "
-        "v2 keys are there. If the cluster has other members, remove this one from it, delete its "
-        "folder and add it anew: they send it all keys. If it has none, save the v2 keys with "
-        f"`learnetcd ctl backup {places} --backup-dir=...`, and make a new "
-        "member of them with `learnetcd ctl restore`"
+        f"it has the v3 keys as of entry {index}, but later changes to them are missing from the "
+        "WAL. The v2 keys are intact. If the cluster has other members, remove this one, delete "
+        "its folder and add it again; it will receive all keys from them. Otherwise, save the v2 "
+        f"keys with `learnetcd ctl backup {places} --backup-dir=...`, and create a new member "
+        "from them with `learnetcd ctl restore`"
     )
 
 
@@ -100,7 +100,7 @@ def apply(store: Mvcc, entries: Iterable[Entry]) -> None:
     """Apply the v3 requests among committed entries, skipping those already applied."""
     for entry in entries:
         if entry.index > store.consistent_index and is_v3(entry.payload):
-            assert isinstance(entry.payload, bytes), "a change of members is no v3 request"
+            assert isinstance(entry.payload, bytes), "a membership change is not a v3 request"
             command = decode_command(entry.payload)
             if isinstance(command, V3Command):
                 store.apply(command.message(), entry.index)
@@ -139,16 +139,16 @@ def _undisturbed(files: Files, path: str, read: Callable[[File], Found]) -> Foun
         raise DataRefused(
             path,
             trouble.offset,
-            "this should be the v3 store of etcd, and can't be read: "
-            f"{trouble.reason}. If what was in it is not needed, move the file away",
+            f"cannot read etcd's v3 database: {trouble.reason}. If you do not need its contents, "
+            "move the file away",
         ) from None
     finally:
         file.close()
     raise DataRefused(
         path,
         None,
-        "its member changes it all the time. Stop the member first, or save the v3 keys by "
-        "`etcdctl snapshot save`",
+        "a running member is modifying it. Stop the member first, or use `etcdctl snapshot save` "
+        "to save the v3 keys",
     )
 
 

@@ -122,7 +122,7 @@ class Wal:
 
     def sync(self) -> None:
         """Make everything appended so far durable, and start a new segment if this one is full."""
-        assert not self._is_syncing, "a sync has begun before the last one was done"
+        assert not self._is_syncing, "a sync started before the previous one finished"
         self._is_syncing = True
         try:
             with self.fail_permanently():
@@ -171,14 +171,14 @@ class Wal:
 
     def _refuse_after_failure(self) -> None:
         if self._failure:
-            raise DiskFailed(f"{self._failure}; nothing more is written until a restart")
+            raise DiskFailed(f"{self._failure}; no further writes are possible until a restart")
 
     # --- writing ---------------------------------------------------------------------------
 
     def _write(self, window: Window) -> None:
         """Write one window and sync it."""
         assert not (self._ahead and window.entries and window.early_state is None), (
-            f"entries follow the snapshot {self._ahead}, and no commit index has reached it"
+            f"entries follow the snapshot {self._ahead}, but no commit index has reached it"
         )
         records = window.records()
         assert may_be_one_window(kind for kind, _ in records), f"no window: {window}"
@@ -212,8 +212,8 @@ class Wal:
         for kind, data in records:
             if len(data) >= MAX_DATA:  # from a leader with a higher size limit than ours
                 raise DiskFailed(
-                    f"the leader sent an entry of {len(data)} bytes, and a log can't be read again "
-                    f"with one of {MAX_DATA} bytes or more: {self._directory.wal} is left without"
+                    f"the leader sent an entry of {len(data)} bytes, but WAL records must be "
+                    f"smaller than {MAX_DATA} bytes; it was not written to {self._directory.wal}"
                 )
             record = sealed(kind, data, self._running)
             out += packed(record)

@@ -42,10 +42,10 @@ def unpacked(body: bytes) -> InstallSnapshot:
     length = int.from_bytes(body[:NUMBER_BYTES], "big")
     end = NUMBER_BYTES + length
     if len(body) < end or len(body) < NUMBER_BYTES:
-        raise messages.malformed(f"it ends after {len(body)} bytes; {end} were announced")
+        raise messages.malformed(f"expected {end} bytes, but the body has {len(body)}")
     view = cast(bytes, memoryview(body)[NUMBER_BYTES:end])  # behaves like bytes, without a copy
     message = messages.decode(view)
     if not isinstance(message, InstallSnapshot):
         found = "a heartbeat" if message is None else type(message).__name__
-        raise messages.malformed(f"a snapshot was expected, not {found}")
+        raise messages.malformed(f"expected a snapshot, found {found}")
     return message

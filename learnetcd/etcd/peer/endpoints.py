@@ -115,7 +115,7 @@ class Endpoints:
             case _ if path.startswith(promotion.PREFIX) and request.method == "POST":
                 return promotion.submission(self.member, path, self._members)
             case _ if path.startswith(V3):
-                return responses.refusal(501, "this v3 request is not answered at peer URLs")
+                return responses.refusal(501, "this v3 request is not served on peer URLs")
             case _:
                 return responses.not_found()
 
@@ -199,7 +199,7 @@ def read_members(body: bytes) -> tuple[ClusterMember, ...]:
     """Parse a peer's response to `GET /members`. Raises ValueError if it is invalid."""
     document = json.loads(body)
     if not isinstance(document, list):
-        raise ValueError(f"a list of members was expected, not {body[:60]!r}")
+        raise ValueError(f"expected a member list, found {body[:60]!r}")
     try:
         return tuple(
             ClusterMember(
@@ -212,7 +212,7 @@ def read_members(body: bytes) -> tuple[ClusterMember, ...]:
             for one in document
         )
     except (KeyError, TypeError, AttributeError) as error:
-        raise ValueError(f"this is no list of members: {body[:60]!r}") from error
+        raise ValueError(f"invalid member list: {body[:60]!r}") from error
 
 
 described = cluster.described

@@ -169,5 +169,5 @@ def introduced(caller: Caller) -> ClusterMember | None:
 def release_of_ours(version: str) -> tuple[int, int]:
     """Parse one of our own version constants."""
     found = release(version)
-    assert found is not None, f"{version!r} is no version"
+    assert found is not None, f"invalid version {version!r}"
     return found

@@ -128,7 +128,7 @@ def to_wire(message: Message) -> raftpb.Message:
             entries, index = question(message.context), message.read_index
             return replace(plain, type=MessageType.READ_INDEX_RESP, index=index, entries=entries)
         case _:
-            raise AssertionError(f"{type(message).__name__} has no form in etcd")
+            raise AssertionError(f"{type(message).__name__} has no equivalent in etcd")
 
 
 def to_number(number: int) -> bytes:
@@ -191,7 +191,7 @@ def from_wire(message: raftpb.Message) -> Message | None:
             | MessageType.SNAP_STATUS
             | MessageType.CHECK_QUORUM
         ):
-            raise malformed(f"a {message.type.name} never leaves its own process")
+            raise malformed(f"{message.type.name} is a local message, and is never sent to a peer")
         case _:
             assert_never(message.type)
 
@@ -201,7 +201,7 @@ def append_from(message: raftpb.Message) -> AppendEntries:
     entries = tuple(map(from_entry, message.entries))
     for place, entry in enumerate(entries, message.index + 1):
         if entry.index != place:
-            raise malformed(f"entry {entry} stands where entry {place} was expected")
+            raise malformed(f"expected entry {place}, found entry {entry}")
     previous, commit_index = (message.index, message.log_term), message.commit
     return AppendEntries(message.from_, message.to, message.term, *previous, entries, commit_index)
 
@@ -214,7 +214,7 @@ def payloads_of(message: raftpb.Message) -> tuple[bytes | ConfigChange, ...]:
 def context_of(message: raftpb.Message) -> int:
     """The context that identifies the read in a read index request or response."""
     if len(message.entries) != 1:
-        raise malformed(f"a read has one entry, not {len(message.entries)}")
+        raise malformed(f"a read must have one entry, not {len(message.entries)}")
     return from_number(message.entries[0].data)
 
 

@@ -96,7 +96,7 @@ class Incoming:
         """Consume a length-prefixed value."""
         length = self.take_number()
         if length > MOST_BYTES:
-            raise messages.malformed(f"it claims to be {length} bytes long")
+            raise messages.malformed(f"invalid length of {length} bytes")
         return self.take(length)
 
 
@@ -227,12 +227,12 @@ class AppendDecoder(Decoder):
             case AppendFrame.FULL:
                 message = messages.decode(incoming.take_framed())
                 if not isinstance(message, AppendEntries):
-                    raise messages.malformed(f"an append was expected, not {message}")
+                    raise messages.malformed(f"expected an AppendEntries, found {message}")
                 return message
             case AppendFrame.CONTINUED:
                 return self._continued()
             case _:
-                raise messages.malformed(f"a frame of type {kind}; 0, 1 and 2 are known")
+                raise messages.malformed(f"unknown frame type {kind}; expected 0, 1 or 2")
 
     def _continued(self) -> AppendEntries:
         incoming, end = self._incoming, self._end
@@ -240,7 +240,7 @@ class AppendDecoder(Decoder):
         for place in range(1, incoming.take_number() + 1):
             entry = from_entry(raftpb.Entry.decode(incoming.take_framed()))
             if entry.index != end.index + place:
-                raise messages.malformed(f"entry {entry} came, entry {end.index + place} was due")
+                raise messages.malformed(f"expected entry {end.index + place}, found entry {entry}")
             entries.append(entry)
         commit_index = incoming.take_number()
         return AppendEntries(

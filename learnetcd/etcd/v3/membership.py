@@ -62,7 +62,7 @@ def wanted(member: Member, facts: Facts, request: Message) -> tuple[ChangeKind, 
         case MemberUpdateRequest():
             kind, about = ChangeKind.UPDATE, ClusterMember(request.ID, peer_urls=urls_of(request))
         case _:
-            raise AssertionError(f"{request} changes no members")
+            raise AssertionError(f"{request} is not a membership change")
     if unsafe is not None:
         raise Refused(unsafe)
     return kind, about
@@ -97,4 +97,4 @@ def response(member: Member, request: Message, about: ClusterMember) -> Message:
             return MemberUpdateResponse(head, members)
         case MemberPromoteRequest():
             return MemberPromoteResponse(head, members)
-    raise AssertionError(f"{request} changes no members")
+    raise AssertionError(f"{request} is not a membership change")

@@ -82,7 +82,7 @@ class BadJson(ValueError):
     """The JSON is not a valid message of the expected type."""
 
 
-TOO_DEEP = "the JSON lies too deep in itself"
+TOO_DEEP = "the JSON is nested too deeply"
 LONGEST_SHOWN = 60
 """The maximum length of an invalid value quoted in an error."""
 
@@ -95,7 +95,7 @@ def no_constant(name: str) -> NoReturn:
 def integer(digits: str) -> int:
     """Parse an integer, replacing Python's programmer-oriented error for very long ones."""
     if len(digits) > LONGEST_SHOWN:
-        raise BadJson(f"a number should have at most 20 digits, and one has {len(digits)}")
+        raise BadJson(f"a number can have at most 20 digits, but one has {len(digits)}")
     return int(digits)
 
 
@@ -167,7 +167,7 @@ def read_one(row: Row, value: object, where: str, depth: int) -> Any:  # noqa: A
         return value
     if row.type in (BYTES, STRING):
         if not isinstance(value, str):
-            raise expected("a text", value, where)
+            raise expected("a string", value, where)
         return read_bytes(value, where) if row.type is BYTES else whole(value)
     return read_number(row.type.name, value, where)
 
@@ -191,7 +191,7 @@ def read_bytes(text: str, where: str) -> bytes:
     try:
         return b64decode(re.sub(r"[\r\n]", "", text), validate=True)
     except (binascii.Error, ValueError):
-        raise expected("base64 with its padding", text, where) from None
+        raise expected("padded base64", text, where) from None
 
 
 RANGES = {
@@ -208,12 +208,10 @@ def read_number(kind: str, value: object, where: str) -> int:
     least, most = RANGES[kind]
     if isinstance(value, int) and not isinstance(value, bool) and least <= value <= most:
         return value
-    raise expected(f"a whole number from {least} to {most}", value, where)
+    raise expected(f"an integer from {least} to {most}", value, where)
 
 
 def expected(what: str, found: object, where: str) -> BadJson:
     """Build an error that states what was expected and what was found."""
     shown = json.dumps(found)
-    return BadJson(
-        f"{where} should be {what}, and is {shown[:60]}{'...' if len(shown) > 60 else ''}"
-    )
+    return BadJson(f"{where} must be {what}, not {shown[:60]}{'...' if len(shown) > 60 else ''}")

@@ -59,17 +59,17 @@ def run(args: Namespace) -> int:
         raise unknown_name("demo", args.name, PLAYS)
     play = PLAYS[args.name]
     if args.fault is not None and args.fault not in play.faults:
-        raise unknown_name(f"fault of {args.name}", args.fault, play.faults)
+        raise unknown_name(f"{args.name} fault", args.fault, play.faults)
     if args.against and args.fault == "leader":
         raise UserError(
-            "--fault leader kills a member of the cluster, so it does not work with --against: "
-            "leave out --against, and the demo starts a cluster of its own."
+            "--fault leader kills a member, so it cannot be used with --against. Omit --against, "
+            "and the demo will start its own cluster."
         )
     if args.against is not None:
         args.against = address(args.against)
     elif wrong := [name for name in credentials.FLAGS if getattr(args, name)]:
         name = wrong[0].replace("_", "-")
-        raise UserError(f"--{name} needs --against URL, the cluster that it is for.")
+        raise UserError(f"--{name} requires --against URL.")
     verdict = trio.run(perform, args)
     if isinstance(verdict, signal.Signals):
         end_by(verdict)
@@ -83,8 +83,8 @@ def run(args: Namespace) -> int:
 def what_breaks_it(play: Play, fault: str | None) -> str:
     """After a naive run succeeds, suggest a fault that would break it."""
     other = next(other for other in play.breaks_naive if other)
-    reason = "This fault does not break" if fault else "Without a fault nothing breaks"
-    return f"{reason} the naive form; try --fault {other}."
+    reason = "This fault does not break" if fault else "Without a fault, nothing breaks"
+    return f"{reason} the naive version; try --fault {other}."
 
 
 def address(text: str) -> str:
@@ -114,7 +114,7 @@ async def perform(args: Namespace) -> PlayResult | signal.Signals:
 async def play(args: Namespace) -> PlayResult:
     """Run a demo on the cluster of `--against`, or on a new one."""
     if args.against:
-        print(f"Looking for a cluster at {args.against} ...", flush=True)
+        print(f"Connecting to the cluster at {args.against} ...", flush=True)
         known = credentials.variables(credentials.typed_in(args), os.environ)
         access = Access(credentials_in(known), args.v3)
         return await as_guest(

@@ -78,12 +78,12 @@ class Link:
     async def _leave(self, url: str) -> None:
         await self.moves.wait()
         if self.is_cut:
-            raise NotAsked(f"no connection to {url}")
+            raise NotAsked(f"cannot connect to {url}")
 
     async def _arrive(self) -> None:
         await self.moves.wait()
         if self.is_cut:
-            raise NoAnswer("the connection was cut")
+            raise NoAnswer("the connection was lost")
 
     def close(self) -> None:
         """Close all connections."""
@@ -131,7 +131,7 @@ class Program:
                     await work(self)
                     is_done = True
                 except* ClientError as failures:
-                    self.says(f"is started again: {first_of(failures)}")
+                    self.says(f"restarts: {first_of(failures)}")
                     await trio.sleep(MOMENT_S)
 
     async def works(self, seconds: float) -> None:
@@ -237,10 +237,10 @@ class DemoRunner:
                 victim.says("is killed")
                 victim.kill()
             case "paused":
-                victim.says("is paused, in the middle of its work, and does not know it")
+                victim.says("is paused in the middle of its work, without knowing it")
                 victim.pause()
             case "cut":
-                victim.says("can't reach the cluster any more")
+                victim.says("is cut off from the cluster")
                 victim.link.is_cut = True
             case "leader":
                 self.say("", "the cluster's leader is killed")
@@ -250,7 +250,7 @@ class DemoRunner:
         """Clear the fault, if it is temporary."""
         match self.fault:
             case "paused":
-                victim.says("goes on")
+                victim.says("resumes")
                 victim.go_on()
             case "cut":
                 victim.says("can reach the cluster again")

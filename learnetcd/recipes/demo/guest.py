@@ -57,13 +57,13 @@ async def as_guest(
                     await sweep(etcd)
     if monitor.is_gone:
         raise UserError(
-            f"The cluster is gone: {monitor.missed}. So there is no verdict, and keys of the demo "
-            "may still be there."
+            f"The cluster became unreachable: {monitor.missed}. There is no verdict, and the "
+            "demo's keys may not have been removed."
         )
     if monitor.missed and not verdict.kept:
         raise UserError(
-            f"The cluster did not answer for a while: {monitor.missed}. The guarantee was broken, "
-            "but perhaps only for that reason: run the demo again."
+            f"The cluster was unreachable for a while: {monitor.missed}. That may be the only "
+            "reason why the guarantee was violated, so run the demo again."
         )
     return verdict
 
@@ -103,13 +103,13 @@ async def refuse_to_mix(etcd: AnyClient) -> None:
     try:
         found = [place for place in PLACES if await exists(etcd, place)]
     except Refused as refusal:
-        raise UserError(f"The cluster refuses the demo: {refusal}.") from refusal
+        raise UserError(f"The cluster rejected the demo's request: {refusal}.") from refusal
     except ClientError as trouble:
-        raise UserError(f"The cluster does not answer: {trouble}.") from trouble
+        raise UserError(f"The cluster is not responding: {trouble}.") from trouble
     if found:
         raise UserError(
-            f"The cluster has keys below {', '.join(found)}, where the demo writes its own: name "
-            "another cluster, or leave out --against."
+            f"The cluster already has keys under {', '.join(found)}, which the demo would "
+            "overwrite. Use another cluster, or omit --against."
         )
 
 

@@ -93,7 +93,7 @@ async def play_discovery(runner: DemoRunner, naive: bool) -> PlayResult:
     expected = {"a", "b"} if runner.fault in (None, "leader") else {"b"}
     return PlayResult(
         listed == expected,
-        "all services that are alive and reachable are listed, and no others",
+        "exactly the services that are alive and reachable are listed",
         f"listed: {', '.join(sorted(listed))}; alive and reachable: {', '.join(sorted(expected))}",
     )
 
@@ -116,7 +116,7 @@ async def play_pubsub(runner: DemoRunner, naive: bool) -> PlayResult:
         if words in heard:
             return  # the publisher got no response and retried
         heard.append(words or "")
-        program.says(f"hears {words}")
+        program.says(f"receives {words}")
         await program.works(0.5)
 
     subscriber.start(listen)
@@ -133,8 +133,8 @@ async def play_pubsub(runner: DemoRunner, naive: bool) -> PlayResult:
     missed = [words for words in sent if words not in heard]
     return PlayResult(
         heard == sent,
-        "the subscriber gets each message once, in order",
-        f"missed: {', '.join(missed)}" if missed else "it got all of them",
+        "the subscriber receives each message once, in order",
+        f"missed: {', '.join(missed)}" if missed else "it received them all",
     )
 
 
@@ -171,7 +171,7 @@ async def play_balance(runner: DemoRunner, naive: bool) -> PlayResult:
             if chosen is not None:  # None: without a leader, keys could not be refreshed in time
                 asked[chosen.address] += 1
                 if not is_there[chosen.address]:
-                    caller.says(f"asks {chosen.address}: no answer")
+                    caller.says(f"calls {chosen.address}: no response")
                     in_vain += 1
                     if not naive:
                         balancer.failed(chosen)
@@ -179,7 +179,7 @@ async def play_balance(runner: DemoRunner, naive: bool) -> PlayResult:
 
     caller.start(ask)
     await trio.sleep(0.65)
-    caller.says(f"has asked {', '.join(f'{one} {count} times' for one, count in asked.items())}")
+    caller.says(f"called {', '.join((f'{one} {count} times' for one, count in asked.items()))}")
     victim = "10.0.0.2:80"
     await runner.inject_fault(serving[victim])
     is_there[victim] = runner.fault in (None, "leader")
@@ -189,8 +189,8 @@ async def play_balance(runner: DemoRunner, naive: bool) -> PlayResult:
     late = in_vain - in_time
     return PlayResult(
         late == 0 and (not is_there[victim] or asked[victim] > asked_before),
-        "a dead instance gets no more requests after its time to live, and a living one does",
-        f"{in_vain} requests without an answer, {late} of them too late",
+        "only live instances receive requests once a dead instance's TTL has expired",
+        f"{in_vain} requests got no response, {late} of them after the TTL",
     )
 
 
@@ -214,17 +214,17 @@ async def play_coordinate(runner: DemoRunner, naive: bool) -> PlayResult:
 
     worker.start(wait)
     await trio.sleep(0.5)
-    worker.says("has read that it is not time yet, and is about to wait")
+    worker.says("sees no start signal yet, and is about to watch for it")
     await runner.inject_fault(worker)
     await retry(partial(starter.client.set, "/config/start", "yes"))
-    starter.says("gives the start")
+    starter.says("sends the start signal")
     await runner.let_pass(AFTER_S)
     runner.clear_fault(worker)
     await runner.settle(AFTER_S)
     return PlayResult(
         bool(started),
-        "a program that waits for a condition goes on once it is true",
-        "the worker has started" if started else "the worker still waits for the start signal",
+        "a program that waits for a condition continues once it is true",
+        "the worker has started" if started else "the worker is still waiting for the start signal",
     )
 
 
@@ -236,13 +236,13 @@ async def play_lock(runner: DemoRunner, naive: bool) -> PlayResult:
 
     async def write(program: Program) -> None:
         async with lock.locked(program.client, "db", program.name, TTL_S) as held:
-            program.says(f"has the lock, fence {held.index}")
+            program.says(f"acquires the lock with fencing token {held.index}")
             await program.works(1)
             turns.append(program)
             try:
                 (storage.write_naively if naive else storage.write)(program.name, held.index)
             except lock.TooOld as refusal:
-                program.says(f"is refused: {refusal}")
+                program.says(f"is rejected: {refusal}")
             else:
                 program.says("writes")
 
@@ -256,8 +256,8 @@ async def play_lock(runner: DemoRunner, naive: bool) -> PlayResult:
     fences = [fence for fence, _ in storage.writes]
     return PlayResult(
         fences == sorted(fences) and second in turns,
-        "each program has its turn, and no program writes after a later holder",
-        ", then ".join(f"{name} (fence {fence})" for fence, name in storage.writes),
+        "each program gets its turn, and none writes after a later lock holder",
+        ", then ".join(f"{name} (token {fence})" for fence, name in storage.writes),
     )
 
 
@@ -283,9 +283,9 @@ async def play_queue(runner: DemoRunner, naive: bool) -> PlayResult:
                 await program.works(1)
                 if await mine.done():
                     done.append(mine.job.key)
-                    program.says(f"has done {mine.job.value}")
+                    program.says(f"finishes {mine.job.value}")
                 else:
-                    program.says(f"discards its work on {mine.job.value}: it is done already")
+                    program.says(f"discards its work on {mine.job.value}, which is already done")
 
     workers = [runner.program(name) for name in ("w1", "w2")]
     for worker in workers:
@@ -329,13 +329,13 @@ async def play_election(runner: DemoRunner, naive: bool) -> PlayResult:
     async def stand(program: Program) -> None:
         while True:
             async with election.leading(program.client, "web", program.name, TTL_S) as leadership:
-                program.says(f"leads, term {leadership.index}")
+                program.says(f"becomes the leader, term {leadership.index}")
                 leaders.append(program)
                 is_led.set()
                 while naive or leadership.is_sure:
                     acts.append((leadership.index, program.name))
                     await program.works(0.2)
-                program.says("is not sure any more that it leads, and stops")
+                program.says("can no longer be sure that it is the leader, and stops")
 
     for name in "abc":
         runner.program(name).start(stand)
@@ -352,10 +352,10 @@ async def play_election(runner: DemoRunner, naive: bool) -> PlayResult:
     has_successor = runner.fault in (None, "leader") or succeeded
     return PlayResult(
         not late and has_successor,
-        "there is a leader, and no old leader acts after a later one",
+        "there is a leader, and no former leader acts after its successor",
         f"{late[0][1][1]} acted in term {late[0][1][0]} after {late[0][0][1]} in {late[0][0][0]}"
         if late
-        else f"led: {', '.join(program.name for program in leaders)}",
+        else f"leaders: {', '.join(program.name for program in leaders)}",
     )
 
 

@@ -50,7 +50,7 @@ def rehearse(name: str, fault: str | None = None, *, naive: bool = False) -> Reh
     if name not in PLAYS:
         raise unknown_name("demo", name, PLAYS)
     if fault is not None and fault not in PLAYS[name].faults:
-        raise unknown_name(f"fault of {name}", fault, PLAYS[name].faults)
+        raise unknown_name(f"{name} fault", fault, PLAYS[name].faults)
     lines: list[str] = []
     results: list[PlayResult] = []
 

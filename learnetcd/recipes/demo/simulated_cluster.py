@@ -165,7 +165,7 @@ class SimulatedTransport:
             if isinstance(result, Submission):
                 result = result.respond(await self._answer(url, request_id))
             return in_lower_case(result)
-        raise NoAnswer(f"nothing came within {ANSWER_S:g} s")
+        raise NoAnswer(f"no response within {ANSWER_S:g} s")
 
     async def begin(
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
@@ -175,7 +175,7 @@ class SimulatedTransport:
             result, request_id = await self._ask(url, method, path, headers, body)
             answer = await self._answer(url, request_id)
         if waiting.cancelled_caught:
-            raise NoAnswer(f"nothing came within {ANSWER_S:g} s")
+            raise NoAnswer(f"no response within {ANSWER_S:g} s")
         assert isinstance(result, Submission), "the member sends the pieces"
         head = in_lower_case(result.respond(answer))
         return head, Notices(self, url, result, request_id, head.body)
@@ -197,7 +197,7 @@ class SimulatedTransport:
         await trio.sleep(self.delay_s)
         member, world = member_of(url), self.cluster.world
         if member in self.unreachable or not world.alive(member):
-            raise NotAsked(f"nobody listens at {url}")
+            raise NotAsked(f"connection refused by {url}")
         if world.paused(member):
             await trio.sleep_forever()
         if path.startswith("/v3/"):

@@ -73,7 +73,7 @@ async def keep_version(driver: MemberDriver, peers: Peers) -> None:
         await driver.until(sets_the_version)
         versions = [SERVER_VERSION, *await peers.versions()]
         if version := version_to_write(cluster.version(member.store), versions):
-            journal.info("the cluster gets a version", version=version, members=versions)
+            journal.info("setting the cluster version", version=version, members=versions)
             await driver.ask(ClusterRequest(cluster.VERSION, version))
         # If the write failed, the loop starts again: there may be another leader by now.
         await trio.sleep(VERSIONS_S if knows_the_version(member) else PAUSE_S)

@@ -123,9 +123,9 @@ def read_answer(response: HttpResponse) -> dict[str, Any]:
     except ValueError:
         answer = None
     if response.status >= 500 or not isinstance(answer, dict):
-        raise NoAnswer(f"it answered {response.status}: {response.body[:200]!r}")
+        raise NoAnswer(f"it responded with {response.status}: {response.body[:200]!r}")
     if "node" not in answer and answer.get("errorCode") not in {KEY_NOT_FOUND, KEY_EXISTS}:
-        raise NoAnswer(f"this is not etcd's answer: {response.body[:200]!r}")
+        raise NoAnswer(f"not an etcd response: {response.body[:200]!r}")
     return answer
 
 
@@ -142,9 +142,9 @@ async def register_and_wait(settings: Settings) -> tuple[InitialMember, ...]:
         was_here = own_id in map(name_of, nodes)
         if was_here or not await with_retries(registry, partial(registry.create, own_id, own_line)):
             raise UserError(
-                f"--discovery: member {own_id} is registered at {url} already, but "
-                f"{settings.data_dir} has no data of it. Set --data-dir to its data; or, if it "
-                "never started, use a new URL."
+                f"--discovery: member {own_id} is already registered at {url}, but its data is "
+                f"not in {settings.data_dir}. Set --data-dir to its data directory or, if it "
+                "never started, use a new discovery URL."
             )
         return await wait_for_members(registry, size, own_id)
 
@@ -167,7 +167,12 @@ async def with_retries(registry: Registry, ask: Callable[[], Awaitable[Found]]) 
         except NoAnswer as error:
             pause_s = min(2 * pause_s, LONGEST_PAUSE_S)
             why, next_time = str(error), f"in {pause_s} s"
-            journal.warn("discovery has no answer", url=registry.url, why=why, again=next_time)
+            journal.warn(
+                "the discovery service is not responding",
+                url=registry.url,
+                why=why,
+                again=next_time,
+            )
             registry.wait_longer(pause_s)
             await trio.sleep(pause_s)
 
@@ -188,7 +193,7 @@ async def wait_for_members(
         nodes, index = await with_retries(registry, registry.members)
         if own_id:
             check_that_there_is_room(nodes, size, own_id, registry.url)
-        journal.info("found members by discovery", found=len(nodes[:size]), needed=size)
+        journal.info("discovered members", found=len(nodes[:size]), needed=size)
         if len(nodes) >= size:
             return members_of(nodes[:size], registry.url)
         await with_retries(registry, partial(registry.wait_for_change, index))
@@ -199,8 +204,9 @@ def check_that_there_is_room(nodes: list[Node], size: int, own_id: str, url: str
     first = [name_of(node) for node in nodes[:size]]
     if len(first) == size and own_id not in first:
         raise ClusterIsFull(
-            f"--discovery: the cluster at {url} is full: it has its {size} members. To add one "
-            "more, run `etcdctl member add`, and start it with --initial-cluster-state existing."
+            f"--discovery: the cluster at {url} already has all its {size} members. To add "
+            "another, run `etcdctl member add`, and start it with --initial-cluster-state "
+            "existing."
         )
 
 
@@ -215,7 +221,7 @@ def members_of(nodes: list[Node], url: str) -> tuple[InitialMember, ...]:
         members = read_cluster(",".join(str(node.get("value", "")) for node in nodes))
     except UserError as error:
         raise UserError(
-            f"--discovery: the entries at {url} do not name members: {error}"
+            f"--discovery: the entries at {url} are not valid members: {error}"
         ) from error
     if len(members) != len(nodes):
         raise UserError(

@@ -85,9 +85,8 @@ async def check_own_urls(settings: Settings) -> None:
 def two_addresses(listed: InitialMember, advertised: Iterable[str]) -> UserError:
     """Build the error for conflicting peer URLs."""
     return UserError(
-        f"--initial-cluster says that {listed.name!r} is reached at "
-        f"{','.join(listed.peer_urls)}, but --initial-advertise-peer-urls says "
-        f"{','.join(advertised)}."
+        f"--initial-cluster lists {listed.name!r} at {','.join(listed.peer_urls)}, but "
+        f"--initial-advertise-peer-urls is {','.join(advertised)}."
     )
 
 
@@ -101,7 +100,7 @@ def new_cluster(settings: Settings) -> Cluster:
     own = [one.id for one in members if one.name == settings.name]
     if not own:
         raise UserError(
-            f"--initial-cluster names no member {settings.name!r}, which is the --name of this one."
+            f"--initial-cluster does not include this member's --name, {settings.name!r}."
         )
     return Cluster(identity.cluster_id(one.id for one in members), members, own[0])
 
@@ -119,7 +118,7 @@ async def check_that_id_is_new(cluster: Cluster, settings: Settings) -> None:
             continue
         if cluster_id != cluster.cluster_id:
             elsewhere.add(names[url])
-            mistake = f"{url} is in another cluster than this: {difference(cluster, members)}"
+            mistake = f"{url} belongs to a different cluster: {difference(cluster, members)}"
             if 2 * len(elsewhere) >= len(cluster.members):
                 raise UserError(mistake)
             journal.warn(mistake)
@@ -128,9 +127,9 @@ async def check_that_id_is_new(cluster: Cluster, settings: Settings) -> None:
         known = {one.id: one for one in members}.get(cluster.own_id)
         if known is not None and known.client_urls:
             raise UserError(
-                f"Member {cluster.own_id:x} has already been bootstrapped: {url} knows it. Its "
-                "data are lost, so it can't take its old place: remove it from the cluster, add it "
-                "as a new member, and start it with --initial-cluster-state existing."
+                f"Member {cluster.own_id:x} has already been bootstrapped, according to {url}. "
+                "Without its data, it cannot rejoin with its old ID. Remove it from the cluster, "
+                "add it as a new member, and start it with --initial-cluster-state existing."
             )
         return
 
@@ -139,12 +138,12 @@ def difference(ours: Cluster, theirs: tuple[ClusterMember, ...]) -> str:
     """Explain why a peer on our list has a different cluster ID."""
     here, there = urls_of(ours.members), urls_of(theirs)
     if here == there:
-        return "its members are those of --initial-cluster, so its --initial-cluster-token differs."
+        return "its members match --initial-cluster, so its --initial-cluster-token must differ."
     only_here, only_there = sorted(here - there), sorted(there - here)
-    lacks = f"--initial-cluster lacks {', '.join(only_there)}" if only_there else ""
+    lacks = f"--initial-cluster is missing {', '.join(only_there)}" if only_there else ""
     knows = f"it does not know {', '.join(only_here)}" if only_here else ""
     return (
-        f"{' and '.join(filter(None, (lacks, knows)))}. Members of one cluster start with one list."
+        f"{' and '.join(filter(None, (lacks, knows)))}. All members must start with the same list."
     )
 
 
@@ -170,8 +169,8 @@ async def existing_cluster(settings: Settings) -> Cluster:
             return Cluster(cluster_id, members, own_id)
     if mistakes:
         raise mistakes[0]
-    tried = "; ".join(reasons) or "--initial-cluster names no other member"
-    raise UserError(f"No member of --initial-cluster could send the list of members ({tried}).")
+    tried = "; ".join(reasons) or "--initial-cluster lists no other member"
+    raise UserError(f"Cannot get the member list from any member of --initial-cluster ({tried}).")
 
 
 async def ask(
@@ -182,7 +181,7 @@ async def ask(
         response = await client.request(url, "GET", "/members")
     cluster_id = id_of(dict(response.headers).get(CLUSTER.lower(), ""))
     if response.status != 200 or cluster_id is None:
-        raise NoAnswer(f"it answered {response.status} and is no member of an etcd cluster")
+        raise NoAnswer(f"it responded with {response.status}, and is not an etcd member")
     try:
         return cluster_id, read_members(response.body)
     except ValueError as error:
@@ -200,7 +199,7 @@ async def check_that_we_speak_its_version(
             return
     if not is_spoken_here(spoken):
         raise UserError(
-            f"The cluster of {url} has version {spoken}, and this member supports "
+            f"The cluster at {url} has version {spoken}, but this member supports "
             f"{written(OLDEST)} to {SERVER_VERSION}."
         )
 
@@ -211,20 +210,19 @@ def own_id_in(members: tuple[ClusterMember, ...], settings: Settings, url: str) 
     ours = {places(one.peer_urls): one for one in settings.initial_cluster}
     if missing := [one for urls, one in ours.items() if urls not in theirs]:
         raise UserError(
-            f"--initial-cluster says {as_flag(missing[0])}, but {url} knows no member with these "
+            f"--initial-cluster lists {as_flag(missing[0])}, but {url} knows no member with these "
             "URLs. Add it first (`etcdctl member add`), or correct the list."
         )
     if unknown := [one for urls, one in theirs.items() if urls not in ours]:
         raise UserError(
-            f"--initial-cluster lacks the member {unknown[0].name or format(unknown[0].id, 'x')} "
-            f"at {','.join(unknown[0].peer_urls)}, which {url} knows."
+            "--initial-cluster is missing the member "
+            f"{unknown[0].name or format(unknown[0].id, 'x')} at "
+            f"{','.join(unknown[0].peer_urls)}, which {url} knows."
         )
     for urls, one in ours.items():
         if one.name == settings.name:
             return theirs[urls].id
-    raise UserError(
-        f"--initial-cluster names no member {settings.name!r}, which is the --name of this one."
-    )
+    raise UserError(f"--initial-cluster does not include this member's --name, {settings.name!r}.")
 
 
 def urls_of_others(settings: Settings) -> list[str]:

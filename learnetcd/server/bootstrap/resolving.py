@@ -39,7 +39,7 @@ async def wait_for_addresses(urls: Iterable[str]) -> None:
     hosts = sorted({urlsplit(url).hostname or "" for url in urls})
     with trio.move_on_after(WAIT_S):
         while missing := [host for host in hosts if not await has_address(host)]:
-            journal.warn_rarely("waiting for the address of a member", hosts=missing)
+            journal.warn_rarely("waiting for a member's host name to resolve", hosts=missing)
             await trio.sleep(PAUSE_S)
 
 

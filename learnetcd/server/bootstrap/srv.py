@@ -57,8 +57,8 @@ async def members_from_srv(settings: Settings) -> tuple[InitialMember, ...]:
     members = named(settings.name, own, [(one, await addresses(one.url)) for one in records])
     if all(member.name != settings.name for member in members):
         raise UserError(
-            f"--discovery-srv: none of the {len(records)} records of {question} has the address of "
-            f"this member, {', '.join(settings.initial_advertise_peer_urls)}."
+            f"--discovery-srv: none of the {len(records)} records for {question} matches this "
+            f"member's address, {', '.join(settings.initial_advertise_peer_urls)}."
         )
     return members
 
@@ -80,7 +80,7 @@ async def addresses(url: str) -> Addresses:
     try:
         found = await trio.socket.getaddrinfo(host, port, type=trio.socket.SOCK_STREAM)
     except OSError as error:
-        raise UserError(f"--discovery-srv: {host} has no address: {error.strerror}.") from error
+        raise UserError(f"--discovery-srv: cannot resolve {host}: {error.strerror}.") from error
     return frozenset((str(address[0]), int(address[1])) for *_, address in found)
 
 

@@ -148,7 +148,7 @@ class ClientConnection:
         with errors_as_no_answer():
             data = await self._stream.receive_some(READ_BYTES)
             if not data and not (self._answer.has_head and self._answer.end()):
-                raise NoAnswer("the connection was closed before the answer was complete")
+                raise NoAnswer("the connection closed before the response was complete")
             if data:
                 self._answer.feed(data)
 
@@ -245,7 +245,7 @@ class HttpClient:
             with trio.fail_after(limit_s):
                 return await connected(url, self._routes.get(url, url), self._tls, self._proxy)
         except trio.TooSlowError:
-            raise NotAsked(f"no connection within {limit_s:g} s") from None
+            raise NotAsked(f"connection timed out after {limit_s:g} s") from None
 
     async def _ask(
         self,
@@ -339,7 +339,7 @@ async def connected(
         raise NotAsked(str(error)) from error
     except (OSError, ValueError, trio.BrokenResourceError, NotTrusted) as error:
         plain.socket.close()
-        raise NotBelieved(f"no handshake: {why(error.__cause__ or error)}") from error
+        raise NotBelieved(f"TLS handshake failed: {why(error.__cause__ or error)}") from error
     except BaseException:
         plain.socket.close()
         raise
@@ -359,7 +359,7 @@ def within(seconds: float) -> Iterator[trio.CancelScope]:
         with trio.fail_after(seconds) as limit:
             yield limit
     except trio.TooSlowError:
-        raise NoAnswer(f"no answer within {seconds:g} s") from None
+        raise NoAnswer(f"no response within {seconds:g} s") from None
 
 
 def move(limit: trio.CancelScope, seconds: float) -> None:
@@ -376,4 +376,4 @@ def errors_as_no_answer() -> Iterator[None]:
         why = str(error) or str(error.__cause__ or "") or type(error).__name__
         raise NoAnswer(why) from error
     except httptools.HttpParserError as error:
-        raise NoAnswer(f"the answer is not HTTP: {error}") from error
+        raise NoAnswer(f"the response is not HTTP: {error}") from error

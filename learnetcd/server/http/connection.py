@@ -262,7 +262,7 @@ class Connection:
         """Send a complete response and move on. Do nothing if the client has disconnected."""
         if self.is_closed:
             return
-        assert self._received is not None, "a response to nothing"
+        assert self._received is not None, "a response without a request"
         keep_alive = self._received.keep_alive and not self._server.is_stopping
         self._send(writer.whole(response, self._received, keep_alive))
         self._complete(keep_alive)
@@ -271,7 +271,7 @@ class Connection:
         """Send the head of a streamed response; `write` and `finish` send the rest."""
         if self.is_closed:
             return
-        assert self._received is not None, "a response to nothing"
+        assert self._received is not None, "a response without a request"
         head = writer.head_of_chunks(response, self._received, self._outlives_stream())
         self._has_begun = True
         self._send(head)

@@ -96,7 +96,7 @@ class Explaining:
         try:
             return ((ANSWER_HEADER, f"[{','.join(events_of(stories))}]"),)
         except Exception as mistake:  # a bug of ours: the request itself is done
-            journal.error("a request can't be explained", reason=repr(mistake))
+            journal.error("failed to explain a request", reason=repr(mistake))
             return ()
 
     def _end(self, story: Story) -> None:

@@ -58,7 +58,7 @@ class ForwardProxy:
                 break
         first_line = answer.partition(b"\r\n")[0].decode("latin-1")
         if first_line.split(" ")[1:2] != ["200"]:
-            raise NotPassedOn(f"the proxy does not connect us to {there}: {first_line!r}")
+            raise NotPassedOn(f"the proxy refused to connect to {there}: {first_line!r}")
 
 
 def read_proxy(flag: str, text: str) -> ForwardProxy | None:
@@ -71,7 +71,7 @@ def read_proxy(flag: str, text: str) -> ForwardProxy | None:
     except ValueError:  # the port is not a number
         host = None
     if host is None or parts.scheme != "http":
-        raise UserError(f"{flag}: a proxy at http://HOST:PORT is expected, not {text!r}.")
+        raise UserError(f"{flag}: expected a proxy URL such as http://HOST:PORT, not {text!r}.")
     return ForwardProxy(host, port, credentials(parts.username, parts.password))
 
 

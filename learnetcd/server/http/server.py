@@ -146,7 +146,7 @@ class HttpServer:
             except OSError as error:
                 if error.errno not in NO_MORE_FILES:
                     raise
-                journal.warn_rarely("can't accept connections", reason=error.strerror)
+                journal.warn_rarely("failed to accept a connection", reason=error.strerror)
                 await trio.sleep(0.1)  # until another connection ends
                 continue
             connected.setblocking(False)
@@ -164,7 +164,7 @@ class HttpServer:
         next WAL file (etcd 3.4 embed/etcd.go, reservedInternalFDNum).
         """
         while connected.fileno() >= self.descriptors:
-            journal.warn_rarely("can't accept connections", reason="Too many open files")
+            journal.warn_rarely("failed to accept a connection", reason="Too many open files")
             with connected:
                 await trio.sleep(0.1)
                 connected = connected.dup()  # the system gives out the lowest free number
@@ -178,7 +178,7 @@ class HttpServer:
             address = address_of(connected)  # fails if the client is gone
             secured = await self.tls.handshake(connected)
         except (OSError, NotTrusted) as error:
-            journal.warn_rarely("no handshake", address=address, reason=why(error))
+            journal.warn_rarely("TLS handshake failed", address=address, reason=why(error))
             connected.close()
         else:
             self._welcome(secured, common_name(secured.certificate()))
@@ -194,7 +194,7 @@ class HttpServer:
 
     def upgrade(self, connected: socket.socket, certificate_name: str, data: bytes) -> None:
         """Serve a client whose first bytes were those of HTTP/2."""
-        assert self.connect_http2 is not None, "this server does not speak HTTP/2"
+        assert self.connect_http2 is not None, "this server does not support HTTP/2"
         connection = self.connect_http2(self, connected, certificate_name)
         self.connections[connection] = None
         connection.take(data)

@@ -64,7 +64,7 @@ def run(args: Namespace) -> int:
     with data_folder(args.data_dir) as folder:
         members = members_of(args, folder)
         terminal = Terminal([member.name for member in members])
-        terminal.say("", f"data of the members: {folder}")
+        terminal.say("", f"member data: {folder}")
         pki = folder / PKI if args.tls else None
         ended_by = trio.run(run_until_stopped, members, terminal, pki)
     if terminal.failure is not None:
@@ -97,7 +97,7 @@ def members_of(args: Namespace, folder: Path) -> list[LocalMember]:
     scheme = "https" if args.tls else "http"
     addresses = addresses_from(args.first_port or FIRST_PORT, args.size or DEFAULT_SIZE, scheme)
     urls = [url for one in addresses for url in (one.client_url, one.peer_url)]
-    refuse_unless_free(urls, "--first-port=N takes the ports from N on.")
+    refuse_unless_free(urls, "Use --first-port=N to choose other ports.")
     options = tls_flags(folder / PKI) if args.tls else ()
     if args.etcd:
         refuse_unless_etcd_is_here()
@@ -123,9 +123,9 @@ def tls_flags(pki: Path) -> tuple[str, ...]:
 def refuse_own_flags(args: Namespace) -> None:
     """Reject learnetcd-only settings when running real etcd members."""
     if args.profile is not None:
-        raise UserError("--profile is for our members: leave it out with --etcd.")
+        raise UserError("--profile cannot be used with --etcd.")
     if args.trace_stream:
-        raise UserError("--trace-stream is for our members: leave it out with --etcd.")
+        raise UserError("--trace-stream cannot be used with --etcd.")
 
 
 def article_of(args: Namespace, folder: Path) -> list[LocalMember]:
@@ -140,10 +140,12 @@ def article_of(args: Namespace, folder: Path) -> list[LocalMember]:
         ("--trace-stream", args.trace_stream),
     ):
         if value:
-            raise UserError(f"`learnetcd cluster article` has fixed settings: leave {flag} out.")
+            raise UserError(
+                f"`learnetcd cluster article` has fixed settings, so it does not accept {flag}."
+            )
     refuse_unless_free(
         list(tutorial_cluster.urls()),
-        "The article's cluster needs port 2379 of 127.0.0.1, and 127.16.0.8, .14 and .17 (on "
+        "This cluster needs port 2379 on 127.0.0.1, and the addresses 127.16.0.8, .14 and .17 (on "
         "macOS: `sudo ifconfig lo0 alias 127.16.0.8`, and so on).",
     )
     return tutorial_cluster.article_members(folder)
@@ -210,8 +212,7 @@ class Running:
         if not self.ended_by:
             self._terminal.say(
                 member.name,
-                f"has ended ({ending(returncode)}). This starts it again: "
-                f"{shlex.join(member.command)}",
+                f"exited ({ending(returncode)}). To restart it: {shlex.join(member.command)}",
             )
         if not self._processes:
             self._nursery.cancel_scope.cancel()
@@ -242,7 +243,7 @@ async def lines(stream: trio.abc.ReceiveStream) -> AsyncIterator[str]:
 def ending(returncode: int) -> str:
     """How a process ended."""
     if returncode < 0:
-        return f"by {signal.Signals(-returncode).name}"
+        return f"killed by {signal.Signals(-returncode).name}"
     return f"exit code {returncode}"
 
 

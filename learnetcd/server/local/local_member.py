@@ -126,8 +126,8 @@ def refuse_unless_etcd_is_here() -> None:
     """Raise `UserError` if etcd is not installed."""
     if shutil.which(ETCD[0]) is None:
         raise UserError(
-            "--etcd needs the program `etcd`, which is not installed. Install it (on "
-            "Debian: apt-get install etcd-server), or leave --etcd out."
+            "--etcd requires the `etcd` program, which is not installed. Install it (on Debian: "
+            "apt-get install etcd-server), or omit --etcd."
         )
 
 
@@ -139,4 +139,4 @@ def refuse_unless_free(urls: Sequence[str], advice: str) -> None:
             socket.create_server((parts.hostname or "", parts.port or 0)).close()
         except OSError as error:
             why = os.strerror(error.errno) if error.errno else str(error)
-            raise UserError(f"Can't listen on {url}: {why}. {advice}") from error
+            raise UserError(f"Cannot listen on {url}: {why}. {advice}") from error

@@ -35,5 +35,5 @@ async def report_leaders(driver: MemberDriver) -> None:
 def change(before: int, now: int) -> tuple[str, int]:
     """Return the log message for a change, and the leader that it refers to."""
     if now == NO_MEMBER:
-        return "lost the leader", before
-    return ("elected a leader" if before == NO_MEMBER else "changed the leader"), now
+        return "lost leader", before
+    return ("elected leader" if before == NO_MEMBER else "changed leader"), now

@@ -87,10 +87,10 @@ class Recorder:
                 path, "x", buffering=1, encoding="utf-8", newline="\n", opener=open_privately
             )
         except FileExistsError:
-            reason = "it exists already. Give another name, or remove it first"
-            raise UserError(f"Can't record in {path}: {reason}.") from None
+            reason = "it already exists. Choose another name, or remove it first"
+            raise UserError(f"Cannot record to {path}: {reason}.") from None
         except OSError as error:
-            raise UserError(f"Can't record in {path}: {error.strerror}.") from None
+            raise UserError(f"Cannot record to {path}: {error.strerror}.") from None
 
     def begin(self, start: Start) -> Callable[[Input], None]:
         """Write the start; return the function to call with each input."""
@@ -106,10 +106,10 @@ class Recorder:
             self._tape.note(input)
             if self._bytes > MOST_BYTES:
                 self.end()
-                journal.warn("the recording has reached its limit and ends", file=self.path)
+                journal.warn("stopped recording at the size limit", file=self.path)
         except (OSError, UserError) as error:
             self._tape = None
-            journal.error("the recording ends after an error", file=self.path, reason=str(error))
+            journal.error("stopped recording after an error", file=self.path, reason=str(error))
 
     def end(self) -> None:
         """Write the end, unless the recording has ended before."""

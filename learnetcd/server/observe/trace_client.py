@@ -49,7 +49,7 @@ MOST_KEYS_BYTES = 1 << 20
 """An etcd's keys are not fetched again if they exceed this size."""
 
 NOT_LET_IN = (401, 403)
-NOT_ASKED = "it has not answered yet"
+NOT_ASKED = "it has not responded yet"
 
 Json = dict[str, Any]
 
@@ -108,7 +108,7 @@ class Attachment:
                     nursery.start_soon(self._keep_asking, place)
                     await self._listen(place)
                     nursery.cancel_scope.cancel()
-                self._note_change(place, "it ended the connection")
+                self._note_change(place, "it closed the connection")
             except* (NoAnswer, ValueError, TypeError, RecursionError) as problems:
                 self._note_change(place, str(first_cause(problems)))
             place.watcher, place.wants_keys = 0, True
@@ -143,7 +143,8 @@ class Attachment:
         answer = await self._client.request(place.url, "GET", path)
         if answer.status in NOT_LET_IN:
             raise NoAnswer(
-                f"it answers {answer.status} at {path}: this needs an account that may read it"
+                f"it responded with {answer.status} at {path}, which requires an account with "
+                "read permission"
             )
         return read_object(answer.body) if answer.status == 200 else None
 
@@ -163,7 +164,7 @@ class Attachment:
         path = WATCH if place.is_etcd else TRACE
         async with self._client.opened(place.url, path, {}) as (head, connection):
             if head.status != 200:
-                raise NoAnswer(f"it answers {head.status} at {path}")
+                raise NoAnswer(f"it responded with {head.status} at {path}")
             async with aclosing(lines(connection)) as stream:
                 async for line in stream:
                     self._hear(place, read_object(line))
@@ -189,17 +190,19 @@ class Attachment:
                 place.url, "PUT", f"/debug/gates/{name}", form, body
             )
         except NoAnswer as problem:
-            raise UserError(f"{place.url} does not answer: {problem}.") from None
+            raise UserError(f"{place.url} is not responding: {problem}.") from None
         if answer.status != 200:
-            why = answer.body.decode(errors="replace").strip() or f"it answers {answer.status}"
-            raise UserError(f"{place.url} refuses: {why}")
+            why = answer.body.decode(errors="replace").strip() or (
+                f"it responded with {answer.status}"
+            )
+            raise UserError(f"{place.url} rejected the request: {why}")
 
 
 def read_object(text: bytes) -> Json:
     """Parse a JSON object, raising `ValueError` for anything else."""
     found = json.loads(text)
     if not isinstance(found, dict):
-        raise ValueError(f"a JSON object is expected, not {text[:40]!r}")
+        raise ValueError(f"expected a JSON object, found {text[:40]!r}")
     return found
 
 

@@ -131,7 +131,9 @@ class TraceStream:
 
     def _stream(self) -> HttpResponse | Stream:
         if len(self._watchers) >= MOST_WATCHERS:
-            return responses.refusal(503, f"There are {MOST_WATCHERS} watchers already, the limit.")
+            return responses.refusal(
+                503, f"The limit of {MOST_WATCHERS} watchers has been reached."
+            )
         return Stream(HttpResponse(200, (LINES,)), self._begin, self._end)
 
     def _begin(self, sink: Sink) -> None:
@@ -181,7 +183,7 @@ class TraceStream:
             case "open":
                 self._open(name)
             case _:
-                return responses.refusal(400, "do=hold, do=step or do=open is expected.")
+                return responses.refusal(400, "Expected do=hold, do=step or do=open.")
         return responses.json_page(json.dumps(state_of(gate)))
 
     def _open(self, name: str) -> None:
@@ -204,5 +206,5 @@ def refusal_of_pages(request: HttpRequest, settings: Settings) -> HttpResponse |
     if "origin" in request.headers or not (
         host == "localhost" or host in settings.host_whitelist or is_ip_address(host)
     ):
-        return responses.refusal(403, "Web pages may not read this.")
+        return responses.refusal(403, "Requests from web pages are not allowed here.")
     return None

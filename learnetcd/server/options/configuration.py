@@ -73,7 +73,9 @@ def refuse_two_ways_to_find_a_cluster(given: Iterable[Given]) -> None:
         if found.flag.name in {"discovery", "discovery-srv", "initial-cluster"} and found.value
     ]
     if len(ways) > 1:
-        raise UserError(f"{' and '.join(sorted(ways))} each name the members: keep only one.")
+        raise UserError(
+            f"{' and '.join(sorted(ways))} are alternative ways to find the members. Use only one."
+        )
 
 
 def warning_of_unused(given: Iterable[Given]) -> list[str]:
@@ -83,7 +85,7 @@ def warning_of_unused(given: Iterable[Given]) -> list[str]:
         if found.flag.fate is Fate.UNUSED:
             origins.setdefault(found.flag.help, []).append(found.origin)
     parts = [f"{', '.join(sorted(names))} ({why})" for why, names in sorted(origins.items())]
-    return [f"Without effect here: {'; '.join(parts)}."] if parts else []
+    return [f"These settings have no effect: {'; '.join(parts)}."] if parts else []
 
 
 def warnings_of_ignored_values(settings: Settings) -> Iterator[str]:
@@ -137,7 +139,7 @@ def read_cluster(text: str) -> tuple[InitialMember, ...]:
     for part in places(text):
         name, equals, url = part.partition("=")
         if not (name and equals and url):
-            raise UserError(f"--initial-cluster: NAME=URL is expected, not {part!r}.")
+            raise UserError(f"--initial-cluster: expected NAME=URL, not {part!r}.")
         urls.setdefault(name, []).append(url)
     try:
         members = [InitialMember(name, read_urls(",".join(urls[name]))) for name in sorted(urls)]
@@ -154,8 +156,8 @@ def refuse_one_url_for_two(members: Iterable[InitialMember]) -> None:
         for url in member.peer_urls:
             if url in name_at:
                 raise UserError(
-                    f"--initial-cluster: {name_at[url]!r} and {member.name!r} have one peer URL, "
-                    f"{url}, and each member needs its own."
+                    f"--initial-cluster: {name_at[url]!r} and {member.name!r} have the same peer "
+                    f"URL, {url}. Each member needs its own."
                 )
             name_at[url] = member.name
 
@@ -176,9 +178,7 @@ def check_addresses(settings: Settings) -> None:
             refuse_files(flag, url)
             host = urlsplit(url).hostname or ""
             if host != "localhost" and not is_ip_address(host):
-                raise UserError(
-                    f"{flag}: {url} must name an IP address to listen on, or localhost."
-                )
+                raise UserError(f"{flag}: the host in {url} must be an IP address or localhost.")
     for flag, urls in (
         ("--listen-client-urls", settings.listen_client_urls),
         ("--initial-advertise-peer-urls", settings.initial_advertise_peer_urls),
@@ -199,7 +199,7 @@ def refuse_files(flag: str, url: str) -> None:
 def warning_of_plain_http(settings: Settings) -> list[str]:
     """Warn about a certificate that is unused because the URL is plain HTTP."""
     return [
-        f"{flag}: nothing is encrypted at {url}, though --{prefix}cert-file is given."
+        f"{flag}: {url} does not use TLS, even though --{prefix}cert-file is set."
         for flag, urls, prefix, has_files in (
             ("--listen-client-urls", settings.listen_client_urls, "", settings.cert_file),
             ("--listen-peer-urls", settings.listen_peer_urls, "peer-", settings.peer_cert_file),
@@ -219,15 +219,15 @@ def check_certificates(settings: Settings) -> None:
     ):
         if wants and not has_authority:
             raise UserError(
-                f"--{prefix}client-cert-auth needs --{prefix}trusted-ca-file, the authority that "
-                "has signed the certificates."
+                f"--{prefix}client-cert-auth requires --{prefix}trusted-ca-file, the CA that "
+                "signed the certificates."
             )
 
 
 def check_watching(settings: Settings) -> None:
     """Reject a trace stream that other machines could read without a certificate."""
     if settings.allow_hold and not settings.trace_stream:
-        raise UserError("--allow-hold needs --trace-stream: only watchers can hold a gate.")
+        raise UserError("--allow-hold requires --trace-stream.")
     for url in settings.listen_client_urls:
         # TLS alone is not enough: every client could still connect and read.
         is_for_few = url.startswith("https:") and settings.client_cert_auth
@@ -241,7 +241,10 @@ def check_watching(settings: Settings) -> None:
 def check_own(settings: Settings) -> None:
     """Reject recording a student's code: a replay would use our code, and diverge."""
     if settings.own and settings.record:
-        raise UserError("--own and --record don't go together: our code plays recordings.")
+        raise UserError(
+            "--own cannot be used with --record, because recordings are replayed with the "
+            "reference implementation."
+        )
 
 
 def is_loopback(url: str) -> bool:
@@ -283,14 +286,14 @@ def check_cluster(settings: Settings) -> None:
     """A member must find itself in `--initial-cluster`."""
     if {",", "="} & {*settings.name}:
         raise UserError(
-            f"--name: {settings.name!r} has a comma or an equals sign, which separate names in "
-            "--initial-cluster. Choose a name without them."
+            f"--name: {settings.name!r} contains a comma or an equals sign, which are separators "
+            "in --initial-cluster. Choose a name without them."
         )
     names = [member.name for member in settings.initial_cluster]
     if settings.name not in names:
         raise UserError(
-            f"--initial-cluster names {', '.join(names)}, but not this member, "
-            f"which --name calls {settings.name!r}."
+            f"--initial-cluster lists {', '.join(names)}, but not this member's --name, "
+            f"{settings.name!r}."
         )
 
 
@@ -299,7 +302,9 @@ def check_proxy(settings: Settings) -> None:
     if settings.proxy_refresh_interval_ms == 0:
         raise UserError("--proxy-refresh-interval must be more than 0 ms.")
     if settings.record or settings.trace_stream or settings.own:
-        raise UserError("--record, --trace-stream and --own need a member, and --proxy runs none.")
+        raise UserError(
+            "--record, --trace-stream and --own cannot be used with --proxy, which runs no member."
+        )
 
 
 def check_discovery(settings: Settings) -> None:
@@ -309,7 +314,7 @@ def check_discovery(settings: Settings) -> None:
         refuse_files("--discovery", url)
         if not is_registry(url):
             raise UserError(
-                f"--discovery: a URL like http://HOST:PORT/v2/keys/NAME is expected, not {url!r}."
+                f"--discovery: expected a URL such as http://HOST:PORT/v2/keys/NAME, not {url!r}."
             )
     read_proxy("--discovery-proxy", settings.discovery_proxy)
     flag = "--discovery" if url else "--discovery-srv" if settings.discovery_srv else ""
@@ -335,4 +340,4 @@ def is_registry(url: str) -> bool:
 def check_journal(settings: Settings) -> None:
     """Refuse an empty list of outputs."""
     if not settings.log_outputs:
-        raise UserError("--log-outputs: expected stdout, stderr or the name of a file.")
+        raise UserError("--log-outputs: expected stdout, stderr or a file name.")

@@ -63,6 +63,6 @@ def no_assignment(path: str, text: str, at: int) -> UserError:
     if line.partition(":")[0].strip() in FLAG_OF_NAME:
         hint = " Is it etcd's YAML file? Use --config-file for it."
     elif re.search("=[ \t]*[\"']", line):
-        hint = " Is its quote closed, and nothing behind it?"
+        hint = " Check for an unclosed quote, or for text after the closing quote."
     number = text.count("\n", 0, at) + 1
-    return UserError(f"{path}, line {number}: NAME=VALUE is expected, not {line[:80]!r}.{hint}")
+    return UserError(f"{path}, line {number}: expected NAME=VALUE, not {line[:80]!r}.{hint}")

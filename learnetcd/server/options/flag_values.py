@@ -54,7 +54,7 @@ def read_switch(text: str) -> bool:
         return True
     if text in {"0", "f", "F", "false", "FALSE", "False"}:
         return False
-    raise BadValue("it takes 'true' or 'false'")
+    raise BadValue("expected 'true' or 'false'")
 
 
 def read_number(text: str) -> int:
@@ -64,9 +64,9 @@ def read_number(text: str) -> int:
             raise ValueError(text)
         number = int(text, 8 if re.match("0[0-9_]", text) else 0)
     except ValueError:
-        raise BadValue("it takes a whole number, 0 or more") from None
+        raise BadValue("expected a non-negative integer") from None
     if number >= 1 << 63:
-        raise BadValue(f"it takes a whole number up to {(1 << 63) - 1}")
+        raise BadValue(f"expected an integer up to {(1 << 63) - 1}")
     return number
 
 
@@ -77,13 +77,13 @@ def read_integer(text: str) -> int:
             return -read_number(text[1:])
         return read_number(text.removeprefix("+"))
     except BadValue as error:
-        raise BadValue("it takes a whole number") from error
+        raise BadValue("expected an integer") from error
 
 
 def read_duration(text: str) -> str:
     """Validate a duration in Go's syntax. It is kept as a string, including its unit."""
     if duration(text) is None:
-        raise BadValue("it takes a time such as '5s' or '2h30m'")
+        raise BadValue("expected a duration such as '5s' or '2h30m'")
     return text
 
 
@@ -103,13 +103,13 @@ def read_url(text: str) -> str:
         url = urlsplit(text)
         has_port = url.port is not None
     except ValueError:
-        raise BadValue(f"{text!r} is no URL such as 'http://127.0.0.1:2379'") from None
+        raise BadValue(f"{text!r} is not a URL such as 'http://127.0.0.1:2379'") from None
     if url.scheme not in {"http", "https", "unix", "unixs"}:
         raise BadValue(f"{text!r} must begin with 'http://' or 'https://'")
     if url.scheme.startswith("unix"):
         return text
     if not has_port or "@" in url.netloc or not re.fullmatch(r"[\x21-\x7e]*", text):
-        raise BadValue(f"{text!r} must name a host and a port, as in 'http://127.0.0.1:2379'")
+        raise BadValue(f"{text!r} must have a host and a port, as in 'http://127.0.0.1:2379'")
     if url.path or url.query or url.fragment:
         raise BadValue(f"{text!r} must end with the port, without a path")
     return f"{url.scheme}://{url.netloc}"
@@ -148,7 +148,7 @@ def one_of(*words: str, may_be_empty: bool = False) -> ValueKind:
 
     def read_word(text: str) -> str:
         if text not in words and (text or not may_be_empty):
-            raise BadValue(f"it takes one of {', '.join(map(repr, words))}")
+            raise BadValue(f"expected one of {', '.join(map(repr, words))}")
         return text
 
     return ValueKind(read_word, placeholder="|".join(words))

@@ -15,8 +15,8 @@ INDENT = " " * 6
 INTRODUCTION = """\
 usage: learnetcd serve [--FLAG=VALUE ...]
 
-Runs one member of etcd. It serves the v2 and v3 APIs of etcd 3.4 to curl, etcdctl and other
-clients, and stores its data in etcd's own file formats. `learnetcd tui` steps the same code.
+Runs one etcd member. It serves the v2 and v3 APIs of etcd 3.4 to curl, etcdctl and other
+clients, and stores its data in etcd's own file formats. `learnetcd tui` runs the same code.
 
 examples:
   learnetcd serve                                  at http://localhost:2379, data in default.etcd
@@ -34,9 +34,9 @@ The flags are etcd's, with one dash or two. Each has a variable: --max-wals is E
 """
 
 EXIT_CODES = """\
-Exit codes: 0 if the member was removed from its cluster, 1 if a setting, the data directory or a
-port can't be used, 2 for an unknown flag or a bad value. SIGTERM and SIGINT end the server
-gently; its parent process sees the signal, as with etcd.
+Exit status: 0 if the member was removed from its cluster, 1 if a setting, the data directory or a
+port cannot be used, 2 for an unknown flag or an invalid value. SIGTERM and SIGINT shut the server
+down gracefully; as with etcd, its parent process sees the signal.
 """
 
 
@@ -47,7 +47,7 @@ def help_text() -> str:
         if flag.fate is Fate.HONOURED:
             groups[flag.group] += about(flag)
     parts = [INTRODUCTION, *(f"{group}:\n{lines}" for group, lines in groups.items())]
-    parts.append("Accepted without effect; one warning names them:\n" + by_reason(Fate.UNUSED))
+    parts.append("Accepted with a warning, but without effect:\n" + by_reason(Fate.UNUSED))
     return "\n".join([*parts, EXIT_CODES])
 
 

@@ -65,7 +65,7 @@ $ETCD_OPTS`."""
 def meant(name: str, written: Callable[[str], str]) -> str:
     """A hint for an unknown flag; `written` puts a flag's name in the form of its source."""
     if name.removeprefix("experimental-") in LATER:
-        return " It belongs to a later etcd than 3.4.23: leave it out."
+        return " It was added after etcd 3.4.23; remove it."
     found = nearest(name, [*SUCCESSORS, *(flag.name for flag in FLAGS if flag.group != FORMERLY)])
     if found in SUCCESSORS:
         successors = " with ".join(map(written, SUCCESSORS[found]))
@@ -84,7 +84,9 @@ def warnings_of_unknown(variables: Iterable[str]) -> list[str]:
     ]
     if of_services:
         names = ", ".join(of_services)
-        warnings.append(f"Ignored, because Kubernetes sets them for a service named etcd: {names}.")
+        warnings.append(
+            f"Ignoring variables that Kubernetes sets for a service named etcd: {names}."
+        )
     return warnings
 
 
@@ -98,5 +100,5 @@ def services_in(variables: Iterable[str]) -> tuple[str, ...]:
 def meaning_of(variable: str) -> str:
     """A hint for an unknown variable."""
     if HOLDS_FLAGS.fullmatch(variable):
-        return f" If it holds flags, type them: learnetcd serve ${variable}"
+        return f" If it contains flags, pass them on the command line: learnetcd serve ${variable}"
     return meant(variable.removeprefix("ETCD_").lower().replace("_", "-"), variable_of)

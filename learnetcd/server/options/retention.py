@@ -77,11 +77,14 @@ def retention_of(settings: Settings, now_ms: int = 0, revision: int = 0) -> Rete
     number = int(text) if text.isascii() and text.isdecimal() else None
     if not is_periodic:
         if number is None and duration(text) is None:
-            raise UserError(f"--auto-compaction-retention: a number of revisions, not {text!r}.")
+            raise UserError(
+                f"--auto-compaction-retention: expected a number of revisions, not {text!r}."
+            )
         return ByRevision(number) if number else None
     seconds = duration(text) if number is None else number * 3600
     if seconds is None or seconds < 0:
         raise UserError(
-            f"--auto-compaction-retention: a number of hours or a time such as '30m', not {text!r}."
+            "--auto-compaction-retention: expected a number of hours or a duration such as '30m', "
+            f"not {text!r}."
         )
     return ByTime(int(seconds * 1000), now_ms, revision) if seconds else None

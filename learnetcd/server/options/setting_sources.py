@@ -94,7 +94,9 @@ def warning_of_ignored(
     ignored -= {"--config-file", "ETCD_CONFIG_FILE"}
     ignored -= {"--environment-file", "ETCD_ENVIRONMENT_FILE"}  # its variables are named
     return (
-        [f"With {config_file}, these are ignored: {', '.join(sorted(ignored))}."] if ignored else []
+        [(f"Because {config_file} is used, these are ignored: {', '.join(sorted(ignored))}.")]
+        if ignored
+        else []
     )
 
 
@@ -108,7 +110,7 @@ def read_text_file(path: str, read_file: Callable[[str], str]) -> str:
     try:
         return read_file(path)
     except OSError as error:
-        raise UserError(f"{path} can't be read: {error.strerror}.") from error
+        raise UserError(f"Cannot read {path}: {error.strerror}.") from error
     except UnicodeDecodeError as error:
         raise UserError(f"{path} is not a text file: byte {error.start} is not UTF-8.") from error
 
@@ -139,9 +141,9 @@ def split_word(word: str) -> tuple[Flag, str | None]:
     """Split `--max-wals=5`; None if the word has no value."""
     found = re.fullmatch("--?([^-=][^=]*)(?:=(.*))?", word, re.DOTALL)
     if found is None and word.startswith("-") and word not in {"-", "--"}:
-        raise WrongUsage(f"{word!r} is not a flag: a flag has the form --name=VALUE.")
+        raise WrongUsage(f"{word!r} is not a flag. Expected --name=VALUE.")
     if found is None:
-        raise UserError(f"{word!r} is not a valid flag: all settings of a server are flags.")
+        raise UserError(f"{word!r} is not a valid flag. The server takes no positional arguments.")
     if found[1] not in FLAG_OF_NAME:
         raise WrongUsage(f"There is no flag --{found[1]}.{meant(found[1], '--{}'.format)}")
     return FLAG_OF_NAME[found[1]], found[2]
@@ -171,8 +173,7 @@ def from_environment(
                 unknown.append(variable)
         elif flag.name in typed:
             raise UserError(
-                f"{variable} is set, and --{flag.name} is given, too. "
-                f"Unset the variable, or leave the flag out."
+                f"Both {variable} and --{flag.name} are set. Unset the variable, or omit the flag."
             )
         elif text:
             given.append(Given(flag, variable, read_value(flag.kind, variable, text)))
@@ -244,7 +245,7 @@ HAS_VARIABLES = re.compile(r"(?m)^[\s#]*(export\s+)?ETCD_\w+\s*=")
 def load_yaml(path: str, text: str) -> dict[object, object]:
     """Parse the file as a dictionary, or raise an error that explains why it is not one."""
     hint = (
-        " Is it a file of variables? Use --environment-file for it."
+        " Is it an environment file? Use --environment-file for it."
         if HAS_VARIABLES.search(text)
         else ""
     )
@@ -254,12 +255,12 @@ def load_yaml(path: str, text: str) -> dict[object, object]:
         mark = getattr(error, "problem_mark", None)
         place = f"{path}, line {mark.line + 1}" if mark else path
         reason = getattr(error, "problem", None) or "unreadable"
-        raise UserError(f"{place}: this is not valid YAML: {reason}.{hint}") from error
+        raise UserError(f"{place}: invalid YAML: {reason}.{hint}") from error
     if isinstance(loaded, dict):
         return loaded
     if loaded is None:
         return {}
-    raise UserError(f"{path}: 'NAME: VALUE' lines are expected.{hint}")
+    raise UserError(f"{path}: expected 'NAME: VALUE' lines.{hint}")
 
 
 WITH_EXPONENT = re.compile(r"[0-9]{1,19}(\.0|(\.[0-9]+)?[eE]\+?[0-9]{1,2})")
@@ -273,10 +274,8 @@ def read_yaml(path: str, name: str, flag: Flag, value: object) -> object:
     elif flag.kind.in_yaml is int and WITH_EXPONENT.fullmatch(str(value)):
         value = int(float(str(value)))
     if type(value) is not flag.kind.in_yaml and flag.fate is Fate.HONOURED:
-        wanted = {bool: "true or false", int: "a number", list: "a list", str: "a text"}
-        raise UserError(
-            f"{name} in {path}: {wanted[flag.kind.in_yaml]} is expected, not {value!r}."
-        )
+        wanted = {bool: "true or false", int: "a number", list: "a list", str: "a string"}
+        raise UserError(f"{name} in {path}: expected {wanted[flag.kind.in_yaml]}, not {value!r}.")
     text = ",".join(map(str, value)) if isinstance(value, list) else str(value)
     text = text.lower() if isinstance(value, bool) else text
     return read_value(flag.kind, f"{name} in {path}", text)

@@ -91,7 +91,7 @@ def write_new(path: Path, text: bytes, mode: int) -> Path:
     except FileExistsError:
         raise UserError(exists_already(path)) from None
     except OSError as error:
-        raise UserError(f"{path} can't be written: {error.strerror}.") from None
+        raise UserError(f"Cannot write {path}: {error.strerror}.") from None
     with open(descriptor, "wb") as file:
         file.write(text)
     return path
@@ -99,9 +99,7 @@ def write_new(path: Path, text: bytes, mode: int) -> Path:
 
 def exists_already(path: Path) -> str:
     """Build the error message for a file that already exists."""
-    return (
-        f"{path} exists already, and is not overwritten: name another folder for new certificates."
-    )
+    return f"{path} already exists. Choose another folder for new certificates."
 
 
 def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> list[Path]:
@@ -116,7 +114,7 @@ def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> 
         authority = authority_in(folder)
     else:
         everywhere = (*HERE, *hosts)
-        authority = make_authority("learnetcd authority for a class", AUTHORITY_DAYS)
+        authority = make_authority("learnetcd test CA", AUTHORITY_DAYS)
         made = {
             "ca": authority,
             "server": make_certificate("server", authority, everywhere, ("server",)),
@@ -131,7 +129,7 @@ def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> 
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
-        raise UserError(f"{folder} can't be made: {error.strerror}.") from None
+        raise UserError(f"Cannot create {folder}: {error.strerror}.") from None
     return [path for name, signed in made.items() for path in signed.write(folder, name)]
 
 
@@ -141,15 +139,15 @@ def refuse_unless_host(text: str) -> None:
         ip_address(text)
         return
     if len(text) > LONGEST_NAME or not HOST.fullmatch(text):
-        raise UserError(f"--hosts: a host name or an IP address is expected, not {text!r}.")
+        raise UserError(f"--hosts: expected a host name or an IP address, not {text!r}.")
 
 
 def refuse_unless_user(name: str) -> None:
     """Reject a user name that cannot be used as a file name."""
     if not USER.fullmatch(name) or name in TAKEN or name.endswith("-key"):
         raise UserError(
-            f"--client: files are named after the user, and {name!r} can't be a file name here. "
-            f"Use letters, digits, '.', '_' and '-', and none of {', '.join(TAKEN)}."
+            f"--client: {name!r} cannot be used, because the files are named after the user. Use "
+            f"only letters, digits, '.', '_' and '-', and avoid the names {', '.join(TAKEN)}."
         )
 
 
@@ -165,10 +163,10 @@ def authority_in(folder: Path) -> Signed:
         if isinstance(found, EllipticCurvePrivateKey):
             return Signed(x509.load_pem_x509_certificate(certificate.read_bytes()), found)
     except OSError as error:
-        raise UserError(f"{error.filename} can't be read: {error.strerror}.") from None
+        raise UserError(f"Cannot read {error.filename}: {error.strerror}.") from None
     except (ValueError, TypeError):
         pass
-    raise UserError(f"{certificate} and {key} are no authority made by `learnetcd certs`.")
+    raise UserError(f"{certificate} and {key} are not a CA created by `learnetcd certs`.")
 
 
 def make_authority(name: str, days: int = DAYS) -> Signed:
@@ -253,7 +251,7 @@ def require_library() -> None:
         import cryptography  # noqa: F401  # only to see whether it is there
     except ImportError:
         raise UserError(
-            f"Certificates need a library that is not installed: {how_to_add('tls')}"
+            f"Generating certificates requires a library that is not installed: {how_to_add('tls')}"
         ) from None
 
 
@@ -289,7 +287,7 @@ def run(args: Namespace) -> int:
     for path in made:
         print(path)
     if folder / "server.pem" in made:
-        print(f"\nfor a member, whose URLs begin with https:\n{lines(server_flags(folder))}")
+        print(f"\nfor a member with https URLs:\n{lines(server_flags(folder))}")
     for user in users or ["client"]:
         print(f"\nfor {user if users else 'clients'}:\n{lines(client_flags(folder, user))}")
         print(f"\nthe same with ETCDCTL_API=3:\n{lines(v3_client_flags(folder, user))}")

@@ -56,6 +56,6 @@ def credentials_in(environ: Mapping[str, str]) -> Credentials:
     """The credentials in etcdctl's variables (ETCDCTL_CA_FILE ...)."""
     username, colon, password = environ.get("ETCDCTL_USERNAME", "").partition(":")
     if username and not colon:
-        raise UserError("ETCDCTL_USERNAME: NAME:PASSWORD is expected, and the password is missing.")
+        raise UserError("ETCDCTL_USERNAME: expected NAME:PASSWORD, but the password is missing.")
     ca, cert, key = (environ.get(f"ETCDCTL_{name}_FILE", "") for name in ("CA", "CERT", "KEY"))
     return Credentials(ca, cert, key, username, password)

@@ -114,7 +114,7 @@ class SecuredSocket(socket.socket):
                 await trio.lowlevel.wait_readable(self)
                 self._take()
         if scope.cancelled_caught:
-            raise TimeoutError(f"no handshake within {HANDSHAKE_S} s")
+            raise TimeoutError(f"timed out after {HANDSHAKE_S} s")
 
     def _has_shaken_hands(self) -> bool:
         try:
@@ -132,7 +132,7 @@ class SecuredSocket(socket.socket):
         except BlockingIOError:
             return  # nothing has arrived
         if not data:
-            raise ConnectionError("the connection ended in the middle of a handshake")
+            raise ConnectionError("the connection closed during the handshake")
         self._incoming.write(data)
 
     def certificate(self) -> Shown:
@@ -240,7 +240,7 @@ class Tls:
                 f"the common name in its certificate is {common_name(shown)!r}, not {name!r}"
             )
         if host and not is_issued_for(shown, host):
-            raise NotTrusted(f"its certificate is not issued for {host}")
+            raise NotTrusted(f"its certificate is not valid for {host}")
 
 
 # -- contexts ---------------------------------------------------------------------------------
@@ -379,4 +379,4 @@ async def check_address(shown: Shown, address: str) -> None:
     if any(covers(name, one) for name in names for one in called):
         return
     hosts = ", ".join([*addresses, *names])
-    raise NotTrusted(f"its certificate is issued for {hosts}, and it connects from {address}")
+    raise NotTrusted(f"its certificate is valid for {hosts}, but it connected from {address}")

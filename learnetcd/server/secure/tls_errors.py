@@ -20,35 +20,39 @@ from __future__ import annotations
 import ssl
 from collections.abc import Iterator
 
-NO_CERTIFICATE = "it showed no certificate"
-TOO_OLD = "its TLS is too old: 1.2 or newer is needed"
-NO_TLS = "it does not speak TLS"
+NO_CERTIFICATE = "it presented no certificate"
+TOO_OLD = "its TLS version is too old; 1.2 or newer is required"
+NO_TLS = "it does not use TLS"
 PEER_ERRORS = {
     "PEER_DID_NOT_RETURN_A_CERTIFICATE": NO_CERTIFICATE,
     "UNSUPPORTED_PROTOCOL": TOO_OLD,
     "VERSION_TOO_LOW": TOO_OLD,
-    "HTTP_REQUEST": "it speaks plain HTTP",
-    "HTTPS_PROXY_REQUEST": "it speaks plain HTTP",
+    "HTTP_REQUEST": "it uses plain HTTP",
+    "HTTPS_PROXY_REQUEST": "it uses plain HTTP",
     "WRONG_VERSION_NUMBER": NO_TLS,
     "RECORD_LAYER_FAILURE": NO_TLS,
 }
 """Errors of the other side."""
-NO_PAIR = "the key in {key} does not fit the certificate in {certificate}"
+NO_PAIR = "the key in {key} does not match the certificate in {certificate}"
 OWN_FILE_ERRORS = {
     "KEY_VALUES_MISMATCH": NO_PAIR,
     "KEY_TYPE_MISMATCH": NO_PAIR,
     "NO_CERTIFICATE_ASSIGNED": NO_PAIR,  # for example, an RSA key and a certificate for an EC key
     "EE_KEY_TOO_SMALL": "the key in {key} is too short: an RSA key needs 2048 bits, an EC key 224",
-    "CA_KEY_TOO_SMALL": "{certificate} holds an authority whose key is too short: an RSA key needs "
-    "2048 bits, an EC key 224",
-    "CA_MD_TOO_WEAK": "the certificate in {certificate} is signed with SHA-1 or something as weak: "
-    "one that is signed with SHA-256 is needed",
+    "CA_KEY_TOO_SMALL": (
+        "{certificate} contains a CA whose key is too short: an RSA key needs 2048 bits, an "
+        "EC key 224"
+    ),
+    "CA_MD_TOO_WEAK": (
+        "the certificate in {certificate} is signed with SHA-1 or another weak digest; "
+        "SHA-256 or stronger is required"
+    ),
 }
 """Errors in our own certificate and key."""
 TOO_WEAK = {
     "EE certificate key too weak": "its key is too short",
-    "CA certificate key too weak": "the key of its authority is too short",
-    "CA signature digest algorithm too weak": "it is signed with SHA-1 or something as weak",
+    "CA certificate key too weak": "its CA's key is too short",
+    "CA signature digest algorithm too weak": "it is signed with SHA-1 or another weak digest",
 }
 """The same errors in a certificate of the other side."""
 DER_SEQUENCE = b"\x30"
@@ -82,10 +86,10 @@ def tls_message(reason: str) -> str:
     _, is_alert, alert = reason.partition(ALERT)
     words = (alert or reason).lower().replace("_", " ")
     if alert == "CERTIFICATE_REQUIRED":
-        return "it demands a certificate, and we have none"
+        return "it requires a client certificate, but none was given"
     if is_alert and any(mark in alert for mark in OF_CERTIFICATES):
         return f"it does not trust our certificate: {words}"
-    return f"it refuses: {words}" if is_alert else words
+    return f"it rejected the handshake: {words}" if is_alert else words
 
 
 # -- our own files ----------------------------------------------------------------------------
@@ -97,7 +101,7 @@ def unusable(
     """An error that names the bad file."""
     for found in flaws(broken, cert_file, key_file, trusted_files):
         return UnusableCertificate(found)
-    return UnusableCertificate(f"{cert_file} and {key_file} can't be used: {why(broken)}")
+    return UnusableCertificate(f"cannot use {cert_file} and {key_file}: {why(broken)}")
 
 
 def flaws(
@@ -109,19 +113,19 @@ def flaws(
             with open(name, "rb") as file:
                 tag, length = file.read(1), file.read(1)
         except OSError as error:
-            yield f"{name} can't be read: {error.strerror}"
+            yield f"cannot read {name}: {error.strerror}"
         else:
             if tag == DER_SEQUENCE and length >= b"\x80":
-                yield f"{name} is in DER form, and PEM is needed, which starts with '-----BEGIN'"
+                yield f"{name} is in DER format; expected PEM, which starts with '-----BEGIN'"
     for name in filter(None, (cert_file, *trusted_files)):
         try:
             ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(name)
         except OSError:
-            yield f"{name} holds no certificate"
+            yield f"{name} contains no certificate"
     reason = getattr(broken, "reason", None)
     if reason in OWN_FILE_ERRORS:
         yield OWN_FILE_ERRORS[reason].format(key=key_file, certificate=cert_file)
     elif isinstance(broken, ssl.SSLError) and "password" in str(broken):
-        yield f"the key in {key_file} has a password, and a key without one is needed"
+        yield f"the key in {key_file} is encrypted with a password, which is not supported"
     elif key_file and not reason:  # all other errors have a reason
-        yield f"{key_file} holds no usable key"
+        yield f"{key_file} contains no usable key"

@@ -81,9 +81,7 @@ def check(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
     """Reject bad files before startup."""
     require_certificate(files, urls, "peer" if prefix else "client", prefix)
     if bool(files.cert_file) != bool(files.key_file):
-        raise UserError(
-            f"--{prefix}cert-file and --{prefix}key-file go together: one of them is missing."
-        )
+        raise UserError(f"--{prefix}cert-file and --{prefix}key-file must be set together.")
     if not files.names:
         return  # loading the system's CAs would double the startup time
     try:
@@ -92,13 +90,15 @@ def check(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
             warn_of_refusal(files)
         client_context(files)
     except UnusableCertificate as error:
-        raise UserError(f"TLS can't start: {error}.") from error
+        raise UserError(f"Cannot set up TLS: {error}.") from error
 
 
 def warn_of_refusal(files: TlsFiles) -> None:
     """Warn about a certificate that loads but that every client will reject."""
     if reason := clients_refusal(files.cert_file, files.key_file):
-        journal.warn("each client will refuse this", certificate=files.cert_file, reason=reason)
+        journal.warn(
+            "clients will reject this certificate", certificate=files.cert_file, reason=reason
+        )
 
 
 # -- certificates of our own ------------------------------------------------------------------

@@ -44,7 +44,5 @@ def clients_refusal(cert_file: str, key_file: str) -> str:
     except ssl.SSLCertVerificationError as error:
         return error.verify_message
     except ssl.SSLError as error:
-        return (
-            "TLS has no cipher for a key of its kind" if error.reason == NO_CIPHER else why(error)
-        )
+        return "no cipher suite supports its key type" if error.reason == NO_CIPHER else why(error)
     return ""

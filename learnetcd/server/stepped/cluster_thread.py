@@ -71,11 +71,13 @@ class ClusterThread:
     def do(self, work: Callable[..., Awaitable[Result]], *arguments: object) -> Result:
         """Run this in the thread, and wait for its result."""
         if not self._thread.is_alive():
-            raise UserError(f"The members have ended: {self._failure or 'they were closed'}.")
+            raise UserError(f"The members have stopped: {self._failure or 'they were closed'}.")
         try:
             return trio.from_thread.run(work, *arguments, trio_token=self._token)
         except (trio.RunFinishedError, trio.Cancelled):
-            raise UserError(f"The members have ended: {self._failure or 'just now'}.") from None
+            raise UserError(
+                f"The members have stopped: {self._failure or 'they were closed'}."
+            ) from None
 
     def close(self) -> None:
         """Stop all members abruptly, as in a power failure, leaving their files in place."""

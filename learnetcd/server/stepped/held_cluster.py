@@ -211,7 +211,7 @@ class HeldCluster:
         self._nursery.start_soon(self._live, place, begun)
         await begun.wait()
         if place.failure is not None:
-            raise UserError(f"S{member} can't be started: {place.failure}")
+            raise UserError(f"Cannot start S{member}: {place.failure}")
 
     async def _live(self, place: Place, begun: trio.Event) -> None:
         """Run a member until it exits. The others keep running, whatever the cause."""

@@ -42,8 +42,8 @@ def settings_in(
     )
     if size is not None and size != len(addresses):
         raise UserError(
-            f"The cluster in {folder} has {len(addresses)} members, not {size}. "
-            "Leave --size out, or give another folder."
+            f"The cluster in {folder} has {len(addresses)} members, not {size}. Omit --size, or "
+            "choose another folder."
         )
     first = tuple(InitialMember(name, (peer,)) for name, _, peer in addresses)
     return [
@@ -81,13 +81,13 @@ def read_addresses(folder: Path) -> list[Address]:
     except FileNotFoundError:
         return []
     except (OSError, ValueError) as error:
-        raise UserError(f"{path} can't be read: {error}.") from None
+        raise UserError(f"Cannot read {path}: {error}.") from None
 
 
 def new_addresses(folder: Path, size: int, *, usual_ports: bool = True) -> list[Address]:
     """Choose ports for a new cluster, and write them into the folder."""
     if not 1 <= size <= MOST_MEMBERS:
-        raise UserError(f"A cluster has 1 to {MOST_MEMBERS} members, not {size}.")
+        raise UserError(f"A cluster must have 1 to {MOST_MEMBERS} members, not {size}.")
     usual = [port for place in range(size) for port in (2379 + 10_000 * _nth(place), 0)]
     usual = [port or usual[place - 1] + 1 for place, port in enumerate(usual)]
     ports = free_ports(usual) if usual_ports else any_free_ports(len(usual))
@@ -98,7 +98,7 @@ def new_addresses(folder: Path, size: int, *, usual_ports: bool = True) -> list[
         text = "".join(f"{' '.join(address)}\n" for address in addresses)
         (folder / ADDRESSES).write_text(text, encoding="utf-8")
     except OSError as error:
-        raise UserError(f"{folder} can't be written: {error.strerror}.") from None
+        raise UserError(f"Cannot write to {folder}: {error.strerror}.") from None
     return addresses
 
 

@@ -25,17 +25,17 @@ import trio
 OURS = str(Path(__file__).parents[2])
 
 WAITS = {
-    "sleep": "time to pass",
-    "sleep_until": "time to pass",
-    "sleep_forever": "its end",
-    "wait_readable": "a socket: something to read",
-    "wait_writable": "a socket: room to write",
+    "sleep": "a timer",
+    "sleep_until": "a timer",
+    "sleep_forever": "cancellation",
+    "wait_readable": "a socket to become readable",
+    "wait_writable": "a socket to become writable",
     "Event.wait": "an event",
-    "ReceiveChannel.__anext__": "something in its queue",
-    "MemoryReceiveChannel.receive": "something in its queue",
-    "SocketStream.receive_some": "a socket: something to read",
-    "NurseryManager.__aexit__": "the tasks that it has started",
-    "to_thread_run_sync": "a thread: the disk is at work",
+    "ReceiveChannel.__anext__": "an item on its channel",
+    "MemoryReceiveChannel.receive": "an item on its channel",
+    "SocketStream.receive_some": "a socket to become readable",
+    "NurseryManager.__aexit__": "its child tasks",
+    "to_thread_run_sync": "disk I/O in a worker thread",
 }
 """What a task waits for in these functions of trio."""
 

@@ -275,7 +275,7 @@ class Link:
 
     def _was_refused(self, response: HttpResponse, reason: bytes) -> None:
         journal.warn_rarely(
-            "another member refuses us",
+            "a peer rejected the connection",
             member=name_of(self.member_id),
             url=self.urls[0],
             status=response.status,
@@ -287,7 +287,7 @@ class Link:
     def _log_failure(self, error: NotBelieved | OutOfFiles) -> None:
         """Log a failure that needs an operator, unlike a peer that is merely down."""
         journal.warn_rarely(
-            "can't connect to another member",
+            "failed to connect to a peer",
             member=name_of(self.member_id),
             url=self.urls[0],
             reason=str(error),

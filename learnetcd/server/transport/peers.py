@@ -148,7 +148,7 @@ class Peers:
         try:
             v3 = self._driver.storage.take_database(snapshot.index, delivery.database)
         except DataRefused as trouble:
-            journal.warn_rarely("refused a snapshot", reason=str(trouble))
+            journal.warn_rarely("rejected a snapshot", reason=str(trouble))
             return partial(responses.refusal, 400, str(trouble))
 
         def go_on() -> HttpResponse:
@@ -273,7 +273,7 @@ class Peers:
 
     def snapshot_reported(self, member_id: int, delivered: bool) -> None:
         """A snapshot was delivered, or could not be."""
-        message = "delivered a snapshot" if delivered else "could not deliver a snapshot"
+        message = "sent a snapshot" if delivered else "failed to send a snapshot"
         journal.info(message, receiver=f"{member_id:x}")
         self._driver.snapshot_reported(member_id, delivered)
 
@@ -281,8 +281,8 @@ class Peers:
         """Stop: this member was removed from the cluster."""
         self._driver.fail(
             Removed(
-                f"Member {self._local.member_id:x} was removed from the cluster, so it stops. To "
-                "use it again, add it as a new member, with an empty data directory."
+                f"Member {self._local.member_id:x} was removed from the cluster, and is stopping. "
+                "To reuse it, add it as a new member with an empty data directory."
             )
         )
 
@@ -290,7 +290,7 @@ class Peers:
 def log_refused_member(request: HttpRequest, answered: HttpResponse) -> None:
     """Log contact from another cluster's member, which indicates a misconfigured address."""
     journal.warn_rarely(
-        "refused another member",
+        "rejected a peer",
         reason=answered.body.decode().strip(),
         **{
             name: request.headers.get(header.lower(), "unknown")[:200]

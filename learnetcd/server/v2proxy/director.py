@@ -75,7 +75,7 @@ class Director:
         """Avoid an endpoint for a while."""
         wait_ms = self._settings.proxy_failure_wait_ms
         self._failed[url] = (trio.current_time() + wait_ms / 1000, why)
-        journal.warn("avoiding a member that failed", url=url, reason=why, for_ms=wait_ms)
+        journal.warn("marked an endpoint unavailable", url=url, reason=why, for_ms=wait_ms)
 
     async def run(self) -> None:
         """Refresh the member list periodically."""
@@ -104,7 +104,7 @@ class Director:
             try:
                 _, members = await ask(url, TIMEOUT_S, self._settings.peer_routes, self._tls)
             except NoAnswer as error:
-                journal.warn_rarely("a member names no endpoints", url=url, why=str(error))
+                journal.warn_rarely("a member returned no endpoints", url=url, why=str(error))
             else:
                 # A member that was started alone by mistake knows no endpoints.
                 if any(member.client_urls for member in members):
@@ -126,7 +126,7 @@ def keep(settings: Settings, peer_urls: list[str]) -> None:
             os.fsync(file.fileno())
         draft.replace(target)
     except OSError as error:
-        journal.warn("can't write the list of members", file=target, why=str(error))
+        journal.warn("failed to save the member list", file=target, why=str(error))
 
 
 async def first_peer_urls(settings: Settings) -> list[str]:
@@ -138,7 +138,7 @@ async def first_peer_urls(settings: Settings) -> list[str]:
     except FileNotFoundError:
         return await named_peer_urls(settings)
     except (OSError, UnicodeError) as error:
-        raise UserError(f"{folder}/cluster can't be used: {error}.") from error
+        raise UserError(f"Cannot use {folder}/cluster: {error}.") from error
     return read_peer_urls(text, f"{folder}/cluster")
 
 
@@ -150,7 +150,7 @@ def read_peer_urls(text: str, name: str) -> list[str]:
                 return urls
     except ValueError:
         pass
-    raise UserError(f'{name} should hold {{"PeerURLs":["http://...", ...]}}, not {text[:80]!r}.')
+    raise UserError(f'{name} should contain {{"PeerURLs":["http://...", ...]}}, not {text[:80]!r}.')
 
 
 async def named_peer_urls(settings: Settings) -> list[str]:

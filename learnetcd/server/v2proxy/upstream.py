@@ -196,7 +196,7 @@ class Upstream:
         elif data:
             self._take(data, asker)
         else:
-            self._fail("the connection was closed before the answer was complete")
+            self._fail("the connection closed before the response was complete")
 
     async def _wait_for(self, client: Connection) -> None:
         """Resume reading once the client has accepted the earlier data."""
@@ -211,7 +211,7 @@ class Upstream:
         try:
             answer.feed(data)
         except httptools.HttpParserError as error:
-            self._fail(f"the answer is not HTTP: {error}")
+            self._fail(f"the response is not HTTP: {error}")
             return
         if answer.is_complete:
             self._settle()  # first, because the client's next request may come at once
@@ -240,7 +240,7 @@ class Upstream:
         with self._limit:
             await trio.sleep_forever()
         if not self.is_closed:
-            self._fail(f"no answer within {self._pool.read_s:g} s")
+            self._fail(f"no response within {self._pool.read_s:g} s")
 
     def _fail(self, why: str) -> None:
         asker = self._asker
@@ -276,13 +276,13 @@ async def connected(url: str, tls: Tls) -> socket.socket:
         secured = SecuredSocket(plain, client_context(tls.files), host)
     except (OSError, ValueError) as error:
         plain.close()
-        raise NoAnswer(f"no handshake: {why(error)}") from error
+        raise NoAnswer(f"TLS handshake failed: {why(error)}") from error
     try:
         await secured.shake_hands()
         tls.check_names(secured.certificate())
     except (OSError, NotTrusted) as error:
         secured.close()
-        raise NoAnswer(f"no handshake: {why(error)}") from error
+        raise NoAnswer(f"TLS handshake failed: {why(error)}") from error
     except BaseException:
         secured.close()
         raise

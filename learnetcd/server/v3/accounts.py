@@ -68,7 +68,7 @@ class AccountService:
     async def authenticate(self, call: Call) -> Message:
         """Exchange a password for a token."""
         request = await call.request()
-        assert isinstance(request, AuthenticateRequest), f"{request} shows no password"
+        assert isinstance(request, AuthenticateRequest), f"unexpected request: {request}"
         while True:
             revision = await self._check(request)
             chosen = "".join(secrets.choice(ascii_letters) for _ in range(TOKEN_LETTERS))

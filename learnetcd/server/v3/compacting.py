@@ -37,7 +37,7 @@ async def compact(driver: MemberDriver, retention: Retention, revision: int) -> 
         try:
             await ask(driver, CompactionRequest(revision), as_root(store.accounts))
         except Refused as refused:
-            journal.warn("can't compact by itself", revision=revision, reason=str(refused))
+            journal.warn("auto-compaction failed", revision=revision, reason=str(refused))
             return
-        journal.info("compacted by itself", revision=revision)
+        journal.info("completed auto-compaction", revision=revision)
     retention.done(driver.at)

@@ -42,14 +42,14 @@ ASK_AGAIN_S = 0.05
 async def keep_alive(driver: MemberDriver, peers: Peers, call: Call) -> None:
     """Renew each lease that the client names."""
     async for request in call:
-        assert isinstance(request, LeaseKeepAliveRequest), f"{request} keeps no lease alive"
+        assert isinstance(request, LeaseKeepAliveRequest), f"unexpected request: {request}"
         await call.send(await by_the_leader(driver, peers, request))
 
 
 async def time_to_live(driver: MemberDriver, peers: Peers, callers: Callers, call: Call) -> Message:
     """Report a lease's remaining TTL and, if requested and permitted, its keys."""
     request = await call.request()
-    assert isinstance(request, LeaseTimeToLiveRequest), f"{request} is about no lease"
+    assert isinstance(request, LeaseTimeToLiveRequest), f"unexpected request: {request}"
     caller = await callers.of(call)
     store = driver.member.v3.store
     if request.keys and store.accounts.enabled:

@@ -77,7 +77,7 @@ def without_codes(handler: Handler) -> Callable[[Callers, Call], Awaitable[Messa
 async def lock(client: Client, call: Call) -> Message:
     """Respond once the client holds the lock."""
     request = await call.request()
-    assert isinstance(request, LockRequest), f"{request} asks for no lock"
+    assert isinstance(request, LockRequest), f"unexpected request: {request}"
     place = await join(client, request.name, request.lease)
     if not await wait_to_be_first(client, place):
         raise Refused(SESSION_EXPIRED)
@@ -88,7 +88,7 @@ async def lock(client: Client, call: Call) -> Message:
 async def unlock(client: Client, call: Call) -> Message:
     """Release a lock."""
     request = await call.request()
-    assert isinstance(request, UnlockRequest), f"{request} frees no lock"
+    assert isinstance(request, UnlockRequest), f"unexpected request: {request}"
     answer = await answer_to(client, DeleteRangeRequest(request.key), DeleteRangeResponse)
     return UnlockResponse(answer.header)
 
@@ -100,7 +100,7 @@ async def unlock(client: Client, call: Call) -> Message:
 async def campaign(client: Client, call: Call) -> Message:
     """Respond once the client is the leader."""
     request = await call.request()
-    assert isinstance(request, CampaignRequest), f"{request} is no campaign"
+    assert isinstance(request, CampaignRequest), f"unexpected request: {request}"
     place = await join(client, request.name, request.lease, request.value)
     kv = place.kv
     leader = LeaderKey(request.name, kv.key, kv.create_revision, place.lease)
@@ -115,7 +115,7 @@ async def campaign(client: Client, call: Call) -> Message:
 async def proclaim(client: Client, call: Call) -> Message:
     """Change the value of a leader."""
     request = await call.request()
-    assert isinstance(request, ProclaimRequest), f"{request} proclaims nothing"
+    assert isinstance(request, ProclaimRequest), f"unexpected request: {request}"
     leader = required(request.leader)
     answer = await change(client, leader, PutRequest(leader.key, request.value, leader.lease))
     return ProclaimResponse(answer.header)
@@ -135,7 +135,7 @@ async def change(client: Client, leader: LeaderKey, put: PutRequest) -> TxnRespo
 async def resign(client: Client, call: Call) -> Message:
     """Let the next candidate lead."""
     request = await call.request()
-    assert isinstance(request, ResignRequest), f"{request} resigns nothing"
+    assert isinstance(request, ResignRequest), f"unexpected request: {request}"
     leader = required(request.leader)
     delete = RequestOp(request_delete_range=DeleteRangeRequest(leader.key))
     condition = created_at(leader.key, leader.rev)
@@ -154,7 +154,7 @@ def required(leader: LeaderKey | None) -> LeaderKey:
 async def tell_leader(client: Client, call: Call) -> Message:
     """Return the current leader."""
     request = await call.request()
-    assert isinstance(request, LeaderRequest), f"{request} asks for no leader"
+    assert isinstance(request, LeaderRequest), f"unexpected request: {request}"
     answer = await leader_of(client, request)
     if answer.kv is None:
         raise Refused(NO_LEADER)
@@ -171,7 +171,7 @@ async def leader_of(client: Client, request: LeaderRequest) -> LeaderResponse:
 async def observe(client: Client, call: Call) -> None:
     """Send each leader and each of its proclamations, until the client leaves."""
     request = await call.request()
-    assert isinstance(request, LeaderRequest), f"{request} asks for no leader"
+    assert isinstance(request, LeaderRequest), f"unexpected request: {request}"
     driver, queue, sent = client.driver, everyone(request.name), None
     while True:  # again only if the events that the client needs next were compacted
         found = await answer_to(client, queue, RangeResponse)

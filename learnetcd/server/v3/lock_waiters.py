@@ -142,7 +142,7 @@ async def still_exists(client: Client, place: Place) -> bool:
 async def answer_to(client: Client, request: Message, response: type[Some]) -> Some:
     """Submit a request, and check that the response has the expected type."""
     answer = await client.ask(request)
-    assert isinstance(answer, response), f"{answer} is no {response.__name__}"
+    assert isinstance(answer, response), f"expected a {response.__name__}, found {answer}"
     return answer
 
 

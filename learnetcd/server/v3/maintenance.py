@@ -63,7 +63,7 @@ async def status(driver: MemberDriver, call: Call) -> Message:
 async def hash_keys(driver: MemberDriver, call: Call) -> Message:
     """Compute a checksum of all keys up to a revision."""
     request = await call.request()
-    assert isinstance(request, HashKVRequest), f"{request} asks for no hash"
+    assert isinstance(request, HashKVRequest), f"unexpected request: {request}"
     keys = driver.member.v3.store.keys.fork()
     answer = await trio.to_thread.run_sync(hash_kv, keys, request.revision)
     return replace(answer, header=header(driver.member, keys.revision))
@@ -109,7 +109,7 @@ async def snapshot(driver: MemberDriver, call: Call) -> None:
 async def move_leader(driver: MemberDriver, call: Call) -> Message:
     """Transfer leadership to another member, and wait until it has taken over."""
     request = await call.request()
-    assert isinstance(request, MoveLeaderRequest), f"{request} names no leader"
+    assert isinstance(request, MoveLeaderRequest), f"unexpected request: {request}"
     raft, target = driver.member.raft, request.targetID
     if not isinstance(raft.role, Leader):
         raise Refused(NOT_LEADER)

@@ -50,7 +50,7 @@ async def carry_out(driver: MemberDriver, change: MembershipRequest) -> None:
 async def promote(driver: MemberDriver, peers: Peers, call: Call) -> Message:
     """Promote a learner to a voter. A follower forwards the request to the leader."""
     request = await call.request()
-    assert isinstance(request, MemberPromoteRequest), f"{request} promotes no member"
+    assert isinstance(request, MemberPromoteRequest), f"unexpected request: {request}"
     with trio.move_on_after(driver.member.config.request_timeout_ms / 1000):
         while True:
             unsafe = unsafe_to_promote(driver.member, request.ID)

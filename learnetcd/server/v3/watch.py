@@ -131,7 +131,7 @@ class WatchStream:
     async def _take_requests(self, stream: trio.CancelScope) -> None:
         try:
             async for request in self._call:
-                assert isinstance(request, WatchRequest), f"{request} is no request to watch"
+                assert isinstance(request, WatchRequest), f"unexpected request: {request}"
                 await self._take(request)
                 await pace()
         except Refused as refused:
@@ -325,14 +325,14 @@ class Watcher:
         elif not self._is_known:
             self._is_known = True
             created = response_in(answer)
-            assert isinstance(created, WatchResponse), f"{created} answers no request to watch"
-            assert created.header is not None, "an answer without a header"
+            assert isinstance(created, WatchResponse), f"{created} is not a watch response"
+            assert created.header is not None, "a response without a header"
             self._next_revision = self._next_revision or created.header.revision + 1
             self._stream.put(replace(created, watch_id=self.id))
 
     def notified(self, event: Event | None, done: bool) -> None:
         """Never called, because v2 events do not arrive here."""
-        raise AssertionError("a watcher of the v3 store was told of the v2 store")
+        raise AssertionError("a v3 watcher was notified of a v2 event")
 
     def failed(self, error: Exception) -> None:
         """End the whole stream."""
@@ -364,12 +364,12 @@ class Speaker:
     def replied(self, answer: Answer) -> None:
         """Send the response."""
         told = response_in(answer)
-        assert isinstance(told, WatchResponse), f"{told} does not say how far the store is"
+        assert isinstance(told, WatchResponse), f"{told} has no revision"
         self._stream.put_own(replace(self._response, header=told.header))
 
     def notified(self, event: Event | None, done: bool) -> None:
         """Never called, because this is not a watch."""
-        raise AssertionError("a question is no watch")
+        raise AssertionError("only a watch receives events")
 
     def failed(self, error: Exception) -> None:
         """End the whole stream."""

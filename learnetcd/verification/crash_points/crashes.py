@@ -154,7 +154,7 @@ def _opened(workload: Workload, left: MemoryFiles) -> tuple[Storage, Stored]:
     if not is_new(left, Directory(ROOT)):
         return open_storage(left, ROOT, workload.segment_bytes)
     if workload.is_born:
-        raise Lost("everything is gone")
+        raise Lost("all data was lost")
     return create(left, ROOT, ME, workload.segment_bytes), Stored(NOTHING)
 
 
@@ -167,11 +167,11 @@ def _start(workload: Workload, left: MemoryFiles) -> int:
     calls = len(left.calls) - before
     if not workload.model.allows(stored):
         allowed = workload.model.moments[workload.model.acknowledged].stored()
-        raise Lost(f"found is {_contents(stored)}; acknowledged was {_contents(allowed)}")
+        raise Lost(f"found {_contents(stored)}, but {_contents(allowed)} was acknowledged")
     _compare_v3(workload, stored)
     reached = backend.index_of(db)
     if stored.snapshot.index and (reached is None or reached < stored.snapshot.index):
-        raise Lost(f"etcd wants a `db` that is at {stored.snapshot.index}, and not at {reached}")
+        raise Lost(f"etcd expects `db` to be at index {stored.snapshot.index}, not {reached}")
     index = stored.snapshot.index + len(stored.entries) + 1
     term = max([stored.hard_state.term, *(entry.term for entry in stored.entries)]) + 1
     more, state = Entry(index, term, b"more"), HardState(term, 1, stored.hard_state.commit_index)
@@ -183,7 +183,8 @@ def _start(workload: Workload, left: MemoryFiles) -> int:
     meant = Stored(stored.snapshot, state, (*stored.entries, more))
     if not is_same(found, meant):
         raise Lost(
-            f"what came after the crash is gone: {_contents(found)} and not {_contents(meant)}"
+            f"writes after the crash were lost: found {_contents(found)}, expected "
+            f"{_contents(meant)}"
         )
     return calls
 
@@ -194,14 +195,14 @@ def _compare_v3(workload: Workload, stored: Stored) -> None:
     assert isinstance(found, Mvcc), "this is the v3 store"
     index = max(found.consistent_index, stored.hard_state.commit_index)
     if index and index not in workload.entries:
-        raise Lost(f"the v3 store should have entry {index}, which was never written")
+        raise Lost(f"the v3 store claims to include entry {index}, which was never written")
     found = found.fork()
     apply(found, [entry for entry in stored.entries if entry.index <= index])
     meant = workload.v3_at(index)
     if found.keys.digest() != meant.keys.digest():
         raise Lost(
-            f"the v3 store should be at revision {meant.revision} after entry {index}, and is at "
-            f"{found.revision}, or has other keys"
+            f"after entry {index}, the v3 store should be at revision {meant.revision}, but it is "
+            f"at {found.revision} or has different keys"
         )
 
 
@@ -218,11 +219,13 @@ def _refuses_everything(workload: Workload) -> None:
             ask()
         except DiskFailed:
             continue
-        raise Lost("a storage that has failed goes on")
+        raise Lost("the storage accepted a write after it had failed")
     if len(workload.files.calls) != calls:
-        raise Lost(f"a storage that has failed still asks for: {workload.files.calls[calls:]}")
+        raise Lost(
+            f"the storage made these calls after it had failed: {workload.files.calls[calls:]}"
+        )
 
 
 def _contents(stored: Stored) -> str:
-    last = stored.entries[-1] if stored.entries else "no entry"
+    last = stored.entries[-1] if stored.entries else "no entries"
     return f"snapshot {stored.snapshot.index}, then up to {last}, {stored.hard_state}"

@@ -59,8 +59,8 @@ def miscounted(heard: Sequence[Heard]) -> Iterator[str]:
             begin = one.deadline - one.asked.ttl
             if not one.called - CLOCK_S <= begin <= one.returned + CLOCK_S:
                 yield (
-                    f"{one.client} asked for {one.asked} between {one.called:.2f} and "
-                    f"{one.returned:.2f}, and was given until {one.deadline:.2f}"
+                    f"{one.client} requested {one.asked} between {one.called:.2f} and "
+                    f"{one.returned:.2f}, but got the deadline {one.deadline:.2f}"
                 )
 
 
@@ -75,8 +75,8 @@ def forgotten_refreshes(heard: Sequence[Heard], expired: Sequence[Expired]) -> I
             continue
         if end.modified_index < given.index:
             yield (
-                f"{end.key} expired at index {end.index} by its deadline of index "
-                f"{end.modified_index}, though it had another one since index {given.index}"
+                f"{end.key} expired at index {end.index} using the deadline set at index "
+                f"{end.modified_index}, although index {given.index} had replaced that deadline"
             )
 
 
@@ -90,8 +90,8 @@ def early(heard: Sequence[Placed], expired: Sequence[Expired]) -> Iterator[str]:
         told = min(first_told, end.seen)
         if told < end.deadline - CLOCK_S:
             yield (
-                f"{end.key} was gone at index {end.index} by {told:.2f}, and its deadline was "
-                f"{end.deadline:.2f}"
+                f"{end.key} expired early: it was gone at index {end.index} by {told:.2f}, but "
+                f"its deadline was {end.deadline:.2f}"
             )
 
 
@@ -111,9 +111,9 @@ def late(
             was_always_there = alive.issuperset(range(allowance_s))
             if second >= allowance_s and was_always_there and one.index < end.index:
                 yield (
-                    f"{end.key} expired at index {end.index}. Its deadline was {end.deadline:.2f}, "
-                    f"and the leader of term {one.term} did other things all the time, until this "
-                    f"at {one.called:.2f}: {one.asked}"
+                    f"{end.key} expired late, at index {end.index}. Its deadline was "
+                    f"{end.deadline:.2f}, but the leader of term {one.term} kept serving other "
+                    f"requests, including this one at {one.called:.2f}: {one.asked}"
                 )
                 break
             alive.add(second)
@@ -135,4 +135,7 @@ def left_over(stores: dict[str, Json]) -> Iterator[str]:
     for name, store in stores.items():
         for leaf in leaves(store["tree"]):
             if "expiration" in leaf:
-                yield f"{name} still has {leaf['key']}, which was due at {leaf['expiration']}"
+                yield (
+                    f"{name} still has {leaf['key']}, which should have expired at "
+                    f"{leaf['expiration']}"
+                )

@@ -249,12 +249,12 @@ class FaultTest:
                 stores = {one.name: await self._store_of(one) for one in self._members.all}
         if not stores:
             raise PromiseBroken(
-                f"nothing could be written within {TIMEOUT_S} s, and nothing is broken"
+                f"no write succeeded within {TIMEOUT_S} s, although no fault is active"
             )
         end = self.history.acknowledged[-1].index
         chains = self.history.watched.values()
         if not await until(lambda: all(seen and seen[-1].index >= end for seen in chains)):
-            raise PromiseBroken(f"not every watcher was told of index {end} within {TIMEOUT_S} s")
+            raise PromiseBroken(f"some watchers did not receive index {end} within {TIMEOUT_S} s")
         return stores
 
     async def _write(self, last: TestClient) -> None:

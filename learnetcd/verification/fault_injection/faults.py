@@ -76,7 +76,7 @@ class Trial:
         before = self.writes()
         if not await until(lambda: self.writes() > before):
             raise PromiseBroken(
-                f"no write was acknowledged for {TIMEOUT_S} s, with a majority there"
+                f"no write was acknowledged for {TIMEOUT_S} s, although a majority was available"
             )
 
 

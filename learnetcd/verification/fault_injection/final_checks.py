@@ -45,7 +45,7 @@ def judge(history: ClientHistory, stores: dict[str, Json]) -> Judgement:
     histories = list(judged(dict(sorted(history.operations.items())), STEPS_A_KEY))
     wrong = tuple(one for one in histories if one.verdict.stuck is not None)
     sentences = (
-        f"{key} is not linearizable: nothing explains {verdict.stuck}" for key, _, verdict in wrong
+        f"{key} is not linearizable: no order explains {verdict.stuck}" for key, _, verdict in wrong
     )
     unknown = sum(one.verdict.finding is Found.UNKNOWN for one in histories)
     found = (*findings(history, stores), *v3_findings(history.v3), *sentences)
@@ -94,7 +94,7 @@ def gaps(name: str, seen: Sequence[Seen], events: Sequence[Seen]) -> Iterator[st
             odd = next(
                 (pair for pair in zip(seen, piece, strict=False) if pair[0] != pair[1]), seen[-1:]
             )
-            yield f"{name} saw {len(seen)} events where {len(piece)} happened, first odd: {odd}"
+            yield f"{name} saw {len(seen)} events instead of {len(piece)}; first difference: {odd}"
 
 
 def lost(acknowledged: Sequence[Seen], events: Sequence[Seen]) -> Iterator[str]:
@@ -102,7 +102,7 @@ def lost(acknowledged: Sequence[Seen], events: Sequence[Seen]) -> Iterator[str]:
     happened = set(events)
     for one in acknowledged:
         if one not in happened:
-            yield f"acknowledged, and lost: {one}"
+            yield f"acknowledged but lost: {one}"
 
 
 def doubled(events: Sequence[Seen]) -> Iterator[str]:
@@ -110,7 +110,7 @@ def doubled(events: Sequence[Seen]) -> Iterator[str]:
     counts = Counter(one.value for one in events if one.value is not None)
     for value, count in counts.items():
         if count > 1:
-            yield f"the one request that writes {value} was done {count} times"
+            yield f"the request that writes {value} was applied {count} times"
 
 
 def differing_stores(stores: dict[str, Json]) -> Iterator[str]:
@@ -130,4 +130,7 @@ def forgotten(events: Sequence[Seen], tree: Json) -> Iterator[str]:
     held = {node["key"]: (node["modifiedIndex"], node["value"]) for node in leaves(tree)}
     for key in sorted(left.keys() | held.keys()):
         if left.get(key) != held.get(key):
-            yield f"{key} is {left.get(key)} after all events, and {held.get(key)} in the stores"
+            yield (
+                f"{key} is {left.get(key)} according to the events, but {held.get(key)} in "
+                "the stores"
+            )

@@ -67,7 +67,7 @@ def shared(heard: Sequence[Placed]) -> Iterator[str]:
     counts = Counter(one.index for one in heard if one.done is not None)
     for index, count in counts.items():
         if count > 1:
-            yield f"{count} requests were told that they are event {index}"
+            yield f"{count} responses have the same event index {index}"
 
 
 def backwards(heard: Sequence[Placed]) -> Iterator[str]:
@@ -81,8 +81,8 @@ def backwards(heard: Sequence[Placed]) -> Iterator[str]:
             count += 1
         if latest is not None and one.index < latest.index + (one.done is not None):
             yield (
-                f"{one.client} was told of index {one.index} ({one.asked}), though {latest.client} "
-                f"had been told of {latest.index} ({latest.asked}) before it asked"
+                f"{one.client} got index {one.index} ({one.asked}), although {latest.client} had "
+                f"got index {latest.index} ({latest.asked}) before that request was sent"
             )
 
 
@@ -91,7 +91,7 @@ def misnamed(history: Sequence[Seen]) -> Iterator[str]:
     for one in history:
         name = one.key.rpartition("/")[2]
         if len(name) == NAME_DIGITS and one.value is not None and int(name) != one.index:
-            yield f"event {one.index} made the key {one.key}"
+            yield f"event {one.index} created the key {one.key}"
 
 
 def misread(heard: Sequence[Heard], history: Sequence[Seen]) -> Iterator[str]:
@@ -106,14 +106,14 @@ def misread(heard: Sequence[Heard], history: Sequence[Seen]) -> Iterator[str]:
             expected = contents.held(one.asked.key)
             if one.held != expected:
                 yield (
-                    f"{one.client} was told at index {one.index} of {one.asked.key}: "
-                    f"{said(one.held)}; after all events up to there it is {said(expected)}"
+                    f"at index {one.index}, {one.client} read {one.asked.key} as "
+                    f"{said(one.held)}, but the events up to that index give {said(expected)}"
                 )
 
     for seen in history:
         yield from read_before(seen.index)
         if not contents.follow(seen):
-            yield f"event {seen.index} removes {seen.key} ({seen.action}), which is not there"
+            yield f"event {seen.index} removes {seen.key} ({seen.action}), which does not exist"
     yield from read_before(float("inf"))
 
 

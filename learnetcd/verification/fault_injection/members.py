@@ -105,7 +105,7 @@ class MemberProcess:
             with trio.move_on_after(TIMEOUT_S):
                 await self.process.wait()
                 return
-            raise PromiseBroken(f"{self.name} did not end by {number.name} within {TIMEOUT_S} s")
+            raise PromiseBroken(f"{self.name} did not exit within {TIMEOUT_S} s of {number.name}")
 
     async def ended_by_its_disk(self) -> None:
         """Wait for the member to exit with a disk error."""
@@ -114,13 +114,13 @@ class MemberProcess:
             if await self.process.wait() == 1:
                 return
             raise PromiseBroken(
-                f"{self.name} ended with exit code {self.process.returncode} and no error message"
+                f"{self.name} exited with status {self.process.returncode} and no error message"
             )
-        raise PromiseBroken(f"{self.name} goes on with a failing disk")
+        raise PromiseBroken(f"{self.name} kept running with a failing disk")
 
     def give(self, fault: DiskFault) -> None:
         """Inject a disk fault."""
-        assert self.faults is not None, "the disk of a real etcd is the real one"
+        assert self.faults is not None, "disk faults cannot be injected into etcd"
         (self.faults / fault.value).touch()
 
     def cure(self) -> None:
@@ -163,8 +163,10 @@ class Members:
                     await trio.sleep(0.05)
                 else:
                     return
-            raise PromiseBroken(f"{one.name} has ended by itself: {last_words(one.journal)}")
-        raise PromiseBroken(f"{one.name} does not answer within {TIMEOUT_S} s, without any fault")
+            raise PromiseBroken(f"{one.name} exited unexpectedly: {last_words(one.journal)}")
+        raise PromiseBroken(
+            f"{one.name} did not respond within {TIMEOUT_S} s, although no fault is active"
+        )
 
     async def leader(self) -> MemberProcess:
         """Wait until a member believes that it is the leader, and return it."""
@@ -174,7 +176,9 @@ class Members:
                     if one.runs and await self._leads(one):
                         return one
                 await trio.sleep(0.05)
-        raise PromiseBroken(f"no member leads within {TIMEOUT_S} s, without any fault")
+        raise PromiseBroken(
+            f"no leader was elected within {TIMEOUT_S} s, although no fault is active"
+        )
 
     async def _leads(self, one: MemberProcess) -> bool:
         try:
@@ -194,7 +198,9 @@ class Members:
         for one in self.all:
             said = one.journal.read_text("utf-8", errors="replace")
             if "Traceback" in said or "panic" in said:
-                raise PromiseBroken(f"{one.name} ended by a bug: {last_words(one.journal)}")
+                raise PromiseBroken(
+                    f"{one.name} crashed because of a bug: {last_words(one.journal)}"
+                )
 
 
 def learnetcd_process(folder: Path, member: LocalMember) -> MemberProcess:

@@ -46,7 +46,8 @@ async def watch_in_a_chain(
             said = json.loads(answer.body)
             if said.get("errorCode") == EVENT_INDEX_CLEARED:
                 raise PromiseBroken(
-                    f"{name} asked for index {since}, which the member has dropped: {said['cause']}"
+                    f"{name} requested index {since}, which the member has discarded: "
+                    f"{said['cause']}"
                 )
             seen.append(history.saw(said))
             since = seen[-1].index + 1

@@ -71,8 +71,8 @@ def run_search(args: Namespace) -> int:
         raise unknown_name("rule", args.broken, [ALL, *BROKEN_RULES])
     if args.broken and args.own:
         raise UserError(
-            "--own and --broken don't go together: a finding could come from your code or from the "
-            "broken rule. Leave one of them out."
+            "--own cannot be used with --broken, because a violation could then come from either "
+            "your code or the disabled rule."
         )
     runner.refuse_own_code_elsewhere(args.own, args.on)
     if args.scene:
@@ -86,7 +86,7 @@ def run_search(args: Namespace) -> int:
         if args.broken is None:
             print("Every invariant held in every state.")
             return 0
-        print(f"No run was found that breaks an invariant without the rule {args.broken}.")
+        print(f"Found no run that violates an invariant with the rule {args.broken} disabled.")
         return 1
     shrunk = shrunk_of(explored.found, own)
     print(f"Found in {explored.elapsed:.1f} s. {seen_line(explored)}")
@@ -110,7 +110,10 @@ def search_for_all(args: Namespace) -> int:
             f"{len(shrunk.broken.decisions):>3} decisions",
             flush=True,
         )
-    print(f"{len(BROKEN_RULES) - len(missing)} of {len(BROKEN_RULES)} broken rules found.")
+    print(
+        f"Found counterexamples for {len(BROKEN_RULES) - len(missing)} of {len(BROKEN_RULES)} "
+        "rules."
+    )
     if missing:
         print(f"Nothing was found for: {', '.join(missing)}.")
     return 1 if missing else 0
@@ -142,7 +145,7 @@ def seen_line(explored: runner.Explored) -> str:
     if explored.searches:  # they share no memory, so their distinct states can't be added up
         return f"{count(explored.searches, 'seed')} (all states to depth {depth}); {steps}."
     return (
-        f"{spread.get('states', 0):,} distinct states level by level (all of them to depth "
+        f"{spread.get('states', 0):,} distinct states breadth-first (all states to depth "
         f"{depth}), {random_walk.get('states', 0):,} in random walks; {steps}."
     )
 
@@ -163,10 +166,11 @@ def print_finding(shrunk: Shrunk, rule: BrokenRule | None, own: StudentCode | No
     """Print a finding step by step, and the commands that replay it."""
     setup, decisions = shrunk.setup, shrunk.broken.decisions
     if rule is not None:
-        print(f"\nSwitched off: {rule.name}. {rule.sentence}")
+        print(f"\nDisabled: {rule.name}. {rule.sentence}")
     print(
-        f"\n{shrunk.what} was broken, by {len(decisions)} decisions "
-        f"(found with {shrunk.found_with}):\n"
+        "\n"
+        f"{shrunk.what} was violated in {len(decisions)} decisions (minimized from "
+        f"{shrunk.found_with}):\n"
     )
     for number, sentences in enumerate(story(setup, decisions), 1):
         for place, sentence in enumerate(sentences):
@@ -194,12 +198,12 @@ def control(setup: Setup, decisions: Sequence[Decision]) -> str:
     """The result of the same decisions with the rule on, and with the reference code."""
     wishes = wishes_of(setup, decisions)
     if setup.parts:
-        otherwise = "With the reference in place of yours"
+        otherwise = "With the reference instead of your code"
     else:
-        otherwise = "With the rule switched on"
+        otherwise = "With the rule enabled"
     if breaks(replace(setup, broken_rules=(), parts=()), wishes) is None:
-        return f"{otherwise}, the same decisions break nothing."
-    return f"{otherwise}, the same decisions break an invariant, too: that is a bug in learnetcd."
+        return f"{otherwise}, the same decisions violate nothing."
+    return f"{otherwise}, the same decisions also violate an invariant. That is a bug in learnetcd."
 
 
 def ways_to_see(shrunk: Shrunk, rule: BrokenRule | None, own: StudentCode | None = None) -> str:
@@ -214,6 +218,6 @@ def ways_to_see(shrunk: Shrunk, rule: BrokenRule | None, own: StudentCode | None
     try:
         path.write_text(Recording.of(timeline, title).text(), encoding="utf-8")
     except OSError as error:
-        return f"{code}\n  {path} can't be written here: {error.strerror}."
+        return f"{code}\n  Cannot write {path}: {error.strerror}."
     way = f"  learnetcd tui --recording {path} --step {len(decisions) - 1}"
     return f"{way} --own {own.path}" if own is not None else f"{way}\n{code}"

@@ -131,7 +131,7 @@ def lines_of(process: subprocess.Popen[str]) -> Iterator[Report]:
     for line in process.stdout:
         yield json.loads(line)
     if process.wait() != 0:
-        raise RuntimeError(f"a child of a check broke down, with exit code {process.returncode}")
+        raise RuntimeError(f"a check's child process failed with exit code {process.returncode}")
 
 
 def heard_from_children(check: str, words: Sequence[Sequence[str]], own: str) -> Iterator[Report]:

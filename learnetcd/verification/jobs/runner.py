@@ -40,7 +40,9 @@ ENDLESS = 10**18
 def refuse_own_code_elsewhere(own: str | None, on: str) -> None:
     """Reject student code on remote workers, which don't have the file."""
     if own and on:
-        raise UserError("--own and --on don't go together: your code runs on this machine only.")
+        raise UserError(
+            "--own cannot be used with --on, because your code runs only on this machine."
+        )
 
 
 # -- mutants -------------------------------------------------------------------------------------
@@ -150,7 +152,7 @@ def catch_all(mutants: Sequence[Mutant], seconds: float) -> Iterator[Catch]:
     only the checks that detected the selected mutants.
     """
     if not has_processes():
-        raise UserError("A mutant needs a process of its own, which no web page can start.")
+        raise UserError("A mutant needs its own process, which a web page cannot start.")
     with ThreadPoolExecutor(PROCESSES) as threads:
         if len(mutants) == len(MUTANTS):
             sound = threads.submit(try_sound_code, seconds)  # it takes longest, so it begins first

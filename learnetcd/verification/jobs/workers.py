@@ -81,8 +81,8 @@ def report_of(future: Future, check: str, seed: int) -> Report:
         report: Report = future.result()
     except KilledWorker:
         raise UserError(
-            f"Several workers died while they ran seed {seed}. Try it here: "
-            f"learnetcd check {check} --seed {seed}"
+            f"Several workers died while running seed {seed}. Try it locally: learnetcd check "
+            f"{check} --seed {seed}"
         ) from None
     return report
 
@@ -94,7 +94,7 @@ def connected(address: str) -> Iterator[Client]:
         from distributed import CancelledError, Client
     except ImportError:
         raise UserError(
-            f"--on needs a package that is not installed. Type: {how_to_add('dask')}"
+            f"--on requires a package that is not installed. Run: {how_to_add('dask')}"
         ) from None
     # We report failures with our own message instead of the library's log.
     logging.getLogger("distributed.client").setLevel(logging.CRITICAL + 1)
@@ -105,7 +105,7 @@ def connected(address: str) -> Iterator[Client]:
         client = Client(address, timeout=ANSWER_S)
     except (OSError, ValueError):
         raise UserError(
-            f"No scheduler answers at {address}. `dask scheduler` starts one, and prints its "
+            f"No scheduler is responding at {address}. `dask scheduler` starts one and prints its "
             "address, such as tcp://127.0.0.1:8786."
         ) from None
     with client:
@@ -113,7 +113,7 @@ def connected(address: str) -> Iterator[Client]:
         try:
             yield client
         except (OSError, CancelledError):
-            raise UserError(f"The scheduler at {address} does not answer any more.") from None
+            raise UserError(f"The scheduler at {address} has stopped responding.") from None
 
 
 def wait_for_worker(client: Client, address: str, seconds: int) -> None:
@@ -122,8 +122,8 @@ def wait_for_worker(client: Client, address: str, seconds: int) -> None:
         client.wait_for_workers(1, timeout=seconds)
     except TimeoutError:
         raise UserError(
-            f"The scheduler at {address} has no worker. This starts one for each core: "
-            f"dask worker --nworkers -1 --nthreads 1 {address}"
+            f"The scheduler at {address} has no workers. To start one per core: dask worker "
+            f"--nworkers -1 --nthreads 1 {address}"
         ) from None
 
 
@@ -135,5 +135,5 @@ def refuse_other_versions(versions: dict[str, Any]) -> None:
     for place, found in places.items():
         theirs = found["packages"]["learnetcd"]
         if theirs != ours:
-            has = f"has learnetcd {theirs}" if theirs else "has no learnetcd"
-            raise UserError(f"{place} {has}; install {ours} there, the version of this command.")
+            has = f"has learnetcd {theirs}" if theirs else "does not have learnetcd"
+            raise UserError(f"{place} {has}; install version {ours} there, to match this machine.")

@@ -19,7 +19,7 @@ ACCOUNTS = (
     Mutant(
         "A01",
         "password-by-its-beginning",
-        "accepts the beginning of a password",
+        "accepts a prefix of a password",
         PRIVACY,
         (
             Edit(
@@ -34,7 +34,7 @@ ACCOUNTS = (
     Mutant(
         "A02",
         "any-password",
-        "accepts any password of an existing user",
+        "accepts any password for an existing user",
         PRIVACY,
         (
             Edit(
@@ -49,7 +49,7 @@ ACCOUNTS = (
     Mutant(
         "A03",
         "looked-up-once",
-        "accepts a user that is removed while her password is checked",
+        "accepts a user who is deleted while the password is being checked",
         PRIVACY,
         (
             Edit(
@@ -79,7 +79,7 @@ ACCOUNTS = (
     Mutant(
         "A05",
         "guest-keeps-watching",
-        "sends events to an anonymous watcher after accounts were switched on",
+        "sends events to an anonymous watcher after authentication was enabled",
         PRIVACY,
         (
             Edit(
@@ -94,7 +94,7 @@ ACCOUNTS = (
     Mutant(
         "A06",
         "guest-keeps-writing",
-        "lets anonymous clients do everything after accounts were switched on",
+        "gives anonymous clients full access after authentication was enabled",
         PRIVACY,
         (
             Edit(
@@ -109,7 +109,7 @@ ACCOUNTS = (
     Mutant(
         "A07",
         "pattern-without-an-end",
-        "applies the pattern of one key to all keys with the same beginning",
+        "treats a permission on one key as a permission on its prefix",
         PRIVACY,
         (
             Edit(
@@ -124,7 +124,7 @@ ACCOUNTS = (
     Mutant(
         "A08",
         "one-key-is-all-below",
-        "lets a user of a directory's key use all keys below it",
+        "treats a permission on a directory as a permission on all keys under it",
         PRIVACY,
         (
             Edit(
@@ -139,7 +139,7 @@ ACCOUNTS = (
     Mutant(
         "A09",
         "reader-writes",
-        "lets a user that may read a key write it",
+        "treats read permission as write permission",
         PRIVACY,
         (
             Edit(
@@ -173,7 +173,7 @@ PROXIES = (
     Mutant(
         "P01",
         "writes-twice",
-        "sends a write to the next member when the first may have done it",
+        "retries a write on the next member although the first may have applied it",
         SERVICE,
         (
             Edit(
@@ -203,7 +203,7 @@ PROXIES = (
     Mutant(
         "P03",
         "avoided-for-ever",
-        "never tries a member again that failed once",
+        "never retries a member that failed once",
         PROGRESS,
         (
             Edit(
@@ -218,7 +218,7 @@ PROXIES = (
     Mutant(
         "P04",
         "part-for-all",
-        "ends an incomplete answer as if it were complete",
+        "forwards a truncated response as if it were complete",
         SERVICE,
         (
             Edit(
@@ -233,7 +233,7 @@ PROXIES = (
     Mutant(
         "P05",
         "readonly-writes",
-        "passes on a DELETE although it is readonly",
+        "forwards a DELETE although it is read-only",
         SERVICE,
         (
             Edit(

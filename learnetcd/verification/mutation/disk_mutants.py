@@ -24,7 +24,7 @@ DISK_MUTANTS = (
     Mutant(
         "S01",
         "torn-is-damage",
-        "does not start when a crash has cut off the last record",
+        "refuses to start when a crash has torn the last record",
         PROGRESS,
         (
             Edit(
@@ -41,7 +41,7 @@ DISK_MUTANTS = (
     Mutant(
         "S02",
         "damage-is-torn",
-        "takes a damaged record in the middle for a torn one, and removes all records after it",
+        "mistakes a corrupt record in the middle for a torn one, and truncates the WAL there",
         DURABILITY,
         (
             Edit(
@@ -51,13 +51,13 @@ DISK_MUTANTS = (
             ),
         ),
         hint=NO_RUN,
-        known_from="Protocol-Aware Recovery: most of the systems that were tried",
+        known_from="Protocol-Aware Recovery: most of the systems tested",
         tests=OF_THE_DISK,
     ),
     Mutant(
         "S03",
         "unchecked-sum",
-        "reads records without looking at their checksums",
+        "reads records without verifying their checksums",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -73,7 +73,7 @@ DISK_MUTANTS = (
     Mutant(
         "S04",
         "leftovers",
-        "writes on after a torn record without wiping out the rest of it",
+        "appends after a torn record without erasing the rest of it",
         PROGRESS,
         (
             Edit(
@@ -89,7 +89,7 @@ DISK_MUTANTS = (
     Mutant(
         "S05",
         "no-sync",
-        "writes its log and never syncs it: good enough for a process that is killed",
+        "never syncs its WAL, which survives a killed process but not a power failure",
         DURABILITY,
         (
             Edit(
@@ -105,7 +105,7 @@ DISK_MUTANTS = (
     Mutant(
         "S06",
         "failed-sync-forgotten",
-        "goes on after a sync that failed, as if the next one would make up for it",
+        "continues after a failed fsync, as if the next one could make up for it",
         DURABILITY,
         (
             Edit(
@@ -123,7 +123,7 @@ DISK_MUTANTS = (
     Mutant(
         "S07",
         "name-not-synced",
-        "begins a new file of the log without making its name safe",
+        "creates a new WAL file without syncing the directory",
         DURABILITY,
         (
             Edit(
@@ -139,7 +139,7 @@ DISK_MUTANTS = (
     Mutant(
         "S08",
         "released-too-early",
-        "deletes the log before a snapshot that a restart would not use yet",
+        "purges the WAL before a snapshot that a restart would not use yet",
         f"{DURABILITY}, {PROGRESS}",
         (
             Edit(
@@ -155,7 +155,7 @@ DISK_MUTANTS = (
     Mutant(
         "S09",
         "applied-twice",
-        "labels a snapshot with the index before: a restart applies the last entry again",
+        "labels a snapshot with the previous index, so a restart applies an entry twice",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -176,7 +176,7 @@ DISK_MUTANTS = (
     Mutant(
         "S10",
         "amnesia",
-        "starts as a new member under its old name when its log is gone",
+        "restarts as a new member with its old ID after losing its WAL",
         DURABILITY,
         (
             Edit(

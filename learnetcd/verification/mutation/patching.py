@@ -66,5 +66,5 @@ class PatchingFinder:
 def patch(mutant: Mutant) -> None:
     """Make future imports in this process load the mutated modules."""
     too_late = sorted(mutant.modules & sys.modules.keys())
-    assert not too_late, f"{too_late} are imported already: patch a fresh process"
+    assert not too_late, f"{too_late} are already imported; patch a new process"
     sys.meta_path.insert(0, PatchingFinder(mutant))

@@ -24,7 +24,7 @@ ELECTIONS = (
     Mutant(
         "B02",
         "second-vote",
-        "votes for every candidate, also twice in a term",
+        "votes for every candidate, even twice in one term",
         ELECTION_SAFETY,
         (
             Edit(
@@ -37,7 +37,7 @@ ELECTIONS = (
     Mutant(
         "B03",
         "any-log-wins",
-        "votes without looking at the candidate's log",
+        "votes without checking the candidate's log",
         LEADER_COMPLETENESS,
         (
             Edit(
@@ -51,7 +51,7 @@ ELECTIONS = (
     Mutant(
         "B04",
         "longer-log-wins",
-        "compares logs by length alone, not by their last terms first",
+        "compares logs by length alone, ignoring their last terms",
         LEADER_COMPLETENESS,
         (
             Edit(
@@ -120,7 +120,7 @@ ELECTIONS = (
     Mutant(
         "B17",
         "stubborn-leader",
-        "as leader, ignores messages of a higher term",
+        "as leader, ignores messages with a higher term",
         f"{ELECTION_SAFETY}, {PROGRESS}",
         (
             Edit(
@@ -147,7 +147,7 @@ ELECTIONS = (
     Mutant(
         "B19",
         "duplicate-vote",
-        "counts answers, not voters: a vote that arrives twice counts twice",
+        "counts responses instead of voters, so a duplicated vote counts twice",
         ELECTION_SAFETY,
         (
             Edit(
@@ -164,7 +164,7 @@ ELECTIONS = (
     Mutant(
         "B29",
         "blind-candidate",
-        "stands for election before it has applied a committed change of members",
+        "starts an election before applying a committed membership change",
         ELECTION_SAFETY,
         (
             Edit(
@@ -183,7 +183,7 @@ ELECTIONS = (
     Mutant(
         "B30",
         "pre-vote-raises-term",
-        "takes over the term of which a pre-vote only speaks",
+        "adopts the term proposed in a PreVote",
         PROGRESS,
         (
             Edit(
@@ -197,7 +197,7 @@ ELECTIONS = (
     Mutant(
         "B31",
         "pre-vote-binds",
-        "writes a pre-vote down as if it were a vote",
+        "records a PreVote as if it were a vote",
         PROGRESS,
         (
             Edit(
@@ -211,7 +211,7 @@ ELECTIONS = (
     Mutant(
         "B35",
         "old-vote-kept",
-        "keeps its vote when the term rises",
+        "keeps its vote when the term increases",
         PROGRESS,
         (
             Edit(
@@ -224,7 +224,7 @@ ELECTIONS = (
     Mutant(
         "B37",
         "silent-refusal",
-        "says nothing to a pre-vote of a lower term",
+        "ignores a PreVote with a lower term",
         PROGRESS,
         (
             Edit(
@@ -242,7 +242,7 @@ ELECTIONS = (
     Mutant(
         "B38",
         "stuck-candidate",
-        "does not tell its term to a candidate of a higher term that all members ignore",
+        "ignores messages with an older term, so a stuck candidate can never rejoin",
         PROGRESS,
         (
             Edit(
@@ -256,7 +256,7 @@ ELECTIONS = (
     Mutant(
         "B39",
         "silent-learner",
-        "gives no vote while it believes to be a learner",
+        "does not vote while it believes that it is a learner",
         PROGRESS,
         (
             Edit(
@@ -275,7 +275,7 @@ REPLICATION = (
     Mutant(
         "B01",
         "figure-8",
-        "commits an entry of an older term by counting its copies",
+        "commits an entry from an older term by counting replicas",
         f"{LEADER_COMPLETENESS}, {STATE_MACHINE_SAFETY}",
         (
             Edit(
@@ -303,7 +303,7 @@ REPLICATION = (
     Mutant(
         "B08",
         "always-truncate",
-        "removes what follows the entries of every append, also of a late one",
+        "truncates its log after every AppendEntries, even a delayed one",
         f"{LEADER_COMPLETENESS}, {DURABILITY}",
         (
             Edit(
@@ -330,7 +330,7 @@ REPLICATION = (
     Mutant(
         "B10",
         "any-previous-entry",
-        "takes entries if it has any entry before them, of any term",
+        "accepts entries without checking the term of the preceding entry",
         LOG_MATCHING,
         (
             Edit(
@@ -344,7 +344,7 @@ REPLICATION = (
     Mutant(
         "B11",
         "commit-unverified-tail",
-        "as follower, commits up to the end of its own log, not of what the message verified",
+        "as follower, commits to the end of its log instead of the part known to match",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -372,7 +372,7 @@ REPLICATION = (
     Mutant(
         "B13",
         "commit-falls",
-        "takes over a commit index that is lower than its own",
+        "adopts a commit index that is lower than its own",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -386,7 +386,7 @@ REPLICATION = (
     Mutant(
         "B14",
         "match-falls",
-        "as leader, believes an old acknowledgement that arrives late",
+        "as leader, trusts a delayed, stale acknowledgment",
         f"{LEADER_COMPLETENESS}, {PROGRESS}",
         (
             Edit(
@@ -401,7 +401,7 @@ REPLICATION = (
     Mutant(
         "B32",
         "old-match-kept",
-        "as leader again, believes what it knew of its followers when it led before",
+        "when reelected, reuses the match indexes from its earlier term",
         LEADER_COMPLETENESS,
         (
             Edit(
@@ -436,7 +436,7 @@ REPLICATION = (
     Mutant(
         "B33",
         "never-resumed",
-        "as leader, waits for the answer to a lost probe, even after replies to heartbeats",
+        "as leader, waits forever for a lost probe, even after heartbeat responses",
         PROGRESS,
         (
             Edit(
@@ -450,7 +450,7 @@ REPLICATION = (
     Mutant(
         "B34",
         "same-guess-again",
-        "as leader, does not look further back after a refusal",
+        "as leader, does not decrement the next index after a rejection",
         PROGRESS,
         (
             Edit(
@@ -464,7 +464,7 @@ REPLICATION = (
     Mutant(
         "B42",
         "old-tail-kept",
-        "keeps its old entries behind the ones that it takes from the leader",
+        "keeps its old entries after those that it accepts from the leader",
         LOG_MATCHING,
         (
             Edit(
@@ -485,7 +485,7 @@ DISKS = (
     Mutant(
         "B27",
         "stale-sync",
-        "counts a finished write for the entry that has replaced it meanwhile",
+        "counts a completed disk write for the entry that has since replaced it",
         f"{LOG_MATCHING}, {DURABILITY}",
         (
             Edit(
@@ -502,7 +502,7 @@ DISKS = (
     Mutant(
         "B28",
         "apply-before-sync",
-        "applies entries that its own disk does not have yet",
+        "applies entries that are not yet on its own disk",
         DURABILITY,
         (
             Edit(
@@ -530,7 +530,7 @@ DISKS = (
     Mutant(
         "B20",
         "old-snapshot",
-        "lets an old snapshot take the place of newer state",
+        "lets a stale snapshot replace newer state",
         f"{STATE_MACHINE_SAFETY}, {DURABILITY}",
         (
             Edit(
@@ -546,7 +546,7 @@ DISKS = (
     Mutant(
         "B21",
         "snapshot-drops-tail",
-        "throws its log away for a snapshot of the same log",
+        "discards its log for a snapshot that the log already matches",
         DURABILITY,
         (
             Edit(
@@ -568,7 +568,7 @@ QUORUMS = (
     Mutant(
         "B22",
         "two-changes",
-        "as leader, starts a change of members before the last one is applied",
+        "as leader, starts a membership change before the last one is applied",
         f"{ELECTION_SAFETY}, {STATE_MACHINE_SAFETY}",
         (
             Edit(
@@ -582,7 +582,7 @@ QUORUMS = (
     Mutant(
         "B23",
         "joint-commit-by-half",
-        "commits by the new half of a joint configuration alone",
+        "commits with only the new half of a joint configuration",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -597,7 +597,7 @@ QUORUMS = (
     Mutant(
         "B24",
         "joint-election-by-half",
-        "wins elections by the new half of a joint configuration alone",
+        "wins elections with only the new half of a joint configuration",
         ELECTION_SAFETY,
         (
             Edit(
@@ -611,7 +611,7 @@ QUORUMS = (
     Mutant(
         "B25",
         "half-is-enough",
-        "takes half of an even number of voters for a majority",
+        "treats half of an even number of voters as a majority",
         f"{ELECTION_SAFETY}, {STATE_MACHINE_SAFETY}",
         (Edit("core.raft.quorum", "return size // 2 + 1", "return (size + 1) // 2"),),
         hint="even",
@@ -619,7 +619,7 @@ QUORUMS = (
     Mutant(
         "B26",
         "learner-counts",
-        "counts the copies of learners as if they voted",
+        "counts learners toward a commit as if they were voters",
         DURABILITY,
         (
             Edit(
@@ -639,7 +639,7 @@ READS = (
     Mutant(
         "B40",
         "read-too-early",
-        "as a new leader, answers reads before it has committed anything itself",
+        "as a new leader, serves reads before committing an entry in its own term",
         FRESH_READS,
         (
             Edit(
@@ -654,7 +654,7 @@ READS = (
     Mutant(
         "B41",
         "read-without-quorum",
-        "as leader, answers reads without asking whether it still leads",
+        "as leader, serves reads without confirming its leadership",
         FRESH_READS,
         (Edit("core.raft.rules", "lambda facts: facts.confirmed,", "lambda facts: True,"),),
         hint="reads",

@@ -25,7 +25,7 @@ CLIENTS = (
     Mutant(
         "S11",
         "all-reads-local",
-        "answers every read from its own store, also a consistent one",
+        "serves every read from its own store, even a linearizable one",
         FRESH_READS,
         (
             Edit(
@@ -40,7 +40,7 @@ CLIENTS = (
     Mutant(
         "S12",
         "one-round-for-all",
-        "takes the answers to an earlier read's heartbeats for those to a later one's",
+        "confirms a read with the heartbeat responses of an earlier read",
         FRESH_READS,
         (Edit("core.raft.reads", "leader.read_round += 1", "leader.read_round = 1"),),
         hint="reads",
@@ -49,7 +49,7 @@ CLIENTS = (
     Mutant(
         "S22",
         "timeout-is-no",
-        "reports a failed write when the result is unknown",
+        "reports a write as failed when its outcome is unknown",
         SERVICE,
         (
             Edit(
@@ -63,7 +63,7 @@ CLIENTS = (
     Mutant(
         "S23",
         "answered-too-early",
-        "answers a write when it is proposed, by what it would do just then",
+        "acknowledges a write when it is proposed, before it commits",
         f"{DURABILITY}, {SERVICE}",
         (
             Edit(
@@ -81,7 +81,7 @@ CLIENTS = (
     Mutant(
         "S29",
         "reads-wait-for-nothing",
-        "answers a read before its own store has reached the index that the leader gave",
+        "serves a read before its store has reached the read index",
         FRESH_READS,
         (
             Edit(
@@ -95,7 +95,7 @@ CLIENTS = (
     Mutant(
         "S27",
         "transfer-for-ever",
-        "refuses writes for ever after a transfer of leadership that came to nothing",
+        "rejects writes forever after a failed leadership transfer",
         PROGRESS,
         (
             Edit(
@@ -110,7 +110,7 @@ CLIENTS = (
     Mutant(
         "S21",
         "asks-again",
-        "sends a write to the next member after no answer: it may be done twice",
+        "retries a write on the next member after a timeout, so it may be applied twice",
         SERVICE,
         (
             Edit(
@@ -127,7 +127,7 @@ CLIENTS = (
     Mutant(
         "S28",
         "unfenced",
-        "checks no fence: a former holder of the lock that wakes up late overwrites newer data",
+        "ignores fencing tokens, so a former lock holder can overwrite newer data",
         SERVICE,
         (Edit("recipes.lock", "        if fence < self.fence:\n", "        if False:\n"),),
         hint=NO_RUN,
@@ -141,7 +141,7 @@ CLUSTERS = (
     Mutant(
         "S24",
         "forgets-the-change",
-        "as a new leader, starts a change of members while an older one may be under way",
+        "as a new leader, starts a membership change while an older one may be pending",
         "one change at a time",
         (
             Edit(
@@ -156,7 +156,7 @@ CLUSTERS = (
     Mutant(
         "S25",
         "hung-disk",
-        "as leader, sends only what is on its own disk: if that hangs, nothing is ever done",
+        "as leader, sends only entries that are on its own disk, so a hung disk blocks all",
         PROGRESS,
         (
             Edit(
@@ -171,7 +171,7 @@ CLUSTERS = (
     Mutant(
         "S26",
         "easily-deposed",
-        "listens to candidates while it hears its leader: if a link is cut, leaders come and go",
+        "grants votes while it has a live leader, so one broken link causes repeated elections",
         PROGRESS,
         (
             Edit(

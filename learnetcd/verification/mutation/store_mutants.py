@@ -27,7 +27,7 @@ STORE_MUTANTS = (
     Mutant(
         "S13",
         "own-clock",
-        "lets keys expire by its own clock instead of the leader's",
+        "expires keys by its own clock instead of the leader's",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -42,7 +42,7 @@ STORE_MUTANTS = (
     Mutant(
         "S14",
         "early-expiry",
-        "as leader, sends a time that is ahead of its clock: keys expire early",
+        "as leader, proposes a time ahead of its clock, so keys expire early",
         SERVICE,
         (
             Edit(
@@ -57,7 +57,7 @@ STORE_MUTANTS = (
     Mutant(
         "S30",
         "applies-twice",
-        "applies the last entry of a batch once more with the next one",
+        "applies the last entry of a batch again with the next batch",
         STATE_MACHINE_SAFETY,
         (Edit("core.member.apply", "queue.drop_before(end)", "queue.drop_before(end - 1)"),),
         known_from="etcd #13766",
@@ -65,7 +65,7 @@ STORE_MUTANTS = (
     Mutant(
         "S16",
         "snapshot-without-deadlines",
-        "loses the deadlines of keys when it starts from a snapshot",
+        "loses the keys' expiration times when it restores a snapshot",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -79,7 +79,7 @@ STORE_MUTANTS = (
     Mutant(
         "S31",
         "watch-gap",
-        "does not tell watchers about events in a snapshot from the leader",
+        "does not notify watchers of the events in a snapshot from the leader",
         WATCHES,
         (
             Edit(
@@ -94,7 +94,7 @@ STORE_MUTANTS = (
     Mutant(
         "S32",
         "refresh-wakes",
-        "tells watchers about a refresh, which is no event",
+        "notifies watchers of a refresh, which should create no event",
         WATCHES,
         (
             Edit(
@@ -108,7 +108,7 @@ STORE_MUTANTS = (
     Mutant(
         "S33",
         "told-again",
-        "tells a watcher and keeps it: it is told again",
+        "keeps a one-time watcher after notifying it, so it is notified again",
         WATCHES,
         (
             Edit(
@@ -124,7 +124,7 @@ STORE_MUTANTS = (
     Mutant(
         "S15",
         "clock-in-the-store",
-        "counts a time to live from when the entry is applied, on each member anew",
+        "starts a TTL when the entry is applied, which differs on each member",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -138,7 +138,7 @@ STORE_MUTANTS = (
     Mutant(
         "S17",
         "blind-to-the-past",
-        "ignores the index of a watch: it waits for new events only",
+        "ignores a watch's start index, and waits only for new events",
         WATCHES,
         (
             Edit(
@@ -153,7 +153,7 @@ STORE_MUTANTS = (
     Mutant(
         "S18",
         "silent-gap",
-        "does not tell a late watcher that it has missed events",
+        "does not report to a late watcher that it has missed events",
         WATCHES,
         (
             Edit(
@@ -169,7 +169,7 @@ STORE_MUTANTS = (
     Mutant(
         "S19",
         "dropped-stream",
-        "tells a stream of one event, and never of another",
+        "sends only the first event to a streaming watcher",
         WATCHES,
         (
             Edit(
@@ -183,7 +183,7 @@ STORE_MUTANTS = (
     Mutant(
         "S20",
         "told-of-the-past",
-        "tells a new watcher of the event that came just before it",
+        "sends a new watcher the event from just before it started",
         WATCHES,
         (
             Edit(

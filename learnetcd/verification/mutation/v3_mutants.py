@@ -25,7 +25,7 @@ V3_MUTANTS = (
     Mutant(
         "V01",
         "blind-transaction",
-        "compares nothing: every transaction takes its first branch",
+        "skips the comparisons, so every transaction takes its success branch",
         SERVICE,
         (
             Edit(
@@ -40,7 +40,7 @@ V3_MUTANTS = (
     Mutant(
         "V02",
         "left-behind",
-        "ends a lease, and leaves its keys",
+        "revokes a lease without deleting its keys",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -55,7 +55,7 @@ V3_MUTANTS = (
     Mutant(
         "V03",
         "forgotten-leases",
-        "as a new leader, does not measure the leases that are there: they never end",
+        "as a new leader, does not start timers for existing leases, so they never expire",
         SERVICE,
         (Edit("core.member.leases", "LeaseClock(leases, ", "LeaseClock((), "),),
         hint=NO_RUN,
@@ -64,7 +64,7 @@ V3_MUTANTS = (
     Mutant(
         "V04",
         "deaf-leader",
-        "does not count it when a client keeps a lease alive",
+        "ignores lease keep-alive requests",
         SERVICE,
         (
             Edit(
@@ -80,7 +80,7 @@ V3_MUTANTS = (
     Mutant(
         "V05",
         "forgets-too-much",
-        "compacts up to the current revision, not up to the one that was named",
+        "compacts up to the current revision instead of the requested one",
         SERVICE,
         (
             Edit(
@@ -95,7 +95,7 @@ V3_MUTANTS = (
     Mutant(
         "V06",
         "undead-key",
-        "puts a deleted key as if it had only been changed: no revision created it",
+        "treats a put of a deleted key as an update, so it has no create revision",
         SERVICE,
         (
             Edit(
@@ -110,7 +110,7 @@ V3_MUTANTS = (
     Mutant(
         "V07",
         "one-too-many",
-        "takes the end of a range for a part of it",
+        "includes the end of a range in the range",
         SERVICE,
         (
             Edit(
@@ -125,7 +125,7 @@ V3_MUTANTS = (
     Mutant(
         "V08",
         "only-news",
-        "lets each watcher begin now, not at the revision that it names",
+        "starts every watch at the current revision instead of the requested one",
         WATCHES,
         (
             Edit(
@@ -140,7 +140,7 @@ V3_MUTANTS = (
     Mutant(
         "V09",
         "unseen-gap",
-        "does not tell a watcher that events which it wants are forgotten",
+        "does not report to a watcher that its start revision has been compacted",
         WATCHES,
         (
             Edit(
@@ -170,7 +170,7 @@ V3_MUTANTS = (
     Mutant(
         "V11",
         "own-knowledge",
-        "answers every read from its own store, as if it were serializable",
+        "serves every read from its own store, as if it were serializable",
         FRESH_READS,
         (
             Edit(
@@ -200,7 +200,7 @@ V3_MUTANTS = (
     Mutant(
         "V13",
         "old-lease",
-        "lets a key end with a lease that its last put did not name",
+        "keeps a key attached to a lease that its last put did not specify",
         SERVICE,
         (
             Edit(
@@ -216,7 +216,7 @@ V3_MUTANTS = (
     Mutant(
         "V14",
         "undead-lease",
-        "deletes the keys of a lease that ends, and keeps the lease",
+        "deletes an expired lease's keys, but keeps the lease",
         SERVICE,
         (
             Edit(
@@ -231,7 +231,7 @@ V3_MUTANTS = (
     Mutant(
         "V15",
         "no-past",
-        "reads what is there now, whatever revision the client names",
+        "always reads the current revision, ignoring the requested one",
         SERVICE,
         (
             Edit(
@@ -246,7 +246,7 @@ V3_MUTANTS = (
     Mutant(
         "V16",
         "nothing-is-nothing",
-        "takes no comparison with a missing key for true: the first client gets no lock",
+        "fails every comparison on a missing key, so no client can acquire a lock",
         SERVICE,
         (
             Edit(
@@ -261,7 +261,7 @@ V3_MUTANTS = (
     Mutant(
         "V17",
         "last-change-only",
-        "saves all changes of a transaction under one key: a restart finds the last one",
+        "saves all of a transaction's changes under one key, so only the last survives",
         DURABILITY,
         (
             Edit(
@@ -276,7 +276,7 @@ V3_MUTANTS = (
     Mutant(
         "V18",
         "shared-rows",
-        "writes into the copies that snapshots hold",
+        "modifies data that it shares with snapshots",
         DURABILITY,
         (
             Edit(
@@ -291,7 +291,7 @@ V3_MUTANTS = (
     Mutant(
         "V19",
         "free-transactions",
-        "counts no space for transactions: they fill a database beyond its quota",
+        "does not charge transactions against the quota",
         SERVICE,
         (
             Edit(
@@ -306,7 +306,7 @@ V3_MUTANTS = (
     Mutant(
         "V20",
         "hash-of-remains",
-        "counts records that compaction will remove: equal members have other hashes",
+        "hashes records that compaction will remove, so equal members report different hashes",
         SERVICE,
         (
             Edit(
@@ -321,7 +321,7 @@ V3_MUTANTS = (
     Mutant(
         "V21",
         "ahead-of-itself",
-        "saves that it has one entry more than it has: a restart skips that entry",
+        "saves a consistent index that is one too high, so a restart skips an entry",
         DURABILITY,
         (
             Edit(
@@ -336,7 +336,7 @@ V3_MUTANTS = (
     Mutant(
         "V22",
         "one-branch",
-        "asks for the rights of a user only in the first branch of a transaction",
+        "checks permissions only in a transaction's success branch",
         PRIVACY,
         (
             Edit(
@@ -351,7 +351,7 @@ V3_MUTANTS = (
     Mutant(
         "V23",
         "old-rights",
-        "lets a client go on with the roles that it had when it was let in",
+        "lets a client keep the roles that it had when it authenticated",
         PRIVACY,
         (
             Edit(
@@ -366,7 +366,7 @@ V3_MUTANTS = (
     Mutant(
         "V24",
         "first-key-only",
-        "looks only whether a user may read the first key of a range",
+        "checks read permission only on the first key of a range",
         PRIVACY,
         (
             Edit(
@@ -381,7 +381,7 @@ V3_MUTANTS = (
     Mutant(
         "V25",
         "no-password",
-        "gives a token to a user that has no password",
+        "issues a token to a user that has no password",
         PRIVACY,
         (
             Edit(
@@ -396,7 +396,7 @@ V3_MUTANTS = (
     Mutant(
         "V26",
         "salt-by-chance",
-        "chooses the salt of a hash by chance: the accounts of the members differ",
+        "salts a password hash randomly on each member, so their accounts diverge",
         STATE_MACHINE_SAFETY,
         (
             Edit(
@@ -411,7 +411,7 @@ V3_MUTANTS = (
     Mutant(
         "V27",
         "lost-with-the-log",
-        "does not tell watchers what came in a snapshot in place of log entries",
+        "does not notify watchers of changes that arrived in a snapshot",
         WATCHES,
         (
             Edit(
@@ -444,7 +444,7 @@ V3_MUTANTS = (
     Mutant(
         "V30",
         "cheap-revocation",
-        "ignores the keys of a lease when it estimates a revocation: heartbeats stop",
+        "ignores a lease's keys when estimating a revocation, so heartbeats stall",
         SERVICE,
         (Edit("core.mvcc.work", "store.leases.key_count(operation.ID)", "0"),),
         hint=NO_RUN,

@@ -97,14 +97,14 @@ class Run:
             else:
                 self._decide(decision)
         if found := verdict.stores_differ(self.world):
-            raise Broken("equal stores", found)
+            raise Broken("store convergence", found)
         if self.plan.features == ("healthy",) and (found := verdict.too_many_leaders(self.judge)):
             raise Broken("progress", found)
 
     def _settle(self) -> None:
         world, election_ms = self.world, self.plan.election_ms
         if found := verdict.unreadable_disk(world):
-            raise Broken("readable disk", found)
+            raise Broken("crash recovery", found)
         self._decide_all(verdict.mending(world))
         since = world.clients.last_id
         deadline = world.now + verdict.timeout_ms(self.plan, world)
@@ -129,9 +129,9 @@ class Run:
                 return
             raise Broken("progress", verdict.why_not_settled(self.world, since))
         if found := verdict.stores_differ(self.world):
-            raise Broken("equal stores", found)
+            raise Broken("store convergence", found)
         if found := verdict.missing_write(self.world):
-            raise Broken("answered writes", found)
+            raise Broken("acknowledged writes", found)
         if found := verdict.not_linearizable(self.world, self.witness):
             raise Broken(verdict.LINEARIZABILITY, found)
 
@@ -146,7 +146,9 @@ class Run:
             self.world.decide(decision)
         except Impossible as impossible:
             if decision == self.world.next_decision():
-                raise Broken(ASSERTION, f"due and not possible: {impossible}") from impossible
+                raise Broken(
+                    ASSERTION, f"a scheduled decision was impossible: {impossible}"
+                ) from impossible
             return  # a random decision may be impossible, and then has no effect
         except Exception as error:
             raise Broken(

@@ -191,8 +191,8 @@ def why_not_settled(world: World, since: int) -> str:
         for m in world.alive_ids
     )
     return (
-        f"{TIMEOUT_ELECTIONS} election timeouts after all was repaired, no new write has "
-        f"reached all members: {members}"
+        f"{TIMEOUT_ELECTIONS} election timeouts after all faults ended, no new write has reached "
+        f"all members: {members}"
     )
 
 
@@ -209,7 +209,7 @@ def stores_differ(world: World) -> str:
         if digest != expected:
             return (
                 f"{member_name(other)} and {member_name(member_id)} have both applied up to "
-                f"{member.applied_index}, and their stores differ"
+                f"{member.applied_index}, but their stores differ"
             )
     return ""
 
@@ -243,8 +243,9 @@ def not_linearizable(world: World, witness: Witness) -> str:
     for key, operations, verdict in judged(of_both_stores):
         if (stuck := verdict.stuck) is not None:
             return (
-                f"no order of the {len(operations)} operations on {key} explains all answers: "
-                f"{stuck.client} ({stuck.asked}) does not fit behind the best {len(verdict.order)}"
+                f"no order of the {len(operations)} operations on {key} explains all responses: "
+                f"{stuck.client} ({stuck.asked}) cannot follow the longest valid order, of "
+                f"{len(verdict.order)}"
             )
     return ""
 
@@ -263,14 +264,14 @@ def _missing(key: str, records: list[ClientRecord], node: Node | None, doubles: 
         unsure = any(doubles or not _is(record, Outcome.DONE) for record in deletes)
         if request.method is Method.DELETE or unsure:
             return ""
-        return f"c{last.request_id} was told that {request} is done, and {key} is not there"
+        return f"c{last.request_id}'s {request} was acknowledged, but {key} does not exist"
     if node.modified_index > _etcd_index(last):
         return ""
     if node.modified_index == _etcd_index(last) and node.value == request.value:
         return ""
     return (
-        f"c{last.request_id} was told that {request} is done at etcd index {_etcd_index(last)}, "
-        f"but {key} is {node.value!r} since {node.modified_index}"
+        f"c{last.request_id}'s {request} was acknowledged at etcd index {_etcd_index(last)}, but "
+        f"{key} is {node.value!r} with modified index {node.modified_index}"
     )
 
 
@@ -289,7 +290,7 @@ def _deletes(record: ClientRecord) -> bool:
 def too_many_leaders(judge: Judge) -> str:
     """Without faults one election is enough; a split vote may need a second one."""
     elected = sum(1 for leader in leaders_of_terms(judge.invariants) if leader)
-    return f"nothing went wrong, and yet {elected} leaders were elected" if elected > 2 else ""
+    return f"{elected} leaders were elected in a run without faults" if elected > 2 else ""
 
 
 def leaders_of_terms(invariants: Iterable[object]) -> Iterable[int]:
@@ -304,5 +305,5 @@ def unreadable_disk(world: World) -> str:
             try:
                 world.disk(member).recovered()
             except Exception as refused:  # any error means that the member can't restart
-                return f"{member_name(member)} can't start from its disk: {refused}"
+                return f"{member_name(member)} cannot restart from its disk: {refused}"
     return ""

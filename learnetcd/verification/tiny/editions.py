@@ -71,7 +71,9 @@ def with_bug(name: str, folder: Path = FOLDER) -> Edition:
     load(folder)  # report a folder that is broken already
     source = (folder / bug.file).read_text(encoding="utf-8")
     if source.count(bug.old) != 1:
-        raise UserError(f"Can't plant {name}: {folder / bug.file} has changed at that place.")
+        raise UserError(
+            f"Cannot plant {name}: the code to replace in {folder / bug.file} has changed."
+        )
     with TemporaryDirectory() as copy:
         for file in folder.glob("*.py"):
             shutil.copyfile(file, Path(copy, file.name))

@@ -28,7 +28,7 @@ MIDWAY = 0.5
 NOUNS: dict[MessageKind, str] = {
     "vote-request": "a vote request",
     "ballot": "a vote",
-    "crossed-ballot": "a denial",
+    "crossed-ballot": "a vote rejection",
     "entry": "entries",
     "ack": "an acknowledgment",
     "reject": "a rejection",

@@ -81,7 +81,7 @@ def test_nobody_can_change_a_member_that_is_not_there(alone: Alone, name: str):
         (b'{"a":1}}', "invalid character '}' in JSON input"),
         (b"[" * 100_000, "exceeded max depth"),
         (b"9" * 10_000, None),
-        (b"[1]", "expected a JSON object, and found [1]"),
+        (b"[1]", "expected a JSON object, found [1]"),
         (b"null", "no valid URLs given"),
         ({"peerURLs": None}, "no valid URLs given"),
         ({"peerURLs": "http://h:1"}, "expected a list of strings in peerURLs"),

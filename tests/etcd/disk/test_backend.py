@@ -237,7 +237,7 @@ def test_a_database_that_is_behind_gets_what_the_log_still_has(files, saved):
 
 def test_v3_keys_that_are_lost_are_not_passed_over_in_silence(files):
     save(files, picture_at(35))
-    with pytest.raises(DataRefused, match="v3 keys as of entry 35, and the log has lost later"):
+    with pytest.raises(DataRefused, match="v3 keys as of entry 35, but later changes"):
         start(files, 40, range(38, 45))
 
 
@@ -279,7 +279,7 @@ def test_the_database_of_an_etcd_before_it_comes_back(files):
 
 def test_v3_requests_that_it_skipped_and_lost_are_not_passed_over_in_silence(files):
     files.open(DB, create=True).write(0, OLD_DB.read_bytes())
-    with pytest.raises(V3Lost, match="All v2 keys are there"):
+    with pytest.raises(V3Lost, match="The v2 keys are intact"):
         start(files, 40, range(38, 45))
 
 
@@ -294,7 +294,7 @@ def test_what_an_etcd_got_from_its_leader_and_had_no_time_to_use_is_taken(files)
 
 def test_a_file_that_is_no_store_of_etcd_is_not_replaced_in_silence(files):
     files.open(DB, create=True).write(0, b"something else" * 1000)
-    with pytest.raises(DataRefused, match="should be the v3 store of etcd, and can't be read"):
+    with pytest.raises(DataRefused, match="cannot read etcd's v3 database"):
         start(files, 0, [])
 
 

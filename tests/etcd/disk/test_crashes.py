@@ -56,7 +56,7 @@ def leftovers(files, ways):
 def check(play, files, words):
     """Open what is left, compare, and see that one can go on with it."""
     if is_new(files, Directory(ROOT)):
-        assert not play.is_created, f"{words}: everything is gone"
+        assert not play.is_created, f"{words}: all data was lost"
         return
     opened, stored = storage.open_storage(files, ROOT, SEGMENT_BYTES)
     assert play.ledger.allows(stored), f"{words}: found {stored}"

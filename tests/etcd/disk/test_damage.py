@@ -168,8 +168,8 @@ def test_what_was_repaired_is_told_in_sentences():
     name = "000000000000000f-000000000000000f.snap"
     files.open(f"{ROOT}/member/snap/{name}", create=True).close()
     torn, broken = storage.open_storage(files, ROOT, 64_000)[0].repairs
-    assert torn.startswith("a crash has cut off a record at the end of the log (the file ends ")
-    assert f"{FIRST}.broken is a copy" in torn
+    assert torn.startswith("discarded a torn record at the end of the WAL (the file ends ")
+    assert f"{FIRST}.broken" in torn
     assert broken.endswith(f"set aside as {ROOT}/member/snap/{name}.broken")
 
 
@@ -244,7 +244,7 @@ def test_a_missing_last_file_is_refused_with_a_way_out():
     play = played(many_files)
     *_, before, last = names.segments(play.files, Directory(ROOT))
     left = without(play.files, f"{WAL}/{last}")
-    with pytest.raises(DataRefused, match=r"the one after it \(.*\) is missing"):
+    with pytest.raises(DataRefused, match=r"the next one \(.*\) is missing"):
         opened(left)
     file = left.open(f"{WAL}/{before}")
     file.truncate(file.size() + 8)  # what the refusal says
@@ -274,7 +274,7 @@ def test_a_forgotten_wal_dir_is_not_a_new_member():
     """etcd founds a new, empty cluster in `member/wal`, and the log lies where it lay."""
     files = MemoryFiles()
     storage.create(files, ROOT, ME, wal_dir="fast").close()
-    with pytest.raises(DataRefused, match=r"there is a db, and no file of a log.*--wal-dir"):
+    with pytest.raises(DataRefused, match=r"found a db, but no WAL files.*--wal-dir"):
         is_new(files, Directory(ROOT))
     assert not is_new(files, Directory(ROOT, "fast"))
 
@@ -379,15 +379,15 @@ def written_by_nobody(batches):
 @pytest.mark.parametrize(
     ("batches", "sentence"),
     [
-        ([([(1, 1), (3, 1)], None)], "entry 3@1 follows a log that ends at 1"),
-        ([([(2, 1)], None)], "entry 2@1 follows a log that ends at 0"),
-        ([([(1, 2), (2, 1)], None)], "entry 2@1 follows one of term 2"),
-        ([([(1, 0)], None)], "entry 1@0 is of no term"),
+        ([([(1, 1), (3, 1)], None)], "entry 3@1 leaves a gap: the log ends at 1"),
+        ([([(2, 1)], None)], "entry 2@1 leaves a gap: the log ends at 0"),
+        ([([(1, 2), (2, 1)], None)], "entry 2@1 follows an entry with the higher term 2"),
+        ([([(1, 0)], None)], "entry 1@0 has no term"),
         ([([(1, 1)], (2, 0, 1)), ([(1, 2)], None)], "up to 1 all is committed"),
         ([([(1, 1)], (2, 0, 1)), ([], (1, 0, 1))], "term 1 follows term 2"),
         ([([(1, 1)], (2, 0, 1)), ([], (2, 0, 0))], "commit index 0 follows 1"),
         ([([], (2, 1, 0)), ([], (2, 3, 0))], "a vote for 3 follows one for 1"),
-        ([([(1, 1)], (1, 0, 2))], "2 is recorded as committed, but the log ends at 1"),
+        ([([(1, 1)], (1, 0, 2))], "the commit index is 2, but the log ends at 1"),
     ],
 )
 def test_what_can_not_be_a_history_is_refused(batches, sentence):

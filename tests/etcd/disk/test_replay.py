@@ -57,7 +57,7 @@ def test_a_gap_that_no_snapshot_explains_is_refused():
     replay = Replay(SNAPSHOT)
     replay.read_entry(Entry(1, 1))
     replay.read_marker(15, 2)
-    with pytest.raises(NoHistory, match="entry 17@2 follows a log that ends at 15"):
+    with pytest.raises(NoHistory, match="entry 17@2 leaves a gap: the log ends at 15"):
         replay.read_entry(Entry(17, 2))
 
 
@@ -74,7 +74,7 @@ def before_the_leaders_snapshot():
 def test_a_log_that_a_lost_snapshot_has_replaced_is_refused():
     """With the file of 24@4 unreadable, entries 21 to 24 are not those that were committed."""
     replay = before_the_leaders_snapshot()
-    with pytest.raises(NoHistory, match="24@4 took the place of the log, and can't be read"):
+    with pytest.raises(NoHistory, match="24@4 replaced the log, but cannot be read"):
         replay.read_state(HardState(4, 1, 24))
 
 

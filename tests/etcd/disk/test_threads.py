@@ -74,7 +74,7 @@ def test_two_syncs_at_once_are_a_mistake(root, monkeypatch):
     opened = storage.create(RealFiles(), root, ME)
     monkeypatch.setattr(RealFile, "sync", lambda file: opened.sync())
     opened.write([text(1, 1)])
-    with pytest.raises(AssertionError, match="before the last one was done"):
+    with pytest.raises(AssertionError, match="before the previous one finished"):
         opened.sync()
     opened.close()
 

@@ -129,7 +129,7 @@ def test_what_real_members_said_is_understood_and_written_the_same(name):
 
 @pytest.mark.parametrize("kind", [0, 1, 10, 11, 12])
 def test_what_never_leaves_a_process_is_refused(kind):
-    with pytest.raises(Malformed, match="never leaves its own process"):
+    with pytest.raises(Malformed, match="is never sent to a peer"):
         messages.from_wire(raftpb.Message(type=raftpb.MessageType(kind), to=1, from_=2))
 
 

@@ -96,11 +96,11 @@ def test_an_append_that_does_not_go_on_from_the_last_one_is_in_full():
 @pytest.mark.parametrize(
     ("bytes_", "sentence"),
     [
-        (b"\x07", "a frame of type 7; 0, 1 and 2 are known"),
+        (b"\x07", "unknown frame type 7"),
         (b"\x02" + to_number(MOST_BYTES + 1), "claims to be 536870913 bytes long"),
         (
             b"\x02" + MessageEncoder().encode(Heartbeat(1, 2, 3, 0)),
-            "an append was expected, not Heartbeat",
+            "expected an AppendEntries, found Heartbeat",
         ),
         (
             b"\x01" + to_number(1) + to_number(6) + bytes.fromhex("080010031805"),
@@ -141,5 +141,5 @@ def find(tree, name):
 
 @pytest.mark.parametrize("body", [b"", b"\0" * 7, (100).to_bytes(8, "big") + b"short"])
 def test_a_delivery_that_was_cut_off_is_refused(body):
-    with pytest.raises(Malformed, match=r"it ends after \d+ bytes"):
+    with pytest.raises(Malformed, match=r"but the body has \d+"):
         delivery.unpacked(body)

@@ -75,14 +75,14 @@ def test_the_ids_are_made_of_the_url_in_place_of_the_token(registry: Process):
 def test_a_member_that_comes_too_late_finds_the_cluster_full(registry: Process):
     registry.put("/full/_config/size", "1")
     trio.run(register_and_wait, settings_of(registry, "full", 1))
-    assert "is full: it has its 1 members" in refused(settings_of(registry, "full", 2))
+    assert "already has all its 1 members" in refused(settings_of(registry, "full", 2))
 
 
 def test_a_registered_member_without_its_data_is_refused(registry: Process):
     registry.put("/twice/_config/size", "1")
     settings = settings_of(registry, "twice", 1)
     trio.run(register_and_wait, settings)
-    assert "is registered at" in refused(settings)
+    assert "is already registered at" in refused(settings)
 
 
 def test_two_members_of_one_name_are_noticed(registry: Process):
@@ -102,7 +102,7 @@ def test_a_registry_that_does_not_say_how_many_is_refused(registry: Process, siz
 def test_what_names_no_members_is_refused(registry: Process):
     registry.put("/odd/_config/size", "2")
     registry.put("/odd/1", "hello")
-    assert "do not name members" in refused(settings_of(registry, "odd", 1))
+    assert "are not valid members" in refused(settings_of(registry, "odd", 1))
 
 
 def test_a_registry_that_is_not_there_is_asked_again(
@@ -271,5 +271,5 @@ def test_a_member_that_no_record_leads_to_is_refused(name_server: dict[str, list
 
 def test_a_host_without_an_address_is_refused(name_server: dict[str, list[str]]):
     name_server["_etcd-server._tcp.example.org."] = ["0 0 2381 nowhere.invalid."]
-    with pytest.raises(UserError, match=re.escape("nowhere.invalid has no address")):
+    with pytest.raises(UserError, match=re.escape("cannot resolve nowhere.invalid")):
         by_name()

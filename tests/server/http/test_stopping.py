@@ -121,7 +121,7 @@ async def test_a_server_without_file_descriptors_says_why_clients_wait(server):
         client = await server.connect()
         await client.ask("/x")
         assert "200 OK" in await client.until("/x ")
-    assert warned == ["can't accept connections: Too many open files"]
+    assert warned == ["failed to accept a connection: Too many open files"]
 
 
 def test_a_client_that_connects_while_a_server_stops_does_no_harm():

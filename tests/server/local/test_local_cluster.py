@@ -71,7 +71,7 @@ def test_a_cluster_says_how_to_use_it_reports_a_killed_member_and_ends_with_all_
         pids = {n: int(terminal.shows(rf"m{n} \| process (\d+)")[1]) for n in (1, 2, 3)}
         assert terminal.shows(rf" +\| processes: m1 {pids[1]}, m2 {pids[2]}, m3 {pids[3]}\n")
         os.kill(pids[2], signal.SIGKILL)
-        terminal.shows(r"m2 \| has ended \(by SIGKILL\)\. This starts it again: .*--name=m2 ")
+        terminal.shows(r"m2 \| exited \(killed by SIGKILL\)\. To restart it: .*--name=m2 ")
         terminal.process.send_signal(signal.SIGINT)
         assert terminal.process.wait(TIMEOUT_S) == -signal.SIGINT
         for pid in pids.values():
@@ -113,11 +113,11 @@ def test_certificates_for_a_class_are_made_and_said_how_to_be_used(capsys, tmp_p
     folder = tmp_path / "pki"
     assert main(["certs", str(folder), "--hosts", "infra0.example.com,10.0.0.1"]) == 0
     said = capsys.readouterr().out
-    assert "for a member, whose URLs begin with https:" in said
+    assert "for a member with https URLs:" in said
     assert f"  --peer-key-file={folder}/peer-key.pem" in said
     assert f"  --ca-file={folder}/ca.pem \\\n" in said
     assert main(["certs", str(folder)]) == 2
-    assert "exists already, and is not overwritten" in capsys.readouterr().err
+    assert "already exists" in capsys.readouterr().err
 
 
 def test_ports_that_are_taken_are_one_sentence(capsys, tmp_path):
@@ -133,8 +133,8 @@ def test_ports_that_are_taken_are_one_sentence(capsys, tmp_path):
 @pytest.mark.parametrize(
     ("words", "sentence"),
     [
-        (["article", "--size=5"], "leave --size out"),
-        (["article", "--etcd"], "leave --etcd out"),
+        (["article", "--size=5"], "does not accept --size"),
+        (["article", "--etcd"], "with --etcd"),
         (["article", "--tls"], "leave --tls out"),
         (["article", "--own=raft.py"], "leave --own out"),
         (["article", "--trace-stream"], "leave --trace-stream out"),

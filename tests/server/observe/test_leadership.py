@@ -43,12 +43,12 @@ def told(monkeypatch: pytest.MonkeyPatch, *seen: tuple[int, int]) -> list[str]:
 
 def test_each_change_of_the_leader_is_one_line(monkeypatch: pytest.MonkeyPatch):
     assert told(monkeypatch, (0xA, 2), (NO_MEMBER, 3), (0xB, 3), (0xC, 5)) == [
-        "elected a leader: a, 2",
-        "lost the leader: a, 3",
-        "elected a leader: b, 3",
-        "changed the leader: c, 5",
+        "elected leader: a, 2",
+        "lost leader: a, 3",
+        "elected leader: b, 3",
+        "changed leader: c, 5",
     ]
 
 
 def test_a_term_without_a_change_is_no_news(monkeypatch: pytest.MonkeyPatch):
-    assert told(monkeypatch, (0xA, 2), (0xA, 3), (0xA, 4)) == ["elected a leader: a, 2"]
+    assert told(monkeypatch, (0xA, 2), (0xA, 3), (0xA, 4)) == ["elected leader: a, 2"]

@@ -127,7 +127,7 @@ def test_a_recording_that_is_there_is_not_written_over(tmp_path: Path):
     path.write_text("mine")
     ended = serve([f"--data-dir={tmp_path / 'data'}", f"--record={path}"], tmp_path)
     assert ended.returncode == 1
-    assert "it exists already. Give another name, or remove it first." in ended.stderr
+    assert "it already exists. Choose another name, or remove it first." in ended.stderr
     assert path.read_text() == "mine"
 
 
@@ -187,4 +187,4 @@ def test_a_recording_that_fails_ends_and_the_server_goes_on(
     note(TimerFired(2))
     recorder.end()
     assert broken.asked == 1
-    assert "the recording ends after an error" in caplog.text
+    assert "stopped recording after an error" in caplog.text

@@ -63,9 +63,9 @@ def test_beside_a_configuration_file_nothing_else_counts_and_that_is_said():
         ("enable-v2: 'false'", "enable-v2 in f: true or false is expected, not 'false'."),
         ("name: 5", "name in f: a text is expected, not 5."),
         ("log-outputs: stderr", "log-outputs in f: a list is expected, not 'stderr'."),
-        ("max-wals: -1", "max-wals in f=-1: it takes a whole number, 0 or more."),
+        ("max-wals: -1", "max-wals in f=-1: expected a non-negative integer."),
         ("a: [", "f, line 1: this is not valid YAML"),
-        ("- a", "f: 'NAME: VALUE' lines are expected."),
+        ("- a", "f: expected 'NAME: VALUE' lines."),
         ("ETCD_NAME=a", "Use --environment-file for it."),
         ('[Member]\nETCD_NAME="a"', "Use --environment-file for it."),
         ('ETCD_NAME="a" # remark: b', "Use --environment-file for it."),
@@ -107,7 +107,7 @@ def test_what_has_another_name_today_is_told_by_its_meaning_in_a_file_too():
         "f: 'peer-transport-security: ca-file' is not a setting, and is ignored. "
         "Use trusted-ca-file with client-cert-auth instead.",
         "f: 'tls-min-version' is not a setting, and is ignored. "
-        "It belongs to a later etcd than 3.4.23: leave it out.",
+        "It was added after etcd 3.4.23; remove it.",
     ]
 
 

@@ -62,7 +62,7 @@ def test_every_variable_of_the_package_is_honoured_or_named_in_the_one_warning(v
             if flag.name not in {"version", "debug"}:
                 assert getattr(settings, flag.setting) == flag.kind.read(text)
         case Fate.UNUSED:
-            assert warnings == [f"Without effect here: {variable} ({flag.help})."]
+            assert warnings == [f"These settings have no effect: {variable} ({flag.help})."]
 
 
 def test_the_environment_proper_wins_over_its_file():
@@ -108,9 +108,9 @@ def test_lines_of_an_environment_file(line: str, text: str):
 
 
 def test_a_line_that_is_none_is_refused_with_its_number():
-    with pytest.raises(UserError, match=r"^etcd\.conf, line 2: NAME=VALUE is expected, not 'name'"):
+    with pytest.raises(UserError, match=r"^etcd\.conf, line 2: expected NAME=VALUE, not 'name'"):
         settings_of("--environment-file=etcd.conf", etcd_conf="ETCD_NAME=a\nname\n")
-    with pytest.raises(UserError, match="line 3: NAME=VALUE is expected, not 'name'"):
+    with pytest.raises(UserError, match="line 3: expected NAME=VALUE, not 'name'"):
         from_environment_file("f", "ETCD_NAME=a\\\nb\nname\n")
-    with pytest.raises(UserError, match=r"line 2: .* not 'B=\"x'\. Is its quote closed"):
+    with pytest.raises(UserError, match=r"line 2: .* not 'B=\"x'\. Check for an unclosed quote"):
         from_environment_file("f", 'A=1\nB="x\nC="y"\n')

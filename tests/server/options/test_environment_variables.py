@@ -24,7 +24,9 @@ def test_a_variable_beside_its_flag_is_refused(text: str):
 
 
 def test_a_bad_value_of_a_variable_is_no_wrong_usage():
-    with pytest.raises(UserError, match="ETCD_MAX_WALS=x: it takes a whole number") as refused:
+    with pytest.raises(
+        UserError, match="ETCD_MAX_WALS=x: expected a non-negative integer"
+    ) as refused:
         settings_of(environ={"ETCD_MAX_WALS": "x"})
     assert not isinstance(refused.value, WrongUsage)
 
@@ -56,7 +58,7 @@ def test_what_has_no_effect_is_named_in_one_warning_by_what_happens_instead():
         environ={"ETCD_ENABLE_PPROF": "true", "ETCD_BACKEND_BATCH_LIMIT": "5"},
     )
     assert warning == (
-        "Without effect here: ETCD_ENABLE_PPROF (there is no Go runtime to profile); "
+        "These settings have no effect: ETCD_ENABLE_PPROF (there is no Go runtime to profile); "
         "--backend-batch-interval, ETCD_BACKEND_BATCH_LIMIT "
         "(v3 keys go into the database ten times a second, as many as there are)."
     )
@@ -94,7 +96,7 @@ def test_what_kubernetes_says_of_services_is_one_warning():
     assert settings == Settings()
     assert warnings == [
         "ETCD_NMAE is not a setting, and is ignored. Did you mean 'ETCD_NAME'?",
-        "Ignored, because Kubernetes sets them for a service named etcd: "
+        "Ignoring variables that Kubernetes sets for a service named etcd: "
         f"{', '.join(of_services)}.",
     ]
 

@@ -11,11 +11,11 @@ from learnetcd.server.options.help import help_text
 
 def test_the_help_names_every_flag_once_and_says_what_becomes_of_it():
     text = help_text()
-    flags_text = text[text.index("Where settings come from") :]
+    flags_text = text[text.index("General") :]
     for flag in FLAGS:
         mentioned = re.findall(rf"(?m)--{flag.name}(?:,| '|$)", flags_text)
         assert len(mentioned) == 1, flag.name
-    honoured, rest = flags_text.split("Accepted without effect")
+    honoured, rest = flags_text.split("Accepted with a warning")
     for flag in FLAGS:
         assert (f"--{flag.name} '{flag.default}'" in honoured) == (flag.fate is Fate.HONOURED)
         assert flag.help in (honoured if flag.fate is Fate.HONOURED else rest)

@@ -83,7 +83,7 @@ def test_a_proxy_is_in_no_list_and_advertises_no_address():
     ("words", "sentence"),
     [
         (["--listen-client-urls=http://10.0.0.1:1"], "--advertise-client-urls is required when"),
-        (["--listen-peer-urls=http://example.com:1"], "must name an IP address to listen on"),
+        (["--listen-peer-urls=http://example.com:1"], "must be an IP address"),
         (
             ["--listen-peer-urls=unix://a:1"],
             "is not supported: use http://HOST:PORT or https://HOST:PORT",
@@ -93,26 +93,26 @@ def test_a_proxy_is_in_no_list_and_advertises_no_address():
         (["--election-timeout=0"], "--election-timeout must be more than 0 ms."),
         (["--heartbeat-interval=201"], "(1000 ms) must be at least five times"),
         (["--election-timeout=50001"], "(50001 ms) must be at most 50000 ms."),
-        (["--initial-cluster=a=http://a:1"], "names a, but not this member, which --name calls"),
+        (["--initial-cluster=a=http://a:1"], "lists a, but not this member's --name"),
         (
             ["--initial-cluster=default=http://localhost:2380,b=http://localhost:2380"],
             "'b' and 'default' have one peer URL, http://localhost:2380, and each member needs its",
         ),
         (["--name=a,b"], "--name: 'a,b' has a comma or an equals sign"),
         (["--name=a=b"], "--name: 'a=b' has a comma or an equals sign"),
-        (["--initial-cluster=foo"], "--initial-cluster: NAME=URL is expected, not 'foo'."),
+        (["--initial-cluster=foo"], "--initial-cluster: expected NAME=URL, not 'foo'."),
         (["--initial-cluster=a=b"], "--initial-cluster: 'b' must begin with 'http://'"),
         (
             ["--discovery=http://x/y", "--initial-cluster=a=b"],
-            "each name the members: keep only one",
+            "Use only one",
         ),
-        (["--discovery=x"], "--discovery: a URL like http://HOST:PORT/v2/keys/NAME is expected"),
-        (["--discovery=http://x:port/y"], "--discovery: a URL like http://HOST:PORT/v2/keys/NAME"),
+        (["--discovery=x"], "--discovery: expected a URL such as"),
+        (["--discovery=http://x:port/y"], "--discovery: expected a URL such as"),
         (
             ["--discovery-proxy=https://x"],
-            "--discovery-proxy: a proxy at http://HOST:PORT is expect",
+            "--discovery-proxy: expected a proxy URL",
         ),
-        (["--discovery-proxy=x:y"], "--discovery-proxy: a proxy at http://HOST:PORT is expected"),
+        (["--discovery-proxy=x:y"], "--discovery-proxy: expected a proxy URL"),
         (
             ["--discovery=http://x/y", "--initial-cluster-state=existing"],
             "--discovery is for new clusters",
@@ -123,10 +123,10 @@ def test_a_proxy_is_in_no_list_and_advertises_no_address():
             ["--proxy=on", "--proxy-refresh-interval=0"],
             "--proxy-refresh-interval must be more than 0 ms.",
         ),
-        (["--proxy=readonly", "--trace-stream"], "need a member, and --proxy runs none."),
-        (["--own=raft.py", "--record=a.recording"], "--own and --record don't go together"),
+        (["--proxy=readonly", "--trace-stream"], "cannot be used with --proxy"),
+        (["--own=raft.py", "--record=a.recording"], "--own cannot be used with --record"),
         (["--cipher-suites=TLS_RSA_WITH_RC4_128_SHA"], "RC4 and 3DES are not available"),
-        (["--listen-metrics-urls=http://a:1"], "must name an IP address to listen on"),
+        (["--listen-metrics-urls=http://a:1"], "must be an IP address"),
         (
             [
                 "--trace-stream",
@@ -135,7 +135,7 @@ def test_a_proxy_is_in_no_list_and_advertises_no_address():
             ],
             "Listen on 127.0.0.1, or use https with --client-cert-auth.",
         ),
-        (["--allow-hold"], "--allow-hold needs --trace-stream: only watchers can hold a gate."),
+        (["--allow-hold"], "--allow-hold requires --trace-stream."),
         (
             [
                 "--trace-stream",

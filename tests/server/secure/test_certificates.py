@@ -15,7 +15,7 @@ def test_certificates_of_a_class_are_for_their_owners_alone(tmp_path: Path):
     assert [path.name for path in paths if path.stat().st_mode & 0o077] == [
         path.name for path in paths if not path.name.endswith("-key.pem")
     ]
-    with pytest.raises(UserError, match="exists already"):
+    with pytest.raises(UserError, match="already exists"):
         certificates.make(tmp_path / "pki")
 
 
@@ -39,7 +39,7 @@ def test_a_user_gets_a_certificate_also_later_from_the_same_authority(
     assert "bob.pem exists already" in capsys.readouterr().err
     (folder / "ca-key.pem").write_text("")
     assert cli.main(["certs", str(folder), "--client", "carol"]) == 2
-    assert "are no authority made by `learnetcd certs`" in capsys.readouterr().err
+    assert "are not a CA created by `learnetcd certs`" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("user", ["", "../x", "ca", "client", "alice-key", ".x", "x" * 65])
@@ -53,14 +53,14 @@ def test_no_certificate_is_called_after_what_is_no_name_of_a_file(tmp_path: Path
     "host", ["\xe4", "a b", "x" * 64, "-a", "a..b", "a.*", "", "http://a:1", "10.0.0.999"]
 )
 def test_certificates_are_made_out_to_hosts_alone(tmp_path: Path, host: str):
-    with pytest.raises(UserError, match="a host name or an IP address is expected"):
+    with pytest.raises(UserError, match="expected a host name or an IP address"):
         certificates.make(tmp_path / "bad", ["10.0.0.1", "*.example.com", host])
     assert not (tmp_path / "bad").exists()
 
 
 def test_certificates_are_not_mixed_with_those_of_another_authority(tmp_path: Path):
     (tmp_path / "client.pem").write_text("another's")
-    with pytest.raises(UserError, match="exists already"):
+    with pytest.raises(UserError, match="already exists"):
         certificates.make(tmp_path)
     assert [path.name for path in tmp_path.iterdir()] == ["client.pem"]
 

@@ -37,16 +37,16 @@ from tests.server.secured_server import Running, beside, file, files, running
         ({"trusted_ca_file": "/no/ca"}, "/no/ca can't be read: No such file or directory."),
         (
             {"cert_file": file("server"), "key_file": file("client-key")},
-            f"the key in {file('client-key')} does not fit the certificate in {file('server')}.",
+            f"the key in {file('client-key')} does not match the certificate in {file('server')}.",
         ),
-        ({"peer_trusted_ca_file": __file__}, f"{__file__} holds no certificate."),
+        ({"peer_trusted_ca_file": __file__}, f"{__file__} contains no certificate."),
         (
             {"cert_file": file("server-key"), "key_file": file("server-key")},
-            f"{file('server-key')} holds no certificate.",
+            f"{file('server-key')} contains no certificate.",
         ),
         (
             {"cert_file": file("server"), "key_file": file("server")},
-            f"{file('server')} holds no usable key.",
+            f"{file('server')} contains no usable key.",
         ),
     ],
     ids=[
@@ -69,7 +69,7 @@ def test_files_of_no_use_are_one_sentence_and_no_start(settings, sentence: str):
 def test_a_certificate_that_is_no_text_is_refused_with_its_form(tmp_path: Path):
     der = tmp_path / "server.der"
     der.write_bytes(ssl.PEM_cert_to_DER_cert(Path(file("server")).read_text()))
-    with pytest.raises(UserError, match=r"server\.der is in DER form, and PEM is needed"):
+    with pytest.raises(UserError, match=r"server\.der is in DER format; expected PEM"):
         tls_settings.secured(Settings(cert_file=str(der), key_file=file("server-key")))
 
 
@@ -85,7 +85,7 @@ def test_a_key_with_a_password_is_refused_without_a_prompt(tmp_path: Path):
             serialization.BestAvailableEncryption(b"secret"),
         )
     )
-    with pytest.raises(UserError, match="has a password, and a key without one is needed"):
+    with pytest.raises(UserError, match="is encrypted with a password"):
         tls_settings.secured(Settings(cert_file=file("server"), key_file=str(locked)))
 
 
@@ -161,7 +161,7 @@ def test_files_that_fit_no_more_when_they_are_read_again_are_named(tmp_path: Pat
         key.write_bytes(other)
         with pytest.raises(NoAnswer):
             await server.ask(files(trusted_ca_file=file("ca")))
-        assert said == [f"the key in {key} does not fit the certificate in {file('server')}"]
+        assert said == [f"the key in {key} does not match the certificate in {file('server')}"]
         key.unlink()
         with pytest.raises(NoAnswer):
             await server.ask(files(trusted_ca_file=file("ca")))
@@ -211,13 +211,13 @@ def write_pair(
 WEAK = {
     "signed with SHA-1": (
         {"said": SHA_1},
-        "TLS can't start: the certificate in {}/own.pem is signed with SHA-1 or something as weak: "
+        "Cannot set up TLS: the certificate in {}/own.pem is signed with SHA-1 or something as weak: "
         "one that is signed with SHA-256 is needed.",
-        "it is signed with SHA-1 or something as weak",
+        "it is signed with SHA-1 or another weak digest",
     ),
     "a short key": (
         {"bits": 1024},
-        "TLS can't start: the key in {}/own-key.pem is too short: an RSA key needs 2048 bits, an "
+        "Cannot set up TLS: the key in {}/own-key.pem is too short: an RSA key needs 2048 bits, an "
         "EC key 224.",
         "its key is too short",
     ),
@@ -240,7 +240,7 @@ def test_a_weak_certificate_is_refused_with_its_cause(kind: str, tmp_path: Path)
     [
         ({}, []),
         ({"days": -1}, ["certificate has expired"]),
-        ({"curve": ec.SECP224R1()}, ["TLS has no cipher for a key of its kind"]),
+        ({"curve": ec.SECP224R1()}, ["no cipher suite supports its key type"]),
     ],
     ids=["a good one", "an expired one", "a rare curve"],
 )
@@ -280,5 +280,7 @@ def test_a_weak_certificate_of_another_does_not_count_and_the_cause_is_told(
 
 def test_a_key_of_another_kind_does_not_fit(tmp_path: Path):
     write_pair(tmp_path)
-    with pytest.raises(UserError, match=r"own-key\.pem does not fit the certificate in .*server\."):
+    with pytest.raises(
+        UserError, match=r"own-key\.pem does not match the certificate in .*server\."
+    ):
         tls_settings.secured(Settings(cert_file=file("server"), key_file=f"{tmp_path}/own-key.pem"))

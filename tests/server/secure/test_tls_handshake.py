@@ -128,10 +128,10 @@ def test_no_client_comes_back_without_showing_its_certificate_again(version: ssl
 @pytest.mark.parametrize(
     ("shown", "reason"),
     [
-        (TlsFiles(trusted_ca_file=file("ca")), "it showed no certificate"),
+        (TlsFiles(trusted_ca_file=file("ca")), "it presented no certificate"),
         (files("other", trusted_ca_file=file("ca")), "its certificate is not valid: "),
         (files("expired", trusted_ca_file=file("ca")), "certificate has expired"),
-        (None, "it speaks plain HTTP"),
+        (None, "it uses plain HTTP"),
     ],
 )
 def test_the_journal_says_in_a_sentence_why_a_handshake_failed(shown, reason, monkeypatch):
@@ -158,9 +158,9 @@ def test_the_journal_says_in_a_sentence_why_a_handshake_failed(shown, reason, mo
     [
         ("TLSV1_ALERT_UNKNOWN_CA", "it does not trust our certificate: unknown ca"),
         ("SSLV3_ALERT_CERTIFICATE_EXPIRED", "it does not trust our certificate: certificate exp"),
-        ("TLSV13_ALERT_CERTIFICATE_REQUIRED", "it demands a certificate"),
+        ("TLSV13_ALERT_CERTIFICATE_REQUIRED", "it requires a client certificate"),
         ("TLSV1_ALERT_INTERNAL_ERROR", "it refuses: internal error"),
-        ("UNSUPPORTED_PROTOCOL", "its TLS is too old"),
+        ("UNSUPPORTED_PROTOCOL", "its TLS version is too old"),
         ("NO_SHARED_CIPHER", "no shared cipher"),
     ],
 )

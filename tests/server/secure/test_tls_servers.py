@@ -12,7 +12,7 @@ from tests.server.secured_server import Running, beside, file, files, running
 def test_a_client_sends_nothing_to_a_server_whose_certificate_is_not_that_of_the_host(theirs: str):
     async def run() -> None:
         async with running(files(theirs)) as server:
-            with pytest.raises(NotAsked, match="no handshake"):
+            with pytest.raises(NotAsked, match="TLS handshake failed"):
                 await server.ask(TlsFiles(trusted_ca_file=file("ca")))
 
     trio.run(run)
@@ -53,7 +53,7 @@ def test_a_client_with_plain_http_is_not_taken_for_a_member():
             listeners = await nursery.start(trio.serve_tcp, talk, 0)
             port = listeners[0].socket.getsockname()[1]
             async with HttpClient(10, tls=Tls(TlsFiles(trusted_ca_file=file("ca")))) as client:
-                with pytest.raises(NotAsked, match="no handshake"):
+                with pytest.raises(NotAsked, match="TLS handshake failed"):
                     await client.request(f"https://127.0.0.1:{port}", "GET", "/")
             nursery.cancel_scope.cancel()
 

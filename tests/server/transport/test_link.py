@@ -101,7 +101,7 @@ def test_a_member_without_file_descriptors_says_so(monkeypatch):
     monkeypatch.setattr(trio, "open_tcp_stream", no_more_files)
     monkeypatch.setattr(journal, "warn_rarely", warn)
     trio.run(play)
-    assert warned[0].startswith("can't connect to another member: Out of file descriptors")
+    assert warned[0].startswith("failed to connect to a peer: Out of file descriptors")
 
 
 def test_a_snapshot_is_sent_while_its_database_is_still_being_read():

@@ -203,7 +203,7 @@ def test_at_the_first_start_it_asks_the_members_in_the_settings(tmp_path):
 def test_a_file_that_makes_no_sense_is_one_sentence(tmp_path, text):
     (tmp_path / "proxy").mkdir()
     (tmp_path / "proxy" / "cluster").write_text(text)
-    with pytest.raises(UserError, match="should hold"):
+    with pytest.raises(UserError, match="should contain"):
         trio.run(director.first_peer_urls, Settings(data_dir=str(tmp_path)))
 
 

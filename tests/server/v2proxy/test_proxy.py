@@ -181,7 +181,7 @@ def test_what_was_here_before_counts_more_than_the_flag(tmp_path, there, wish, m
 def test_data_of_both_are_refused(tmp_path):
     for name in ("member", "proxy"):
         (tmp_path / name).mkdir()
-    with pytest.raises(UserError, match="of a member and of a proxy"):
+    with pytest.raises(UserError, match="a member's and a proxy's"):
         is_proxy_wanted(Settings(data_dir=str(tmp_path)))
 
 
@@ -189,5 +189,5 @@ def test_it_cannot_take_a_port_that_is_taken(tmp_path):
     taken = listen("127.0.0.1", 0)
     url = f"http://127.0.0.1:{taken.getsockname()[1]}"
     settings = Settings(data_dir=str(tmp_path), proxy="on", listen_client_urls=(url,))
-    with taken, pytest.raises(UserError, match="Can't listen"):
+    with taken, pytest.raises(UserError, match="Cannot listen"):
         trio.run(proxy.serve, settings)

@@ -69,7 +69,7 @@ CASES = [
     ("watch", '{"create_request":{"key":"YQ==","start_revision":-1}}', None),
     ("kv/txn", nested(127), None),
     ("kv/txn", nested(149), "etcdserver: too many operations in txn request"),
-    ("kv/txn", nested(151), "the JSON lies too deep in itself"),
+    ("kv/txn", nested(151), "the JSON is nested too deeply"),
     ("kv/txn", '{"compare":[{"key":"YQ==","target":"LEASE"}]}', None),
     ("kv/txn", '{"compare":[{"key":"YQ==","target":99,"result":99}]}', None),
     ("maintenance/alarm", '{"action":"ACTIVATE"}', "etcdserver: an alarm needs a member or a type"),

@@ -180,7 +180,7 @@ def test_a_finding_of_the_swarm_leaves_a_picture_beside_its_recording(
     text = Path("it.recording").read_text(encoding="utf-8")
     found = {"found": "linearizability", "sentence": "...", "recording": text, "code": "LE1-..."}
     report_finding({**found, "seed": 7, "steps": 9})
-    assert "swarm-7.svg     shows which answer does not fit" in capsys.readouterr().out
+    assert "swarm-7.svg     shows the response that is not linearizable" in capsys.readouterr().out
     assert "✕" in said(Path("swarm-7.svg").read_text(encoding="utf-8"))
 
 

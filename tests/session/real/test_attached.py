@@ -236,7 +236,7 @@ def test_a_server_that_wants_a_certificate_is_shown_etcdctls(tmp_path: Path):
         "ETCDCTL_KEY_FILE": str(pki() / "client-key.pem"),
     }
     try:
-        with pytest.raises(UserError, match="no handshake"):
+        with pytest.raises(UserError, match="TLS handshake failed"):
             AttachedSession([url])
         with attached(url, shown=credentials_in(variables)) as session:
             assert session.view().members[0].role == "leader"
@@ -251,7 +251,7 @@ def test_a_server_with_accounts_is_shown_etcdctls_name_and_password(tmp_path: Pa
         for line in ("user add root:secret", "auth enable"):
             assert run("--endpoints", server.url, *line.split()).code == 0
         for username in ("", "root:wrong"):
-            with pytest.raises(UserError, match="it answers 401 at /debug/member"):
+            with pytest.raises(UserError, match="it responded with 401 at /debug/member"):
                 AttachedSession([server.url], credentials_in({"ETCDCTL_USERNAME": username}))
         root = credentials_in({"ETCDCTL_USERNAME": "root:secret"})
         with attached(server.url, shown=root) as session:
@@ -272,7 +272,7 @@ def test_etcdctls_flags_do_as_well_and_a_password_is_asked_for(tmp_path: Path, s
         for line in ("user add root:secret", "auth enable"):
             assert run("--endpoints", url, *ours, *line.split()).code == 0
         root = ("-u", "root")
-        assert "it answers 401" in seen_by_flags("wrong\n", url, *ours, *root)
+        assert "it responded with 401" in seen_by_flags("wrong\n", url, *ours, *root)
         assert f"Attached to {url}." in seen_by_flags("secret\nq\n", url, *ours, *root)
         assert f"Attached to {url}." in seen_by_flags("q\n", url, *ours, "--username=root:secret")
     finally:
@@ -305,7 +305,7 @@ def test_a_file_that_is_of_no_use_is_one_sentence(seen_by_flags, flags, sentence
 
 
 def test_a_name_without_a_password_is_one_sentence():
-    with pytest.raises(UserError, match="NAME:PASSWORD is expected"):
+    with pytest.raises(UserError, match="expected NAME:PASSWORD"):
         credentials_in({"ETCDCTL_USERNAME": "root"})
 
 

@@ -40,7 +40,7 @@ def test_the_records_of_a_real_member_are_the_bytes_of_its_file(folder):
         assert records[: len(before)] == before
         assert [one.text for one in records[:2]] == [
             "checksum so far: 00000000",
-            next(one.text for one in records if one.text.startswith("the log of S1, cluster")),
+            next(one.text for one in records if one.text.startswith("S1's log, cluster")),
         ]
         assert (
             b"".join(one.data for one in records) == data[: records[-1].offset] + records[-1].data
@@ -153,7 +153,7 @@ def test_the_tasks_of_a_member_are_seen_and_what_waits_at_its_gates(folder):
         work, by_name = view_of(session, 1).work(), working()
         syncing = by_name["GroupCommit.keep_syncing"]
         assert syncing.line == "await self._is_wanted.wait()"
-        assert by_name["HttpServer._accept"].waits_for == "a socket: something to read"
+        assert by_name["HttpServer._accept"].waits_for == "a socket to become readable"
         assert work.tasks[0].depth == 0 < syncing.depth
         assert any(gate == "received" and "put x=1" in about for gate, about in work.gates)
         session.crash(1)

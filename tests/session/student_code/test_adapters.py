@@ -112,8 +112,8 @@ def torn_plan(seed, text):
         ("raise EOFError('no end')", "read_log, line 18 of mine.py: EOFError: no end"),
         ("return ReadLog((), 10**12, False)", "a log of 24 bytes ends at byte 1000000000000"),
         ("return ReadLog((Record(9, b''),), 0, False)", "found a record of type 9"),
-        ("return ReadLog((Record(2, b'?'),), 0, False)", "of type 2 whose data make no sense"),
-        ("return ReadLog((Record(5, b'\\x08\\x07'),), 0, False)", "of type 5 whose data make no"),
+        ("return ReadLog((Record(2, b'?'),), 0, False)", "of type 2 with invalid data"),
+        ("return ReadLog((Record(5, b'\\x08\\x07'),), 0, False)", "of type 5 with invalid data"),
     ],
 )
 def test_a_log_that_can_not_be_read_is_a_violation_told_in_a_sentence(body, said):
@@ -163,8 +163,8 @@ def test_the_search_finds_what_a_wrong_file_breaks_and_tells_it(tmp_path, monkey
     Path("mine.py").write_text(files.ANY_TERM_COMMITS, encoding="utf-8")
     assert cli.main(["check", "search", "--own", "mine.py", "--minutes", "1"]) == 1
     said = capsys.readouterr().out
-    assert "was broken, by" in said
-    assert "With the reference in place of yours, the same decisions break nothing." in said
+    assert "was violated in" in said
+    assert "With the reference instead of your code, the same decisions violate nothing." in said
     assert "learnetcd tui --recording search-own.recording --step" in said
     assert "--own mine.py" in said
 

@@ -205,7 +205,7 @@ def test_a_file_that_can_not_be_loaded_is_refused_by_its_trial(tmp_path):
 def test_a_process_that_dies_at_once_is_told_in_a_sentence(tmp_path):
     path = tmp_path / "mine.py"
     path.write_text("import os\nos._exit(3)\n", encoding="utf-8")
-    with pytest.raises(UserError, match="the process ended early"):
+    with pytest.raises(UserError, match="the process exited early"):
         trial.tried(path)
 
 
@@ -221,7 +221,7 @@ def test_learnetcd_own_says_where_the_two_part_and_how_to_see_it(tmp_path, monke
     assert "learnetcd tui --own mine.py --recording own-grant_vote.recording --step " in said
     assert Path("own-grant_vote.recording").exists()
     assert cli.main(["own", "mine.py", "--scene", "first-leader"]) == 0
-    assert "mine.py does the same as the reference" in capsys.readouterr().out
+    assert "mine.py matches the reference" in capsys.readouterr().out
 
 
 def test_learnetcd_own_prints_a_stub_and_refuses_what_it_does_not_know(capsys):
@@ -230,4 +230,4 @@ def test_learnetcd_own_prints_a_stub_and_refuses_what_it_does_not_know(capsys):
     assert cli.main(["own", "--stub", "votes"]) == 2
     assert "There is no part 'votes'" in capsys.readouterr().err
     assert cli.main(["own"]) == 2
-    assert "Name your file" in capsys.readouterr().err
+    assert "Expected a file" in capsys.readouterr().err

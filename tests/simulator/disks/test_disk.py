@@ -111,12 +111,18 @@ def test_an_older_snapshot_does_not_replace_a_newer_one():
 @pytest.mark.parametrize(
     ("records", "reason"),
     [
-        ((Entry(2, 1),), "entry 2@1 follows a log that ends at 0"),
-        ((Entry(1, 1), Entry(3, 1)), "entry 3@1 follows a log that ends at 1"),
-        ((Entry(1, 2), Entry(2, 1)), "entry 2@1 follows one of term 2"),
-        ((Snapshot(5, 2, THREE), committed(5), Entry(7, 2)), "entry 7@2 follows a log that ends"),
-        ((Snapshot(5, 2, THREE), committed(5), Entry(6, 1)), "entry 6@1 follows one of term 2"),
-        ((Entry(1, 1), HardState(1, 0, 2)), "2 is recorded as committed, but the log ends at 1"),
+        ((Entry(2, 1),), "entry 2@1 leaves a gap: the log ends at 0"),
+        ((Entry(1, 1), Entry(3, 1)), "entry 3@1 leaves a gap: the log ends at 1"),
+        ((Entry(1, 2), Entry(2, 1)), "entry 2@1 follows an entry with the higher term 2"),
+        (
+            (Snapshot(5, 2, THREE), committed(5), Entry(7, 2)),
+            "entry 7@2 leaves a gap: the log ends",
+        ),
+        (
+            (Snapshot(5, 2, THREE), committed(5), Entry(6, 1)),
+            "entry 6@1 follows an entry with the higher term 2",
+        ),
+        ((Entry(1, 1), HardState(1, 0, 2)), "the commit index is 2, but the log ends at 1"),
         ((Entry(1, 1), HardState(1, 0, 1), Entry(1, 2)), "up to 1 all is committed"),
         ((HardState(2, 1), HardState(2, 3)), "a vote for 3 follows one for 1"),
         ((HardState(2), HardState(1)), "term 1 follows term 2"),

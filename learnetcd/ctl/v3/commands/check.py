@@ -69,10 +69,10 @@ MIB = 1 << 20
 def perf(call: Call) -> None:
     """Write at a steady rate, and report whether the writes were fast enough."""
     if load(call) != "s":
-        what = f"{WRITES_A_SECOND} writes a second are the most that learnetcd ctl can check"
+        what = f"learnetcd ctl can check at most {WRITES_A_SECOND} writes per second"
         raise error(f"{what}: for larger loads use etcdctl", BAD_FEATURE)
     prefix = unused_prefix(call, "/etcdctl-check-perf/")
-    complain(f"Writing {WRITES_A_SECOND} keys a second for {SECONDS} s.\n")
+    complain(f"Writing {WRITES_A_SECOND} keys per second for {SECONDS} s.\n")
     began = time.monotonic()
     due = (began + number / WRITES_A_SECOND for number in range(WRITES_A_SECOND * SECONDS))
     with cleaned_up(call, prefix):
@@ -115,7 +115,7 @@ def memory(client: EndpointClient) -> float:
     """Return the memory of the server, in bytes."""
     found = MEMORY.search(client.ask(Request("GET", "/metrics")).body)
     if not found:
-        raise error("the server does not say how much memory it uses")
+        raise error("the server does not report its memory use")
     return float(found[1])
 
 

@@ -74,7 +74,7 @@ def bumped(call: Call, database: bytes) -> bytes:
     """Return the database with a higher revision, and compacted up to that revision."""
     amount = call.number("bump-revision")
     if amount <= 0 or not call.is_on("mark-compacted"):
-        raise misused("--bump-revision needs a positive number and --mark-compacted: give both")
+        raise misused("--bump-revision requires a positive number and --mark-compacted")
     store = store_in(call.arguments[0], database)
     if store.revision + amount > HIGHEST_BUMPED:
         raise misused(f"--bump-revision={amount} is too large: 1000000000 is a typical value")
@@ -112,5 +112,5 @@ def database_in(path: str, *, is_checked: bool) -> bytes:
         if checksum != found:
             raise error(f"expected sha256 {checksum.hex()}, got {found.hex()}")
     if backend.index_of(database) is None:
-        raise error(f"{path} is not the database of an etcd")
+        raise error(f"{path} is not an etcd database")
     return database

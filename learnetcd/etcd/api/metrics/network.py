@@ -68,10 +68,10 @@ def send_failures(call: Call) -> Labelled:
 # fmt: off
 METRICS = (
     Metric("grpc_server_started_total", "counter",
-        "gRPC calls that began.",
+        "The number of RPCs started.",
         per_method(lambda counts: counts.started)),
     Metric("grpc_server_handled_total", "counter",
-        "gRPC calls that ended, by status.",
+        "The number of RPCs completed, by status code.",
         handled),
     Metric("grpc_server_handling_seconds", "histogram",
         "The latency of gRPC calls.",
@@ -83,10 +83,10 @@ METRICS = (
         "Messages sent in gRPC calls.",
         per_method(lambda counts: counts.sent)),
     Metric("etcd_network_client_grpc_received_bytes_total", "counter",
-        "Bytes of the messages from v3 clients.",
+        "Bytes received from gRPC clients.",
         lambda call: sum(one.received_bytes for one in call.facts.meters.calls.values())),
     Metric("etcd_network_client_grpc_sent_bytes_total", "counter",
-        "Bytes of the messages to v3 clients.",
+        "Bytes sent to gRPC clients.",
         lambda call: sum(one.sent_bytes for one in call.facts.meters.calls.values())),
     Metric("etcd_network_peer_received_bytes_total", "counter",
         "Bytes received from each peer.",
@@ -101,10 +101,10 @@ METRICS = (
         "The round-trip time of probes to each peer.",
         per_peer("To", lambda counts: counts.round_trip)),
     Metric("etcd_network_active_peers", "gauge",
-        "Whether the link to a peer works: 1 if so, 0 if not.",
+        "Whether the connection to each peer is active (1) or not (0).",
         per_link(lambda call, peer: int(call.facts.connected_for_s(peer) > 0))),
     Metric("etcd_network_disconnected_peers_total", "counter",
-        "How often the link to a peer broke.",
+        "The number of times that each peer disconnected.",
         per_link(lambda call, peer: call.facts.meters.peers[peer].disconnections)),
 )
 # fmt: on

@@ -35,10 +35,10 @@ RENAMED = (
         "Put operations applied by this member.",
         lambda call: call.facts.meters.store.puts),
     Metric("etcd_mvcc_range_total", "counter",
-        "Range operations done by this member.",
+        "Range operations served by this member.",
         lambda call: call.facts.meters.store.ranges),
     Metric("etcd_mvcc_txn_total", "counter",
-        "Transactions that did more than one operation.",
+        "Transactions with more than one operation.",
         lambda call: call.facts.meters.store.transactions),
 )
 """etcd 3.4 also serves these under their earlier names, which older dashboards read."""

@@ -80,7 +80,7 @@ class BoltFile:
         Missing buckets are created, whether they are listed in `buckets` or named by a change.
         """
         if self.has_failed:
-            raise DiskFailed(f"{self._path}: a commit failed, so no other can follow")
+            raise DiskFailed(f"{self._path}: cannot commit, because an earlier commit failed")
         by_bucket: dict[bytes, dict[bytes, bytes | None]] = {name: {} for name in buckets}
         for name, key, value in changes:
             by_bucket.setdefault(name, {})[key] = value

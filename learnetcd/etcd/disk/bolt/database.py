@@ -145,6 +145,6 @@ def _everything(reading: Reading) -> Iterator[Change]:
     for name, bucket in reading.root.buckets():
         for key, value, is_bucket in bucket.pairs():
             if is_bucket:
-                reason = f"there is a bucket in the bucket {name!r}, and only keys can be copied"
+                reason = f"the bucket {name!r} contains a nested bucket, which cannot be copied"
                 raise DataRefused(reading.path, None, reason)
             yield name, key, value

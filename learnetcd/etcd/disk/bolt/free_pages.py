@@ -105,7 +105,7 @@ def _mark_list(page: Page, is_used: bytearray) -> None:
         (number for number in page.free_list() if is_used[number : number + 1] == b"\1"), 0
     )
     if wrong:
-        raise page.refused(f"page {wrong} is in the list of free pages, and a tree needs it")
+        raise page.refused(f"page {wrong} is on the freelist, but is still in use")
     _mark(page, is_used)
 
 
@@ -114,5 +114,5 @@ def _mark(page: Page, is_used: bytearray) -> None:
         return  # an inline bucket has no page of its own
     run = slice(page.number, page.number + 1 + page.overflow)
     if any(is_used[run]):
-        raise page.refused(f"two ways lead to page {page.number}, and there should be one")
+        raise page.refused(f"page {page.number} is referenced twice")
     is_used[run] = b"\1" * (1 + page.overflow)

@@ -88,11 +88,13 @@ def newest_meta(file: Readable) -> Meta:
     second = next(filter(None, (_meta(file, size) for size in sizes)), None)
     found = [meta for meta in (first, second) if meta is not None]
     if not found:
-        reason = "this is no bbolt file: neither of its first two pages says where the root is"
+        reason = "not a bbolt file: neither of its two meta pages is valid"
         raise DataRefused(file.path, 0, reason)
     newest = max(found, key=lambda meta: meta.txid)
     if newest.high_water * newest.page_bytes > file.size():
-        reason = f"it should have {newest.high_water} pages of {newest.page_bytes} bytes, and ends"
+        reason = (
+            f"expected {newest.high_water} pages of {newest.page_bytes} bytes, but the file ends"
+        )
         raise DataRefused(file.path, file.size(), f"{reason} here")
     return newest
 

@@ -98,7 +98,7 @@ class Page:
         """Wrap a page's bytes. `path` and `offset` are used in error messages."""
         self.path, self.offset, self._data = path, offset, data
         if len(data) < HEADER.size:
-            raise self.refused("the file ends here, and should have another page")
+            raise self.refused("expected another page, but the file ends here")
         self.number, self.kind, self.count, self.overflow = HEADER.unpack_from(data)
 
     def refused(self, reason: str) -> DataRefused:
@@ -122,7 +122,7 @@ class Page:
     def free_list(self) -> tuple[int, ...]:
         """The page numbers in a free list page."""
         if self.kind != FREE_LIST:
-            raise self.refused(f"this should be the list of free pages, and is of kind {self.kind}")
+            raise self.refused(f"expected the freelist, found a page of type {self.kind}")
         room = (len(self._data) - HEADER.size) // 8
         numbers = unpack_from(f"<{room}Q", self._data, HEADER.size)
         return numbers[1 : 1 + numbers[0]] if self.count == MANY else numbers[: self.count]
@@ -146,12 +146,12 @@ class Page:
         """An element's offset and its unpacked fields."""
         at = HEADER.size + place * ELEMENT_BYTES
         if at + ELEMENT_BYTES > len(self._data):
-            raise self.refused(f"this page has no room for its {self.count} elements")
+            raise self.refused(f"this page is too small for its {self.count} elements")
         return at, layout.unpack_from(self._data, at)
 
     def _content(self, begin: int, end: int) -> bytes:
         if end > len(self._data):
-            raise self.refused("a key or a value in this page reaches beyond its end")
+            raise self.refused("a key or value extends past the end of this page")
         return self._data[begin:end]
 
 

@@ -110,7 +110,9 @@ class Reading:
         """Read a branch or leaf page, including its overflow pages."""
         page = self.any_page(number)
         if page.kind not in (BRANCH, LEAF):
-            raise page.refused(f"page {number} should be in a tree, and is of kind {page.kind}")
+            raise page.refused(
+                f"expected page {number} to be a branch or leaf, but its type is {page.kind}"
+            )
         return page
 
     def any_page(self, number: int) -> Page:
@@ -118,14 +120,17 @@ class Reading:
         page_bytes = self.meta.page_bytes
         offset = number * page_bytes
         if not 1 < number < self.meta.high_water:
-            reason = f"a tree leads to page {number}, and there are {self.meta.high_water}"
+            reason = (
+                f"a tree refers to page {number}, but the file has only {self.meta.high_water} "
+                "pages"
+            )
             raise DataRefused(self.path, None, reason)
         page = Page(self._file.read(offset, page_bytes), self.path, offset)
         if page.number != number:
-            raise page.refused(f"page {number} says that it is page {page.number}")
+            raise page.refused(f"the header of page {number} has the page number {page.number}")
         if page.overflow:
             if number + page.overflow >= self.meta.high_water:
-                raise page.refused(f"page {number} reaches beyond the end of the file")
+                raise page.refused(f"page {number} extends past the end of the file")
             data = self._file.read(offset, (1 + page.overflow) * page_bytes)
             page = Page(data, self.path, offset)
         return page
@@ -185,7 +190,7 @@ class Bucket:
     def _below(self, page: Page, start: bytes, depth: int) -> Iterator[Pair]:
         """Descend to `start`, and yield every pair from there onward."""
         if depth > DEEPEST:
-            raise page.refused("the branches above this page lead round in a circle")
+            raise page.refused("the branch pages above this page form a cycle")
         for element in page.elements(page.place(start)):
             if isinstance(element, Child):
                 yield from self._below(self._reading.page(element.page), start, depth + 1)

@@ -217,7 +217,7 @@ def _is_lone(one: Child | Leaf | Branch) -> bool:
 
 
 def _pair(key: bytes, value: bytes | None) -> Pair | None:
-    assert 0 < len(key) <= LONGEST_KEY, f"a key has 1 to {LONGEST_KEY} bytes, and not {len(key)}"
+    assert 0 < len(key) <= LONGEST_KEY, f"a key must have 1 to {LONGEST_KEY} bytes, not {len(key)}"
     return None if value is None else Pair(key, value)
 
 

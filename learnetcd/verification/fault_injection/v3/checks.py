@@ -51,7 +51,7 @@ def replay(changes: Sequence[Change], past: list[Keys]) -> Iterator[str]:
         keys = past[pair.mod_revision]
         if change.is_removal:
             if keys.pop(key, None) is None:
-                yield f"revision {pair.mod_revision} deletes {pair.key}, which is not there"
+                yield f"revision {pair.mod_revision} deletes {pair.key}, which does not exist"
             continue
         request = PutRequest(key, in_bytes(pair.value), pair.lease)
         keys[key] = put(keys.get(key), request, pair.mod_revision)
@@ -66,7 +66,7 @@ def missed(prefix: str, seen: Sequence[Change], changes: Sequence[Change]) -> It
     if list(seen) != expected:
         pairs = zip([*seen, None], [*expected, None], strict=False)
         odd, right = next(pair for pair in pairs if pair[0] != pair[1])
-        yield f"the v3 watcher of {prefix!r} saw {odd}, and should have seen {right}"
+        yield f"the v3 watcher of {prefix!r} saw {odd} instead of {right}"
 
 
 def doubled(changes: Sequence[Change]) -> Iterator[str]:
@@ -75,7 +75,7 @@ def doubled(changes: Sequence[Change]) -> Iterator[str]:
     for change in changes:
         revision = change.pair.mod_revision
         if not change.is_removal and done.setdefault(change.pair.value, revision) != revision:
-            yield f"the one request that writes {change.pair.value} was done twice"
+            yield f"the request that writes {change.pair.value} was applied twice"
 
 
 def vanished(history: V3History, changes: Sequence[Change], past: Sequence[Keys]) -> Iterator[str]:
@@ -89,13 +89,13 @@ def vanished(history: V3History, changes: Sequence[Change], past: Sequence[Keys]
         if change.is_removal and revision not in asked_for and before and not before.lease:
             open_deletes[key] -= 1
             if open_deletes[key] < 0:
-                yield f"{before} was deleted at revision {revision}, and no client had asked for it"
+                yield f"{before} was deleted at revision {revision}, but no client requested that"
 
 
 def misanswered(one: V3Answer, past: Sequence[Keys]) -> Iterator[str]:
     """A response must match the state at its revision, and its changes must be present."""
     if one.index >= len(past):
-        yield f"acknowledged, and lost: {one}"
+        yield f"acknowledged but lost: {one}"
         return
     asked_at = one.index - 1 if one.done else one.index
     if isinstance(one.asked, RangeRequest) and one.asked.revision:
@@ -103,6 +103,6 @@ def misanswered(one: V3Answer, past: Sequence[Keys]) -> Iterator[str]:
     keys = dict(past[asked_at])
     expected = carry_out(keys, one.asked, one.index)
     if one.told != expected:
-        yield f"{one.client} was told at {one.index}: {one.told}; right is {expected}: {one.asked}"
+        yield f"at {one.index}, {one.client} got {one.told} instead of {expected} for {one.asked}"
     elif one.done and keys != past[one.index]:
-        yield f"acknowledged, and lost: {one}"
+        yield f"acknowledged but lost: {one}"

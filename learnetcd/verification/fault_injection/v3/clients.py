@@ -110,7 +110,7 @@ class V3Client(TestClient):
         if told is None:
             return None
         if told.header is None:
-            raise PromiseBroken(f"{server} answered without a header: {told}")
+            raise PromiseBroken(f"{server} responded without a header: {told}")
         answer = V3Answer(
             self.name,
             server,
@@ -143,5 +143,7 @@ class V3Client(TestClient):
             if isinstance(request, DeleteRangeRequest):
                 self.history.v3.open_deletes[request.key] += 1
         except ClientError as error:
-            raise PromiseBroken(f"{server} answered {request} of {self.name}: {error}") from error
+            raise PromiseBroken(
+                f"{server} failed {self.name}'s request {request}: {error}"
+            ) from error
         return None

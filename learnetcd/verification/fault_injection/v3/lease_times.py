@@ -77,10 +77,13 @@ def denied_too_early(key: str, life: LeaseLife, end: float) -> Iterator[str]:
     """A lease must not be reported as gone before its TTL has elapsed."""
     for moment in life.denied:
         if moment < end - CLOCK_S and not life.was_to_end:
-            yield f"the lease of {key} had time until {end:.2f}, and was denied at {moment:.2f}"
+            yield (
+                f"the lease of {key} was valid until {end:.2f}, but was reported missing at "
+                f"{moment:.2f}"
+            )
 
 
 def left_by_its_client(key: str, life: LeaseLife, gone: Mapping[str, int]) -> Iterator[str]:
     """A key must be gone once the revocation of its lease is acknowledged."""
     if life.ended_at is not None and gone.get(key, life.ended_at) > life.ended_at:
-        yield f"{key} was there after revision {life.ended_at}, at which its lease was ended"
+        yield f"{key} still existed after revision {life.ended_at}, at which its lease was revoked"

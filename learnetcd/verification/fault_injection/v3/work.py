@@ -37,7 +37,7 @@ async def come_to_rest(last: V3Client, client: HttpClient) -> None:
         watched = last.history.v3.watched.values()
         if await until(lambda: all(seen and seen[-1].pair.mod_revision >= end for seen in watched)):
             return
-    raise PromiseBroken(f"the v3 stores or their watchers did not come to rest in {TIMEOUT_S} s")
+    raise PromiseBroken(f"the v3 stores or their watchers did not converge within {TIMEOUT_S} s")
 
 
 async def put_all(last: V3Client, client: HttpClient) -> int:
@@ -61,5 +61,5 @@ async def read_all(last: V3Client, client: HttpClient, url: str) -> V3Answer:
 
 def is_the_end(read: V3Answer, end: int) -> bool:
     """Whether nothing has changed since that revision, and no lease can change anything."""
-    assert isinstance(read.told, RangeResponse), f"{read} is no read"
+    assert isinstance(read.told, RangeResponse), f"{read} is not a read"
     return read.index == end and not any(pair.lease for pair in read.told.kvs)

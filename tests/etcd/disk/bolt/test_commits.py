@@ -195,7 +195,7 @@ def test_a_bucket_in_a_bucket_is_kept_and_not_lost_by_a_copy(files):
     database = Database(files, "snap/db")
     database.commit([(b"out", b"key", b"2")])
     assert database.read().bucket(b"out").bucket(b"in").get(b"x") == b"1"
-    with pytest.raises(DataRefused, match="there is a bucket in the bucket b'out'"):
+    with pytest.raises(DataRefused, match="the bucket b'out' contains a nested bucket"):
         database.defragment()
     assert database.read().bucket(b"out").bucket(b"in").get(b"x") == b"1"
 
@@ -211,7 +211,7 @@ def test_after_a_failed_sync_nothing_more_is_committed(files):
     with pytest.raises(OSError, match="Input/output error"):
         database.commit([(b"key", b"a", b"2")])
     calls = len(files.calls)
-    with pytest.raises(DiskFailed, match="a commit failed"):
+    with pytest.raises(DiskFailed, match="an earlier commit failed"):
         database.commit([(b"key", b"a", b"3")])
     assert len(files.calls) == calls
     assert contents(database.read()) == {b"key": {b"a": b"1"}}

@@ -61,7 +61,7 @@ def test_the_meta_page_with_the_higher_number_counts_unless_it_is_spoilt():
     data[newest.offset + 40] ^= 1
     assert opened(data).read().meta.txid == newest.txid - 1
     data[PAGE_BYTES - newest.offset + 40] ^= 1
-    with pytest.raises(DataRefused, match="neither of its first two pages says where the root is"):
+    with pytest.raises(DataRefused, match="neither of its two meta pages is valid"):
         opened(data)
 
 
@@ -83,12 +83,12 @@ def bucket(page):
 @pytest.mark.parametrize(
     ("data", "place", "reason"),
     [
-        (theirs("few")[:-1], 20479, "it should have 5 pages of 4096 bytes, and ends here"),
-        (one_leaf(bucket(2)), 8192, "two ways lead to page 2, and there should be one"),
-        (one_leaf(bucket(9)), None, "a tree leads to page 9, and there are 3"),
-        (one_leaf(bucket(3), pages=4), 12288, "page 3 says that it is page 0"),
+        (theirs("few")[:-1], 20479, "expected 5 pages of 4096 bytes, but the file ends here"),
+        (one_leaf(bucket(2)), 8192, "page 2 is referenced twice"),
+        (one_leaf(bucket(9)), None, "a tree refers to page 9, but the file has only 3 pages"),
+        (one_leaf(bucket(3), pages=4), 12288, "the header of page 3 has the page number 0"),
         (one_leaf(Leaf([Pair(b"b", b"", True)])), 8192, "a bucket in this page has no root"),
-        (one_leaf(Leaf(()), free_list=2), 8192, "should be the list of free pages"),
+        (one_leaf(Leaf(()), free_list=2), 8192, "expected the freelist"),
     ],
 )
 def test_a_refusal_says_what_is_broken_and_where(data, place, reason):
@@ -106,7 +106,7 @@ def test_a_stored_list_of_free_pages_is_compared_with_the_tree_and_then_given_up
     bolt.commit([], [b"new"])
     assert free_pages(bolt.read()).count == 3
     data[3 * PAGE_BYTES + HEADER.size] = 2
-    with pytest.raises(DataRefused, match="page 2 is in the list of free pages, and a tree needs"):
+    with pytest.raises(DataRefused, match="page 2 is on the freelist, but is still in use"):
         free_pages(opened(data).read())
 
 
