@@ -83,7 +83,7 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
     # What a key asks for is typed, and the keyboard is where it has to be.
     cluster.focus()
     page.keyboard.press("2")
-    expect(cluster.get_by_title("kill S2: its memory is lost")).to_be_visible()
+    expect(cluster.get_by_title("crash S2; its disk survives")).to_be_visible()
     page.keyboard.press("P")
     expect(cluster.locator("input")).to_be_focused()
     page.keyboard.type("x=1")
@@ -284,7 +284,7 @@ def test_who_listens_is_told_all_in_a_notebook(page: Page):
     check_that_all_is_told(things)
     assert ("button", "S2, leader, term 1", "") in things
     assert ("button", "entry 1 at S2: x=1, term 1, applied", "") in things
-    assert ("button", "kill", "kill S1: its memory is lost") in things
+    assert ("button", "crash", "crash S1; its disk survives") in things
     page.locator(".learnetcd").focus()
     assert tab_stops(page, 4) == ["back", "step", "next change", "run"]
     cluster.close()

@@ -153,7 +153,7 @@ def test_a_page_goes_on_after_a_restart_and_its_vote_counts_once(tmp_path: Path)
             assert next(page) == ("own", {"1": 0})
         assert ask(port_of(address), "PUT", "/votes/1", "1", **ANN)[0] == 204
         assert again.counts() == (0, 1)
-        with pytest.raises(UserError, match="Can't listen"), serving(Room(), port=port_of(same)):
+        with pytest.raises(UserError, match="Cannot listen"), serving(Room(), port=port_of(same)):
             pass
 
 

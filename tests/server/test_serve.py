@@ -177,7 +177,7 @@ def test_a_port_in_use_is_one_sentence_and_leaves_no_data(tmp_path: Path):
     with socket.create_server(("127.0.0.1", 0)) as listening:
         url = f"http://127.0.0.1:{listening.getsockname()[1]}"
         words = ports_of_its_own(url)
-        assert f"Can't listen on {url}: Address already in use." in refusal(tmp_path, *words)
+        assert f"Cannot listen on {url}: Address already in use." in refusal(tmp_path, *words)
     assert not (tmp_path / "default.etcd").exists()
 
 

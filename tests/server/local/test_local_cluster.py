@@ -126,7 +126,7 @@ def test_ports_that_are_taken_are_one_sentence(capsys, tmp_path):
         words = ["cluster", f"--first-port={port}", f"--data-dir={tmp_path}"]
         assert main(words) == 2
     said = capsys.readouterr().err
-    assert f"Can't listen on http://127.0.0.1:{port}: Address already in use." in said
+    assert f"Cannot listen on http://127.0.0.1:{port}: Address already in use." in said
     assert "--first-port" in said
 
 
