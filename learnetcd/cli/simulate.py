@@ -40,7 +40,7 @@ from learnetcd.text import harmless, printable, printable_lines, user_path
 
 
 def run_simulate(args: Namespace) -> int:
-    """`learnetcd simulate`: play a scene; the exit code is 1 if it does not show its claim."""
+    """`learnetcd simulate`: play a scene; the exit code is 1 if it fails."""
     if args.refresh:
         return refresh_quotes(args.scene)
     if args.record is not None:
@@ -256,7 +256,7 @@ def conclude(result: Result, teller: Teller, is_as_written: bool) -> int:
 
 
 def verdict(runner: SceneRunner) -> str:
-    """Summarize the invariant checks. Programs may match this sentence, so keep its wording."""
+    """Summarize the invariant checks."""
     if runner.world.judge is None:
         return "The cluster's invariants were not checked, because this is only one of its members."
     judge = runner.judge

@@ -1,7 +1,7 @@
 """The HTTP transport, which sends requests over sockets and diagnoses a wrong URL scheme.
 
-    http://10.0.0.1:2379    the member speaks only TLS     "... write https://10.0.0.1:2379"
-    https://10.0.0.1:2379   the member speaks plain HTTP   "... write http://10.0.0.1:2379"
+    http://10.0.0.1:2379    the member requires TLS        "... use https://10.0.0.1:2379"
+    https://10.0.0.1:2379   the member uses plain HTTP     "... try http://10.0.0.1:2379"
 
 A TLS server closes the connection when it receives a plaintext request. Because that looks exactly
 like a member crashing, the client would keep retrying. To tell the two cases apart, the transport

@@ -6,8 +6,8 @@
        S2d2e receives request 75... from a client: put /msg=hello.   [Raft §8: client interaction]
        S2d2e forwards the proposal to the leader, S8e9e.   [etcd/raft stepFollower; Raft §8]
        ...
-       The store counts its changes: this is change 9. /msg was created at 9 and last written at 9.
-       Watchers of /msg and of the directories above it got the event: set.
+       The store counts its changes: this is etcd index 9. /msg was created at 9 ...
+       Watchers of /msg and of its parent directories were notified: set.
 
 If a request has the `X-Learnetcd-Explain` header, a learnetcd member includes its trace in the
 response (`learnetcd/server/http/explain_header.py`). For a real etcd, the explanation relies on

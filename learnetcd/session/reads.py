@@ -1,6 +1,6 @@
 """Compare the three read modes by reading the same key from the same state with each.
 
-    get x at S1, in three ways from this moment
+    Three ways to get x from S1 at this moment
     - local: 1, after 0 ms. It is old: c3 had put x=2 before. Costs nothing.
     - quorum: no answer within 10 s. Costs 2 messages, 1 log entry, 1 disk write.
     ...

@@ -40,6 +40,7 @@ from learnetcd.simulator.words import (
     message_name,
     message_text,
     node_text,
+    outcome_text,
     request_text,
 )
 from learnetcd.simulator.world import World
@@ -243,7 +244,11 @@ def label_of_request(request: Request) -> str:
 def label_of_answer(record: ClientRecord) -> str:
     """Return a request's outcome, including the value for a read: `c2 done x=1`."""
     is_about_a_key = isinstance(record.request, KeyRequest | WatchRequest)
-    return client_line(record) if is_about_a_key else f"c{record.request_id} {record.outcome}"
+    return (
+        client_line(record)
+        if is_about_a_key
+        else f"c{record.request_id} {outcome_text(record.outcome)}"
+    )
 
 
 def labels_of_notice(notice: Event | WatchResponse) -> list[str]:

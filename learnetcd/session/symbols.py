@@ -13,6 +13,7 @@ import re
 
 from learnetcd.core.tracing import member_name
 from learnetcd.session.views import ClientView, Mark, MemberView, Narration, PacketView, ProxyView
+from learnetcd.simulator.words import outcome_text
 
 MARKS = {Mark.STORED: "·", Mark.DURABLE: "▪", Mark.COMMITTED: "▣", Mark.APPLIED: "█"}
 """The four marks of an entry."""
@@ -131,7 +132,7 @@ _RESULT_LABELS = {
 
 def client_answer(client: ClientView) -> str:
     """The response that a client received: `✓ done set at 4`."""
-    words = f"{OUTCOMES.get(client.outcome, '•')} {client.outcome}"
+    words = f"{OUTCOMES.get(client.outcome, '•')} {outcome_text(client.outcome)}"
     result = _RESULT_LABELS.get(client.result, client.result)
     return f"{words} {result}" if result not in ("", client.outcome) else words
 

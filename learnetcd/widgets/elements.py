@@ -1,6 +1,6 @@
 """Elements: the small HTML fragments from which the page's panes are built.
 
-paragraph("no message is under way", "dim")        <p class="dim">no message ...
+paragraph("no messages in flight", "dim")          <p class="dim">no messages ...
 """
 
 from __future__ import annotations

@@ -143,7 +143,7 @@ def test_a_package_that_a_later_version_needs_is_answered_with_what_to_type(
 ):
     assert let_replay(monkeypatch, ModuleNotFoundError(f"No module named {name!r}", name=name)) == 2
     assert f"{name!r} is not installed" in (said := capsys.readouterr().err)
-    assert "`pip install -e .`, or `make tui`" in said
+    assert "`pip install -e .` or `make tui`" in said
 
 
 def test_control_c_says_nothing(
@@ -302,7 +302,7 @@ def test_closed_streams_are_no_mistake_of_ours():
     assert (told.returncode, told.stderr) == (0, "")
     told = run_in_shell("learnetcd tui <&-")
     assert told.returncode == 2
-    assert "this is no terminal" in told.stderr
+    assert "needs a terminal" in told.stderr
 
 
 def test_a_screen_that_is_gone_does_not_change_the_exit_code():

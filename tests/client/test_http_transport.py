@@ -70,11 +70,9 @@ def test_a_plain_request_to_a_member_that_speaks_only_tls_says_so(request_):
 @pytest.mark.parametrize("request_", [get, watch, hold_a_lock])
 def test_a_handshake_with_a_member_that_speaks_plain_http_says_so(request_):
     said = error_of(request_, hang_up, "https")
-    assert said.startswith("NobodyAnswered: https://127.0.0.1:PORT: no handshake: ")
+    assert said.startswith("NobodyAnswered: https://127.0.0.1:PORT: TLS handshake failed: ")
     assert said.endswith("If the member does not use TLS, try http://127.0.0.1:PORT")
 
 
 def test_a_plain_member_that_closes_the_connection_may_have_done_what_was_asked():
-    assert "Unknown: http://127.0.0.1:PORT: the connection was closed" in error_of(
-        get, hang_up, "http"
-    )
+    assert "Unknown: http://127.0.0.1:PORT: the connection closed" in error_of(get, hang_up, "http")

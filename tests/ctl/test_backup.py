@@ -129,8 +129,8 @@ def test_a_backup_has_no_members_and_no_gaps(data, folder):
     ended = run("backup", f"--data-dir={data}", f"--backup-dir={folder / 'backup'}")
     assert (ended.code, ended.out) == (0, "")
     assert [line.partition(" I | ")[2] for line in ended.err.splitlines()] == [
-        "the log ends at entry 9, and is known to be committed up to entry 8: "
-        "a restored member will lack the rest",
+        "the log ends at entry 9, but is only known to be committed up to entry 8; "
+        "a restored member will not have the later entries",
         *["ignoring EntryConfChange raft entry"] * 2,
         f"ignoring member attribute update on /0/members/{ME.id:x}/attributes",
     ]
@@ -239,7 +239,7 @@ def test_a_backup_goes_to_an_empty_place_only(data, folder):
     [
         (("backup", "--data-dir=nowhere"), "open nowhere/member/snap: no such file or directory"),
         (("restore", "--backup-dir=nowhere"), "nowhere/member/wal: no WAL files found"),
-        (("restore", "--initial-cluster=x"), "--initial-cluster has 'x', where NAME=URL"),
+        (("restore", "--initial-cluster=x"), "--initial-cluster: expected NAME=URL"),
         (("restore", "--initial-cluster=x=127.0.0.1:1"), "first path segment in URL"),
         (("restore", "--name=y", "--initial-cluster=x=http://x:1"), "has no member 'y'"),
     ],

@@ -126,7 +126,7 @@ def test_without_a_cluster_completion_finds_no_keys_and_does_not_wait():
 def test_each_shell_has_its_script_and_others_a_sentence():
     for name, script in SCRIPTS.items():
         assert run("completion", name) == (0, script, "")
-    assert run("completion", "tcsh") == (1, "", "Name your shell: bash, zsh, fish.\n")
+    assert run("completion", "tcsh") == (1, "", "Expected a shell: bash, zsh, fish.\n")
 
 
 # --- explanations -------------------------------------------------------------------------------
@@ -146,7 +146,7 @@ def test_a_write_is_explained_from_the_servers_own_trace_up_to_the_event_for_wat
     said = ["appends entry", "to its WAL", "safely on disk", "commits entry", "applies"]
     found = [next(place for place, line in enumerate(story) if word in line) for word in said]
     assert found == sorted(found)
-    assert not any("became an entry of the Raft log" in line for line in story)
+    assert not any("became a Raft log entry" in line for line in story)
     assert any("/told was created at" in line for line in story)
     assert any("It expires at" in line for line in story)
     assert story[-1].endswith("Watchers of /told and of its parent directories were notified: set.")
@@ -162,7 +162,7 @@ def test_a_server_without_a_trace_is_explained_from_outside(url, monkeypatch):
     monkeypatch.setattr(explain, "ASKING", {})
     story = explained(url, "set", "/told", "v")[2].splitlines()[1:]
     assert "This member is the leader of term" in story[0]
-    assert any("became an entry of the Raft log" in line for line in story)
+    assert any("became a Raft log entry" in line for line in story)
     assert story[-1].endswith("were notified: set.")
 
 
@@ -189,8 +189,8 @@ def test_a_local_read_is_explained_otherwise_than_one_through_the_log(url):
 def test_a_change_of_users_is_not_explained_as_one_of_members(ours_alone):
     told = explained(ours_alone, "role", "add", "clerk")[2]
     assert "Users and roles are kept in a hidden part" in told
-    assert "change of members" not in told
-    assert "refused it (404). Nothing changed." in explained(ours_alone, "role", "get", "none")[2]
+    assert "membership change" not in told
+    assert "rejected it (404). Nothing changed." in explained(ours_alone, "role", "get", "none")[2]
 
 
 def test_the_password_goes_with_each_request_that_an_explanation_needs(ours_alone):

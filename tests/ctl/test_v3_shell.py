@@ -78,7 +78,7 @@ def test_a_server_without_a_trace_is_explained_from_outside(url, monkeypatch):
     monkeypatch.setattr(explain, "ASKING", {})
     story = told(url, "put", "/told", "v")[2]
     assert len(story) == 3
-    assert "became an entry of the Raft log" in story[1]
+    assert "became a Raft log entry" in story[1]
     assert "responded in term" in story[2]
 
 

@@ -223,7 +223,7 @@ def test_the_same_widget_goes_along_a_run_in_a_file_without_a_kernel(
     page.keyboard.press("Space")
     expect(here).not_to_have_text("step 0 of 25")
     expect(cluster.locator(".running")).to_have_text("RUNNING")
-    kill = cluster.get_by_role("button", name="kill", exact=True)
+    kill = cluster.get_by_role("button", name="crash", exact=True)
     expect(kill).to_be_disabled()
     kill.click(force=True)
     expect(said).to_contain_text("To do something else, or to go on: learnetcd tui --scene")

@@ -88,7 +88,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     # The recorded run can be stepped at once; then Python takes over, at the same step.
     cluster.get_by_role("button", name="step", exact=True).click()
     expect(cluster.locator("[aria-live]")).to_contain_text("S2 votes for itself")
-    kill = cluster.get_by_role("button", name="kill", exact=True)
+    kill = cluster.get_by_role("button", name="crash", exact=True)
     expect(kill).to_be_enabled(timeout=PYTHON_MS)
     expect(page.locator(bench.ALIVE)).to_be_visible()
     expect(cluster.locator(".pane-head")).to_contain_text("step 2 of 25")

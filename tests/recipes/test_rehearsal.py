@@ -10,9 +10,9 @@ from learnetcd.recipes.demo.rehearsal import COLUMNS, outcomes, rehearse
 def test_a_rehearsal_says_what_each_program_did_and_when():
     naive = str(rehearse("lock", "paused", naive=True))
     assert " 4.0 s  b       acquires the lock with fencing token 3\n" in naive
-    assert naive.endswith("BROKEN: each program has its turn, and no program writes after a later "
+    assert naive.endswith("BROKEN: each program gets its turn, and none writes after a later lock "
                           "holder. b (token 3), then a (token 1).")  # fmt: skip
-    assert "a       is refused: fence 1 is lower than 3" in str(rehearse("lock", "paused"))
+    assert "a       is rejected: fencing token 1 is stale" in str(rehearse("lock", "paused"))
 
 
 def test_a_rehearsal_is_the_same_each_time():

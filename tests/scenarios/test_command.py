@@ -123,7 +123,7 @@ def test_a_scene_of_ones_own_that_is_wrong_says_where(learnetcd, tmp_path):
     mine.write_text(scene_text("split").replace("? not leader", "? leader"), encoding="utf-8")
     code, said, _ = learnetcd("simulate", mine)
     assert code == 1
-    assert "The scene does not show its claim:" in said
+    assert "The scene failed:" in said
     assert "? leader\n    found: the condition is false" in said
 
 
@@ -143,7 +143,7 @@ def test_a_file_that_is_there_is_not_written_over(learnetcd, tmp_path):
     mine.write_text("mine", encoding="utf-8")
     code, said, complaint = learnetcd("simulate", "fig8", "--record", mine)
     assert (code, said) == (2, "")
-    assert "mine is there already" in complaint
+    assert "mine already exists" in complaint
     assert mine.read_text(encoding="utf-8") == "mine"
 
 

@@ -63,7 +63,7 @@ def add_tui_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--own-at",
         metavar="S1,S2",
-        help=("--own: run your code only in these members (default: all)"),
+        help="--own: run your code only in these members (default: all)",
     )
     parser.set_defaults(lessons="learnetcd_lessons.terminal.menu:lessons")
 

@@ -8,7 +8,7 @@
     b       | writes
     a       | goes on
     a       | writes
-    BROKEN: each program has its turn, and no program writes after a later holder.
+    BROKEN: each program gets its turn, and none writes after a later lock holder.
     b (fence 15), then a (fence 12).
 
 A demo runs several programs, each with its own connection to the cluster. Three of the faults

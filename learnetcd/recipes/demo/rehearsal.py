@@ -3,10 +3,10 @@
     print(rehearse("lock", "paused", naive=True))
 
      0.0 s  a       has the lock, fence 1
-     0.5 s  a       is paused, in the middle of its work, and does not know it
+     0.5 s  a       is paused in the middle of its work, without knowing it
      4.0 s  b       has the lock, fence 3
      ...
-    BROKEN: each program has its turn, and no program writes after a later holder. ...
+    BROKEN: each program gets its turn, and none writes after a later lock holder. ...
 
 The cluster normally has a single member that never fails, since the faults affect the programs. For
 the `leader` fault, it has three.

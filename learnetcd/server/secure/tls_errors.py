@@ -3,7 +3,7 @@
     PEER_DID_NOT_RETURN_A_CERTIFICATE   it showed no certificate
     CERTIFICATE_VERIFY_FAILED           its certificate is not valid: certificate has expired
     TLSV1_ALERT_UNKNOWN_CA              it does not trust our certificate: unknown ca
-    KEY_VALUES_MISMATCH                 the key in s-key.pem does not fit the certificate in s.pem
+    KEY_VALUES_MISMATCH               the key in s-key.pem does not match the certificate in s.pem
     EE_KEY_TOO_SMALL                    the key in s-key.pem is too short: ...
 
 OpenSSL reports an error code, but not which file caused it. After an error in our own files, we

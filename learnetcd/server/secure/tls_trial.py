@@ -2,7 +2,7 @@
 
     s.pem has expired                  each client will refuse it: certificate has expired
     s.pem is for clients only          ... unsuitable certificate purpose
-    s.pem has a key on a rare curve    ... TLS has no cipher for a key of its kind
+    s.pem has a key on a rare curve    ... no cipher suite supports its key type
 
 OpenSSL loads such files without complaint. Every client then aborts its handshake, and only the
 clients know why. The server therefore performs an in-memory handshake with itself at startup.

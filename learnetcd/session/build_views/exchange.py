@@ -7,7 +7,7 @@
 
     value=hello                          what is written, and for how long
 
-    HTTP/1.1 201 Created                 done, and the key is new
+    HTTP/1.1 201 Created                 success: a new key was created
     X-Etcd-Index: 9                      the index of the last change in this member's store
     X-Raft-Index: 14                     the last log entry that it has applied
     X-Raft-Term: 2                       its term

@@ -1,6 +1,6 @@
 """The starting point: five introductory scenes, in order, each with a summary.
 
-    first-leader    A timer runs out, and two of three votes make a leader.
+    first-leader    A timer expires, and two of three votes elect a leader.
 
 They take a newcomer from the first election to Raft's most surprising rule. The `S` key lists all
 other scenes by topic.

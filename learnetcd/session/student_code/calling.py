@@ -2,7 +2,7 @@
 
     grant_vote, line 7 of mine.py: ZeroDivisionError: division by zero.
     grant_vote, line 9 of mine.py: it gave None, and True or False was expected.
-    grant_vote, line 4 of mine.py: it has not come to an end after 500,000 steps.
+    grant_vote, line 4 of mine.py: it did not finish within 500,000 steps.
 
 An error is raised as a failed assertion. In a cluster, it stops the member and appears as a
 violation, just as when one of our members detects that its own state is impossible.

@@ -170,7 +170,7 @@ def test_what_was_repaired_is_told_in_sentences():
     torn, broken = storage.open_storage(files, ROOT, 64_000)[0].repairs
     assert torn.startswith("discarded a torn record at the end of the WAL (the file ends ")
     assert f"{FIRST}.broken" in torn
-    assert broken.endswith(f"set aside as {ROOT}/member/snap/{name}.broken")
+    assert broken.endswith(f"snapshot to {ROOT}/member/snap/{name}.broken")
 
 
 # --- holes --------------------------------------------------------------------------------------
@@ -383,7 +383,7 @@ def written_by_nobody(batches):
         ([([(2, 1)], None)], "entry 2@1 leaves a gap: the log ends at 0"),
         ([([(1, 2), (2, 1)], None)], "entry 2@1 follows an entry with the higher term 2"),
         ([([(1, 0)], None)], "entry 1@0 has no term"),
-        ([([(1, 1)], (2, 0, 1)), ([(1, 2)], None)], "up to 1 all is committed"),
+        ([([(1, 1)], (2, 0, 1)), ([(1, 2)], None)], "overwrites a committed entry"),
         ([([(1, 1)], (2, 0, 1)), ([], (1, 0, 1))], "term 1 follows term 2"),
         ([([(1, 1)], (2, 0, 1)), ([], (2, 0, 0))], "commit index 0 follows 1"),
         ([([], (2, 1, 0)), ([], (2, 3, 0))], "a vote for 3 follows one for 1"),

@@ -92,7 +92,7 @@ def test_a_stream_is_attached_to_who_asks_for_it(endpoints, kind):
         (asked("POST", "/leases/internal"), 400, b"error unmarshalling request\n"),
         (asked("GET", "/leases"), 405, b"Method Not Allowed\n"),
         (asked("POST", "/members/promote/x"), 404, b"member x not found in cluster\n"),
-        (asked("GET", "/members/hashkv"), 501, b"this v3 request is not answered at peer URLs\n"),
+        (asked("GET", "/members/hashkv"), 501, b"this v3 request is not served on peer URLs\n"),
         (asked("GET", "/nothing"), 404, b"404 page not found\n"),
     ],
 )
@@ -137,7 +137,7 @@ def test_the_members_are_told_as_etcd_tells_them(endpoints):
 
 @pytest.mark.parametrize("body", [b"", b"{}", b"[1]", b'[{"peerURLs":[]}]', b"<html>"])
 def test_what_is_no_list_of_members_is_refused(body):
-    with pytest.raises(ValueError, match=r"list of members|Expecting value"):
+    with pytest.raises(ValueError, match=r"member list|Expecting value"):
         read_members(body)
 
 

@@ -135,7 +135,7 @@ def test_what_never_leaves_a_process_is_refused(kind):
 
 def test_an_append_with_a_gap_is_refused():
     append = messages.to_wire(AppendEntries(1, 2, 3, 4, 3, (Entry(5, 3, b""),), 0))
-    with pytest.raises(Malformed, match="entry 5@3 stands where entry 10 was expected"):
+    with pytest.raises(Malformed, match="expected entry 10, found entry 5@3"):
         messages.from_wire(replace(append, index=9))
 
 

@@ -97,7 +97,7 @@ def test_an_append_that_does_not_go_on_from_the_last_one_is_in_full():
     ("bytes_", "sentence"),
     [
         (b"\x07", "unknown frame type 7"),
-        (b"\x02" + to_number(MOST_BYTES + 1), "claims to be 536870913 bytes long"),
+        (b"\x02" + to_number(MOST_BYTES + 1), "invalid length of 536870913 bytes"),
         (
             b"\x02" + MessageEncoder().encode(Heartbeat(1, 2, 3, 0)),
             "expected an AppendEntries, found Heartbeat",

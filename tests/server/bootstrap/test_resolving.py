@@ -59,7 +59,7 @@ def told(advertised: str) -> Settings:
 
 def test_a_member_is_found_in_its_cluster_by_its_name_or_its_address():
     trio.run(check_own_urls, told("http://10.0.0.2:2380"))
-    with pytest.raises(UserError, match="says that 'n1' is reached at http://infra1:2380"):
+    with pytest.raises(UserError, match="lists 'n1' at http://infra1:2380"):
         trio.run(check_own_urls, told("http://10.0.0.3:2380"))
 
 
@@ -73,7 +73,7 @@ def test_a_member_waits_for_a_name_that_gets_its_address_late(monkeypatch: pytes
 
 def test_a_member_does_not_wait_for_ever(monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(resolving, "WAIT_S", 0)
-    with pytest.raises(UserError, match="-urls says http://nowhere:2380"):
+    with pytest.raises(UserError, match="-urls is http://nowhere:2380"):
         trio.run(check_own_urls, told("http://nowhere:2380"))
 
 

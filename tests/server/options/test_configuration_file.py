@@ -51,31 +51,31 @@ def test_beside_a_configuration_file_nothing_else_counts_and_that_is_said():
         "--name=a", environ={"ETCD_CONFIG_FILE": "f", "ETCD_MAX_WALS": "1"}, f="name: b"
     )
     assert (settings.name, settings.max_wals) == ("b", 5)
-    assert warnings == ["With f, these are ignored: --name, ETCD_MAX_WALS."]
+    assert warnings == ["Because f is used, these are ignored: --name, ETCD_MAX_WALS."]
 
 
 @pytest.mark.parametrize(
     ("text", "sentence"),
     [
-        ("max-wals: five", "max-wals in f: a number is expected, not 'five'."),
-        ("max-wals: '5'", "max-wals in f: a number is expected, not '5'."),
-        ("max-wals: true", "max-wals in f: a number is expected, not True."),
-        ("enable-v2: 'false'", "enable-v2 in f: true or false is expected, not 'false'."),
-        ("name: 5", "name in f: a text is expected, not 5."),
-        ("log-outputs: stderr", "log-outputs in f: a list is expected, not 'stderr'."),
+        ("max-wals: five", "max-wals in f: expected a number, not 'five'."),
+        ("max-wals: '5'", "max-wals in f: expected a number, not '5'."),
+        ("max-wals: true", "max-wals in f: expected a number, not True."),
+        ("enable-v2: 'false'", "enable-v2 in f: expected true or false, not 'false'."),
+        ("name: 5", "name in f: expected a string, not 5."),
+        ("log-outputs: stderr", "log-outputs in f: expected a list, not 'stderr'."),
         ("max-wals: -1", "max-wals in f=-1: expected a non-negative integer."),
-        ("a: [", "f, line 1: this is not valid YAML"),
+        ("a: [", "f, line 1: invalid YAML"),
         ("- a", "f: expected 'NAME: VALUE' lines."),
         ("ETCD_NAME=a", "Use --environment-file for it."),
         ('[Member]\nETCD_NAME="a"', "Use --environment-file for it."),
         ('ETCD_NAME="a" # remark: b', "Use --environment-file for it."),
         (CONF, "Use --environment-file for it."),
-        ("cipher-suites: TLS_A", "cipher-suites in f: a list is expected"),
+        ("cipher-suites: TLS_A", "cipher-suites in f: expected a list"),
         ("cipher-suites: [TLS_A, TLS_B]", "unknown cipher suite 'TLS_A'"),
         (
             "peer-transport-security: {client-cert-auth: true}",
-            "--peer-client-cert-auth needs --peer-trusted-ca-file, the authority that "
-            "has signed the certificates.",
+            "--peer-client-cert-auth requires --peer-trusted-ca-file, the CA that "
+            "signed the certificates.",
         ),
     ],
 )
@@ -120,7 +120,7 @@ def test_yaml_is_no_file_of_variables():
 
 
 def test_a_file_that_is_not_there_is_one_sentence():
-    with pytest.raises(UserError, match=r"^etcd\.yml can't be read: No such file or directory\.$"):
+    with pytest.raises(UserError, match=r"^Cannot read etcd\.yml: No such file or directory\.$"):
         settings_of("--config-file=etcd.yml")
 
 

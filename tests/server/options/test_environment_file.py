@@ -77,7 +77,7 @@ def test_a_file_of_variables_may_name_the_configuration_file():
         environ={"ETCD_ENVIRONMENT_FILE": "f"}, f="ETCD_CONFIG_FILE=g\nETCD_NAME=b", g="name: a"
     )
     assert settings.name == "a"
-    assert warnings == ["With g, these are ignored: ETCD_NAME."]
+    assert warnings == ["Because g is used, these are ignored: ETCD_NAME."]
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ def test_a_variable_does_what_its_flag_does():
 @pytest.mark.parametrize("text", ["b", "a", ""])
 def test_a_variable_beside_its_flag_is_refused(text: str):
     """Unlike etcd 3.3, which only warned. An empty one is refused as well."""
-    with pytest.raises(UserError, match="ETCD_NAME is set, and --name is given"):
+    with pytest.raises(UserError, match="Both ETCD_NAME and --name are set"):
         settings_of("--name=a", environ={"ETCD_NAME": text})
 
 
@@ -60,7 +60,7 @@ def test_what_has_no_effect_is_named_in_one_warning_by_what_happens_instead():
     assert warning == (
         "These settings have no effect: ETCD_ENABLE_PPROF (there is no Go runtime to profile); "
         "--backend-batch-interval, ETCD_BACKEND_BATCH_LIMIT "
-        "(v3 keys go into the database ten times a second, as many as there are)."
+        "(v3 changes are committed to the database every 100 ms, with no batch limit)."
     )
 
 
@@ -78,7 +78,7 @@ def test_a_variable_that_holds_flags_is_no_setting():
     _, [warning] = settings_of(environ={"ETCD_OPTS": "--name=a"})
     assert warning == (
         "ETCD_OPTS is not a setting, and is ignored. "
-        "If it holds flags, type them: learnetcd serve $ETCD_OPTS"
+        "If it contains flags, pass them on the command line: learnetcd serve $ETCD_OPTS"
     )
 
 

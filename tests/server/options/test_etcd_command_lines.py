@@ -73,7 +73,7 @@ def test_yaml_has_durations_in_nanoseconds_and_numbers_with_exponents():
 
 @pytest.mark.parametrize("name", ["log-format", "tls-min-version", "experimental-memory-mlock"])
 def test_a_flag_of_a_later_etcd_is_recognized(name: str):
-    with pytest.raises(WrongUsage, match=r"later etcd.*leave it out"):
+    with pytest.raises(WrongUsage, match=r"added after etcd.*remove it"):
         settings_of(f"--{name}=x")
 
 

@@ -96,10 +96,10 @@ def test_a_proxy_is_in_no_list_and_advertises_no_address():
         (["--initial-cluster=a=http://a:1"], "lists a, but not this member's --name"),
         (
             ["--initial-cluster=default=http://localhost:2380,b=http://localhost:2380"],
-            "'b' and 'default' have one peer URL, http://localhost:2380, and each member needs its",
+            "'b' and 'default' have the same peer URL, http://localhost:2380",
         ),
-        (["--name=a,b"], "--name: 'a,b' has a comma or an equals sign"),
-        (["--name=a=b"], "--name: 'a=b' has a comma or an equals sign"),
+        (["--name=a,b"], "--name: 'a,b' contains a comma or an equals sign"),
+        (["--name=a=b"], "--name: 'a=b' contains a comma or an equals sign"),
         (["--initial-cluster=foo"], "--initial-cluster: expected NAME=URL, not 'foo'."),
         (["--initial-cluster=a=b"], "--initial-cluster: 'b' must begin with 'http://'"),
         (
@@ -117,7 +117,7 @@ def test_a_proxy_is_in_no_list_and_advertises_no_address():
             ["--discovery=http://x/y", "--initial-cluster-state=existing"],
             "--discovery is for new clusters",
         ),
-        (["--client-cert-auth"], "--client-cert-auth needs --trusted-ca-file"),
+        (["--client-cert-auth"], "--client-cert-auth requires --trusted-ca-file"),
         (["--cipher-suites=x"], "--cipher-suites: unknown cipher suite 'x'"),
         (
             ["--proxy=on", "--proxy-refresh-interval=0"],

@@ -36,7 +36,7 @@ def test_a_user_gets_a_certificate_also_later_from_the_same_authority(
         signed.verify_directly_issued_by(x509.load_pem_x509_certificate(authority))
         assert signed.subject.rfc4514_string() == f"CN={name}"
     assert cli.main(["certs", str(folder), "--client", "bob"]) == 2
-    assert "bob.pem exists already" in capsys.readouterr().err
+    assert "bob.pem already exists" in capsys.readouterr().err
     (folder / "ca-key.pem").write_text("")
     assert cli.main(["certs", str(folder), "--client", "carol"]) == 2
     assert "are not a CA created by `learnetcd certs`" in capsys.readouterr().err

@@ -120,7 +120,7 @@ def test_a_member_may_come_from_where_its_address_has_a_fitting_name(
     monkeypatch.setattr(trio.socket, "getaddrinfo", no_address)
     shown = {"subjectAltName": [("DNS", name) for name in names]}
     with (
-        nullcontext() if fits else pytest.raises(NotTrusted, match=r"it connects from 10\.0\.0\.1")
+        nullcontext() if fits else pytest.raises(NotTrusted, match=r"it connected from 10\.0\.0\.1")
     ):
         trio.run(tls.check_address, shown, "10.0.0.1")
 

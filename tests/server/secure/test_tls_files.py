@@ -33,8 +33,8 @@ from tests.server.secured_server import Running, beside, file, files, running
             {"listen_peer_urls": ("https://127.0.0.1:1",)},
             "--listen-peer-urls has an https URL, which needs --peer-cert-file and --peer-key-file",
         ),
-        ({"cert_file": file("server")}, "--cert-file and --key-file go together"),
-        ({"trusted_ca_file": "/no/ca"}, "/no/ca can't be read: No such file or directory."),
+        ({"cert_file": file("server")}, "--cert-file and --key-file must be set together"),
+        ({"trusted_ca_file": "/no/ca"}, "cannot read /no/ca: No such file or directory."),
         (
             {"cert_file": file("server"), "key_file": file("client-key")},
             f"the key in {file('client-key')} does not match the certificate in {file('server')}.",
@@ -165,7 +165,7 @@ def test_files_that_fit_no_more_when_they_are_read_again_are_named(tmp_path: Pat
         key.unlink()
         with pytest.raises(NoAnswer):
             await server.ask(files(trusted_ca_file=file("ca")))
-        assert said[1:] == [f"{key} can't be read: No such file or directory"]
+        assert said[1:] == [f"cannot read {key}: No such file or directory"]
         key.write_bytes(fitting)
 
     beside(test, TlsFiles(file("server"), str(key)))
@@ -211,8 +211,8 @@ def write_pair(
 WEAK = {
     "signed with SHA-1": (
         {"said": SHA_1},
-        "Cannot set up TLS: the certificate in {}/own.pem is signed with SHA-1 or something as weak: "
-        "one that is signed with SHA-256 is needed.",
+        "Cannot set up TLS: the certificate in {}/own.pem is signed with SHA-1 or "
+        "another weak digest; SHA-256 or stronger is required.",
         "it is signed with SHA-1 or another weak digest",
     ),
     "a short key": (

@@ -159,7 +159,7 @@ def test_the_journal_says_in_a_sentence_why_a_handshake_failed(shown, reason, mo
         ("TLSV1_ALERT_UNKNOWN_CA", "it does not trust our certificate: unknown ca"),
         ("SSLV3_ALERT_CERTIFICATE_EXPIRED", "it does not trust our certificate: certificate exp"),
         ("TLSV13_ALERT_CERTIFICATE_REQUIRED", "it requires a client certificate"),
-        ("TLSV1_ALERT_INTERNAL_ERROR", "it refuses: internal error"),
+        ("TLSV1_ALERT_INTERNAL_ERROR", "it rejected the handshake: internal error"),
         ("UNSUPPORTED_PROTOCOL", "its TLS version is too old"),
         ("NO_SHARED_CIPHER", "no shared cipher"),
     ],

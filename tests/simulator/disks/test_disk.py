@@ -123,7 +123,7 @@ def test_an_older_snapshot_does_not_replace_a_newer_one():
             "entry 6@1 follows an entry with the higher term 2",
         ),
         ((Entry(1, 1), HardState(1, 0, 2)), "the commit index is 2, but the log ends at 1"),
-        ((Entry(1, 1), HardState(1, 0, 1), Entry(1, 2)), "up to 1 all is committed"),
+        ((Entry(1, 1), HardState(1, 0, 1), Entry(1, 2)), "overwrites a committed entry"),
         ((HardState(2, 1), HardState(2, 3)), "a vote for 3 follows one for 1"),
         ((HardState(2), HardState(1)), "term 1 follows term 2"),
     ],

@@ -5,7 +5,7 @@
     │                                                                     │
     │  ▸ here etcd-3.3  an empty entry in each new term; ...              │
     │         etcd-3.5  the same, with pre-vote                           │
-    └─ ↑↓ move   Enter picks   Esc closes ────────────────────────────────┘
+    └─ ↑↓ move   Enter select   Esc close ────────────────────────────────┘
 
 Textual provides widgets for this (`ModalScreen`, `OptionList` and a command palette), but they are
 too slow for our goal of drawing the response to a key within 50 ms. These are the CPU times in

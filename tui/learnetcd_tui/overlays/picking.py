@@ -3,7 +3,7 @@
 A row is shown if every typed word appears in its name, description, group or keywords. Rows whose
 name starts with the typed text come first.
 
-    › lead cut▏       cut-leader   A leader that is cut off goes on believing that it leads ...
+    › lead cut▏       cut-leader   A leader that is cut off cannot commit ...
 
 Textual's command palette matches letters in order, rather than words in any order. See `overlay`
 for the other reasons not to use it.

@@ -3,9 +3,9 @@
     c7 put msg=hello → S1   201 bytes asked, 310 told
     curl -X PUT http://127.0.0.1:2379/v2/keys/msg -d value=hello
     > PUT /v2/keys/msg HTTP/1.1           put msg=hello
-    > Content-Length: 11                  the length of the body in bytes
+    > Content-Length: 11                  the body's length in bytes
     ...
-    < HTTP/1.1 201 Created                done, and the key is new
+    < HTTP/1.1 201 Created                success: a new key was created
 
 The pane shows the selected client or, by default, the most recent request.
 """
@@ -17,6 +17,7 @@ from collections.abc import Sequence
 from functools import partial
 from itertools import groupby
 
+from learnetcd.session.symbols import client_answer
 from learnetcd.session.views import ClientView, PieceView
 from learnetcd.text import printable
 from learnetcd_tui.canvas import Line, Target, fit, scrolled, width_of, wrap
@@ -34,7 +35,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     if client is None:
         return nobody_asked(picture, width)
     target, exchange = Target("client", index=client.id), client.exchange()
-    title = f"c{client.id} {client.text.replace('->', '→')}   {client.outcome} {client.result}"
+    title = f"c{client.id} {client.text.replace('->', '→')}   {client_answer(client)}"
     lines = [Line(f" {row}", "strong", target) for row in wrap(title, width - 2)]
     if not exchange.curl:
         lines.append(Line(f" {exchange.silence or 'etcd has no equivalent request'}", "dim"))

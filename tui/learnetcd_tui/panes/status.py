@@ -5,7 +5,9 @@ A long notice continues in the footer and, if necessary, takes lines from the pa
 
 from __future__ import annotations
 
-from learnetcd.session.symbols import OUTCOMES, client_answer
+from dataclasses import replace
+
+from learnetcd.session.symbols import client_answer
 from learnetcd.session.views import ClientView
 from learnetcd_tui.canvas import Line, Target, width_of, wrap
 from learnetcd_tui.panes.clients import STYLES
@@ -55,7 +57,7 @@ def add_client(line: Line, client: ClientView, width: int) -> None:
     """Add the most recent request and its outcome."""
     request = f"c{client.id} {client.text} ".replace("->", "→")
     target, style = Target("client", index=client.id), STYLES.get(client.outcome, "")
-    whole, short = client_answer(client), f"{OUTCOMES.get(client.outcome, '•')} {client.outcome}"
+    whole, short = client_answer(client), client_answer(replace(client, result=""))
     has_room = line.width + width_of(f"{request}{whole} ") < width
     line.right(f"{request}{whole if has_room else short} ", width, style, target)
 

@@ -1,6 +1,6 @@
 """Prometheus's text format.
 
-    # HELP etcd_server_has_leader Whether a leader is known: 1 if so, 0 if not.
+    # HELP etcd_server_has_leader Whether this member has a leader (1) or not (0).
     # TYPE etcd_server_has_leader gauge
     etcd_server_has_leader 1
 
