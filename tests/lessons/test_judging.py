@@ -45,12 +45,12 @@ def test_any_route_counts_and_its_acts_are_counted(here: Path):
 
 def test_a_split_vote_with_a_dead_member_does_not_count(here: Path):
     add(here, "3.2", "crash S3\ntime out S1\ntime out S2")
-    assert "must be alive" in judge(here, "3.2").sentence
+    assert "must keep running" in judge(here, "3.2").sentence
 
 
 def test_two_candidates_are_not_enough_and_the_verdict_says_who_decides(here: Path):
     add(here, "3.2", "time out S1\ntime out S2")
-    assert "S3 has its vote left" in judge(here, "3.2").sentence
+    assert "S3 can still vote" in judge(here, "3.2").sentence
 
 
 def test_a_recording_beside_the_file_counts_too(here: Path):

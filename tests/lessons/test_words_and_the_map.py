@@ -1,4 +1,4 @@
-"""Chapter 2: the order of the stations that it accepts is the order of real runs."""
+"""Chapter 2: the order of steps that it accepts is the order of real runs."""
 
 from types import ModuleType
 
@@ -11,14 +11,14 @@ from learnetcd_lessons.chapters.words_and_the_map.exercises import check_order
 from learnetcd_lessons.terminal.pages import opened
 
 NAMES = {
-    (1, "is asked"): exercises.ASKED,
+    (1, "receives it"): exercises.ASKED,
     (1, "appends it"): exercises.APPENDED,
-    (1, "is synced"): exercises.SYNCED,
+    (1, "syncs it"): exercises.SYNCED,
     (2, "stores it"): exercises.STORED,
-    (2, "is synced"): exercises.COPIED,
+    (2, "syncs it"): exercises.COPIED,
     (1, "commits it"): exercises.COMMITTED,
     (1, "applies it"): exercises.APPLIED,
-    (1, "answers"): exercises.ANSWERED,
+    (1, "responds"): exercises.ANSWERED,
     (2, "applies it"): exercises.FOLLOWED,
 }
 

@@ -1,7 +1,11 @@
-"""The real etcdctl against the members of the tiny edition."""
+"""The real etcdctl and curl against the members of the tiny edition."""
 
+import json
+import re
+import shlex
 import subprocess
 
+from learnetcd_lessons.content.chapter import chapter_by_number
 from tests.processes import TIMEOUT_S, environment
 from tests.tiny.cluster import TinyCluster, wait_until
 
@@ -37,3 +41,21 @@ def test_etcdctl_sets_gets_swaps_watches_and_removes_through_any_member(tmp_path
         assert "105: Key already exists" in output(m1, "mk", "/color", "again")
         assert output(m1, "rm", "/color") == "PrevNode.Value: blue"
         wait_until(lambda: "100: Key not found" in output(m3, "get", "/color"))
+
+
+def test_the_curl_commands_of_chapter_18_write_at_one_member_and_read_at_another(tmp_path):
+    write, read = re.findall(r"^curl .*http://.+$", chapter_by_number(18).text("lesson.md"), re.M)
+    with TinyCluster(tmp_path) as cluster:
+        m1, m2, _ = cluster.members
+
+        def value(command):
+            command = command.replace("http://127.0.0.1:2379", m1.url)
+            command = command.replace("http://127.0.0.1:2381", m2.url)
+            assert m1.url in command or m2.url in command
+            done = subprocess.run(
+                shlex.split(command), capture_output=True, timeout=TIMEOUT_S, check=False
+            )
+            return json.loads(done.stdout or "{}").get("node", {}).get("value")
+
+        wait_until(lambda: value(write) == "red")
+        wait_until(lambda: value(read) == "red")

@@ -90,7 +90,7 @@ def test_f1_names_the_lessons():
 def test_the_command_line_knows_where_the_lessons_are():
     args = build_parser().parse_args(["tui"])
     assert asks_for_nothing(args)
-    assert next(lesson.title for lesson in lessons_named(args.lessons)) == "One box, one key"
+    assert next(lesson.title for lesson in lessons_named(args.lessons)) == "A first cluster"
     assert not asks_for_nothing(build_parser().parse_args(["tui", "--scene", "split"]))
 
 

@@ -35,7 +35,11 @@ def accepted_cheats(chapter: Chapter, exercise: MakeIt | BreakIt) -> Iterator[st
     def passes(commands: list[str]) -> bool:
         return judge_end(exercise, attempted(stub, commands), begun).passed
 
+    solution = parse(exercise.name, chapter.attempt(exercise, "solution.txt"))
+    only_waits = all(act.text.startswith("run ") for act in solution.acts)
     for name, cheat, honest in cheats(stub, begun):
+        if name == "waiting" and only_waits:
+            continue  # waiting is the intended solution
         if passes(cheat) and not (honest and passes(honest)):
             yield f"{name} passes: {'; '.join(cheat)}"
 

@@ -1,1 +1,1 @@
-"""Chapter 5: from request to commit."""
+"""Chapter 5: log replication."""

@@ -1,12 +1,13 @@
-"""The exercises of chapter 5: the way of a write."""
+"""The exercises of chapter 5: log replication."""
 
 from __future__ import annotations
 
-from learnetcd.core.member.request import KeyRequest, Outcome
+from learnetcd.core.member.request import Outcome
 from learnetcd.core.tracing.replication import EntriesRemoved, LeaderAppended
+from learnetcd.session.build_views.request_outcomes import is_read, places_of_entries
+from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.world_queries import value_at
-from learnetcd_lessons.checks.clients import ME
+from learnetcd_lessons.checks.clients import ME, late_commits
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,
     Code,
@@ -21,64 +22,67 @@ from learnetcd_lessons.checks.exercise import (
     Weather,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import no_wipe, requiring
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 
 ANSWERED_OR_NOT = (
-    Option("the client has been told", "answered c1"),
-    Option("the client still waits", "not answered c1"),
+    Option("it has its response", "answered c1"),
+    Option("it is still waiting", "not answered c1"),
 )
 
 WHEN_ANSWERED = Predict(
     name="when_answered",
-    title="When is the client told?",
+    title="When does the client get its response?",
     task="""
-S1 leads a cluster of three. A client writes `x=1`. Each question says what has happened since. Has
-the client been told that it is done? The run is played after your answer.
+S1 leads a cluster of three, and a client writes `x=1`. Each question describes how far the write
+gets. Does the client have its response at that point?
 """,
     hints=Hints(
-        question="Which member answers the client: the leader, or the one that was asked? And what "
-        "must that member have done before?",
-        rule="Raft §5.3: the leader applies an entry to its state machine once it is committed, "
-        "and returns the result. In etcd the member that was asked answers its own client, when it "
-        "applies the entry itself.",
-        near="Count disks: the entry is committed when the leader knows of two that have it. If "
-        "the leader was asked, it answers at once. A follower learns of the commit only from the "
-        "leader's next message.",
+        question="Which member responds to the client, and what must it have done first?",
+        rule="An entry is applied once it is committed (Raft §5.3). In etcd, the member that "
+        "received the request responds when it applies the entry.",
+        near="The leader commits when it knows of two durable replicas. A follower learns of the "
+        "commit only from the leader's next message.",
     ),
     rounds=(
         Round(
-            "S1 was asked. It has stored x=1, synced its disk, and sent it to both others.",
+            "The client wrote to S1. S1 syncs the entry to disk and sends it to both followers.",
             ANSWERED_OR_NOT,
             start="elect S1; settle; put S1 x=1",
             then="run 5 ms",
+            why="the entry is durable on only one member",
         ),
         Round(
-            "... Both others have stored it and synced their disks; their answers are on the way.",
+            "Next, both followers sync the entry. Their acknowledgments are still in flight.",
             ANSWERED_OR_NOT,
             start="elect S1; settle; put S1 x=1; run 5 ms",
             then="run 10 ms",
+            why="the leader can't commit until it knows that a majority has the entry",
         ),
         Round(
-            "... The answer of S2 has arrived at S1. The one of S3 is held up.",
+            "Next, S2's acknowledgment reaches S1, but S3's is delayed.",
             ANSWERED_OR_NOT,
             setup="link S3 S1 60 60",
             start="elect S1; settle; put S1 x=1; run 15 ms",
             then="run 10 ms",
+            why="S1 and S2 are a majority, so S1 commits, applies and responds",
         ),
         Round(
-            "Now S3 was asked, a follower. S1 has the answers of both, and has committed x=1.",
+            "This time, the client wrote to S3, a follower. S1 has just committed the entry.",
             ANSWERED_OR_NOT,
             start="elect S1; settle; put S3 x=1",
             then="run until S1 committed 1",
+            why="the client is waiting for S3, which doesn't know about the commit yet",
         ),
         Round(
-            "... The news of that has arrived at S3.",
+            "Next, S1's new commit index reaches S3.",
             ANSWERED_OR_NOT,
             start="elect S1; settle; put S3 x=1; run until S1 committed 1",
             then="run 20 ms",
+            why="S3 can now apply the entry and respond",
         ),
     ),
 )
@@ -92,45 +96,48 @@ COMMIT_INDEXES = (
 
 WHAT_A_FOLLOWER_KNOWS = Predict(
     name="what_a_follower_knows",
-    title="What does S3 know?",
+    title="Predict a follower's commit index",
     task="""
-S1 leads. What is the commit index of S3, after these messages and no others?
+S1 is the leader. These runs have no no-op entry, so the first write gets index 1. What is S3's
+commit index after the events described?
 """,
     hints=Hints(
-        question="What does a follower learn from an append besides the entries in it?",
-        rule="Raft Figure 2, AppendEntries step 5: if leaderCommit > commitIndex, set commitIndex "
-        "= min(leaderCommit, index of last new entry). The leader's commit index travels in every "
-        "append and every heartbeat, as it was when the message left.",
-        near="The append with a new entry leaves before any follower has acknowledged that entry. "
-        "So it can't say that the entry is committed; the next message can. And S3 never counts "
-        "entries as committed that it does not have.",
+        question="What was the leader's commit index at the moment when it sent the message?",
+        rule="If leaderCommit > commitIndex, the follower sets commitIndex to min(leaderCommit, "
+        "index of last new entry) (Raft Figure 2).",
+        near="A message that carries a brand-new entry leaves before anyone has acknowledged that "
+        "entry, so only a later message can report it as committed.",
     ),
     rounds=(
         Round(
-            "x=1 was written, and its append has arrived at S3.",
+            "A client writes x=1, and S3 receives the AppendEntries that carries it.",
             COMMIT_INDEXES,
             start="elect S1; settle; put S1 x=1",
             then="deliver S1>S3 append; run 3 ms",
+            why="the leader's commit index was still 0 when it sent that message",
         ),
         Round(
-            "... S2 has acknowledged x=1, and S1's next heartbeat has arrived at S3.",
+            "S1 has committed x=1, and its next messages reach S3.",
             COMMIT_INDEXES,
             start="elect S1; settle; put S1 x=1; run until S1 committed 1",
             then="run 200 ms",
+            why="every message from the leader carries its commit index, which is now 1",
         ),
         Round(
-            "x=1 is committed everywhere. y=2 and z=3 were written at once; the append that "
-            "brings both has arrived at S3.",
+            "Every member knows that x=1 is committed. Clients write y=2 and z=3 at the same "
+            "moment, and S3 receives and syncs both entries.",
             COMMIT_INDEXES,
             start="elect S1; put S1 x=1; settle; run 200 ms; put S1 y=2; put S1 z=3",
             then="run 13 ms",
+            why="S3 has three entries, but the leader had committed only one when it sent them",
         ),
         Round(
-            "S3 was cut off while x=1, y=2 and z=3 were committed. The cable is whole again, and "
-            "two seconds have passed.",
+            "S3 was partitioned while three writes were committed. The partition heals, and two "
+            "seconds pass.",
             COMMIT_INDEXES,
             start="elect S1; settle; cut 12|3; put S1 x=1; put S1 y=2; put S1 z=3; run 50 ms; heal",
             then="run 2 s",
+            why="the leader resends the missing entries along with its commit index",
         ),
     ),
 )
@@ -139,109 +146,112 @@ S1 leads. What is the commit index of S3, after these messages and no others?
 
 
 def unknown_writes(run: Run) -> list[ClientRecord]:
-    """The writes whose clients got no answer, and will not get one."""
+    """Return the writes, through either API, that ended without a response."""
     return [
         record
         for record in run.world.clients.values()
-        if isinstance(record.request, KeyRequest)
-        and record.request.value
-        and record.answer is not None
+        if record.answer is not None
         and record.answer.outcome is Outcome.UNKNOWN
+        and not is_read(record.request)
     ]
 
 
 def done_without_an_answer(run: Run) -> str:
-    """A write whose client got no answer, and that a living member has applied."""
+    """A running member has applied the very entry of a write that got no response."""
     unknown = unknown_writes(run)
     if not unknown:
-        return "Every client that wrote has its answer, or still waits for it."
+        return "No write has timed out or lost its connection yet."
+    places = places_of_entries(run.world)
     for record in unknown:
-        request = record.request
-        assert isinstance(request, KeyRequest)
-        if any(
-            value_at(run.world, member, request.path) == request.value
-            for member in run.world.alive_ids
-        ):
-            return ""
-    request_id = unknown[0].request_id
-    return f"The client of request {request_id} got no answer, but its write is in no store."
+        for index, member in places.get(record.request_id, []):
+            if index <= world_queries.applied_index(run.world, member):
+                return ""
+    return (
+        f"Request c{unknown[0].request_id} got no response, but no running member has applied "
+        "its entry."
+    )
 
 
 DONE_UNANSWERED = MakeIt(
     name="done_unanswered",
-    title="Done, without an answer",
+    title="Commit a write without a response",
     task="""
-Make a write succeed whose client never gets an answer: its connection breaks, or its time runs out.
-In the end a living member must have the write in its store.
+Make a write take effect although its client never gets a response. The client gives up if its
+member crashes, or after five seconds. In the end, a running member must have applied that write.
 
-Acts that help are `put S1 x=1`, `crash S1`, `run 6 s`. Fewer acts are better.
+Begin with `elect S1` and `put S1 x=1`. These members append no no-op entry, so a new leader commits
+earlier entries only along with a new write. For an extra challenge, don't crash the leader.
 """,
     hints=Hints(
-        question="The client has asked a member, which then crashes. Between which two moments "
-        "must that be?",
-        rule="Raft §8: if the leader crashes after committing the entry but before responding, "
-        "the client does not know. The leader need not even have committed it: a later one can.",
-        near="Let the entry reach one other disk, and crash the member that was asked. The member "
-        "with the entry must win the election. A new leader commits old entries only together with "
-        "one of its own.",
+        question="What could keep an entry from committing for five seconds, without losing it?",
+        rule="A leader retries AppendEntries indefinitely (Raft §5.3), whether or not the client "
+        "is still waiting.",
+        near="Take the quorum away before the write, and bring it back after the timeout.",
     ),
     goal=done_without_an_answer,
 )
 
 
 def accepted_and_lost(run: Run) -> str:
-    """A client's write that a leader took into its log, and that was removed from there."""
+    """A leader appended a client's write, and later removed that entry from its log."""
+    appended = [one for one in run.events(LeaderAppended) if not one.event.empty]
     removed = run.events(EntriesRemoved)
     if not removed:
-        return "No entry has been removed from any log yet."
-    taken = [one for one in run.events(LeaderAppended) if not one.event.empty]
-    for write in taken:
+        return "No member has removed an entry from its log yet."
+    for write in appended:
         for gone in removed:
             is_same_log = gone.member == write.member and gone.step > write.step
             if is_same_log and gone.event.first <= write.event.first <= gone.event.last:
                 return ""
-    return "An entry was removed, but none that a leader had taken from a client."
+    return "An entry was removed, but the leader that accepted the write still has it."
 
 
 ACCEPTED_LOST = MakeIt(
     name="accepted_lost",
-    title="Accepted, then lost",
+    title="Lose a write that the leader accepted",
     task="""
-Make a leader take a write into its log, and have it removed from there. (The client never gets an
-answer, so no promise is broken.)
+Have a leader append a write to its log, and then get that entry overwritten in the same member's
+log. A member discards an entry when a later leader sends it a different one for the same index.
+
+You may need `elect S1`, `put S1 x=1`, `cut 1|23`, `heal` and `run 1 s`.
 """,
     hints=Hints(
-        question="When can a leader take a write, but not send it to another member?",
-        rule="Raft §5.3: a follower deletes entries that conflict with the leader's. So the leader "
-        "that took the write must become a follower, of a leader with another entry at that index.",
-        near="Cut the leader off, then write at it. The others elect a new leader, which takes a "
-        "write, too. Then the old leader must hear of it.",
+        question="When does a leader append an entry that no other member receives?",
+        rule="A follower deletes entries that conflict with the leader's (Raft §5.3), and a "
+        "deposed leader becomes a follower.",
+        near="Partition the leader and write to it. Elect another leader and write to that one "
+        "too. Then heal the partition.",
     ),
-    goal=accepted_and_lost,
+    goal=requiring(accepted_and_lost, no_wipe()),
 )
 
 # --- code -----------------------------------------------------------------------------------------
 
 APPEND_ENTRIES = Code(
     name="append_entries",
-    title="Take entries from the leader",
+    title="Implement AppendEntries",
     task="""
-Write `append_entries(follower, request)`: what a follower does with the leader's entries. Here the
-logs never conflict: entries with the same index are equal. But messages may come late, come twice,
-or leave a gap.
+Write `append_entries(follower, request)`, which returns an `AppendAnswer`. For now, logs never
+conflict, but messages can be late, duplicated or lost.
 
-The check runs a whole cluster with your function, and compares each answer with ours. The first
-difference ends the run.
+- Reject a request from an older term, or one that would leave a gap in the log.
+- Otherwise, append the entries that the follower doesn't have yet, and remove nothing.
+- Report as `match_index` the last index that this request covers. For a request without entries,
+  that is its `previous_index`.
+- Advance the commit index toward the leader's, but not past that `match_index`. Never lower it.
+
+The check runs a whole cluster with your function, and stops at the first result that differs from
+the reference implementation's.
 """,
     hints=Hints(
-        question="What can the follower's log look like when the message arrives: shorter than "
-        "where the new entries begin? longer?",
-        rule="Raft Figure 2, AppendEntries: 1. refuse an older term; 2. refuse if there is no "
-        "entry at prevLogIndex; 4. append any new entries not already in the log; 5. commitIndex "
-        "= min(leaderCommit, index of last new entry).",
-        near="Keep the whole log, and add those new entries whose index is behind its end. Both "
-        "logs are known to agree up to the end of the message, not up to the end of the log. The "
-        "commit index may go that far, too.",
+        question="What should happen if the follower's log ends before `previous_index`? What if "
+        "it already extends past the new entries?",
+        rule="Reject an older term, or a log without an entry at prevLogIndex. Append any entries "
+        "not already in the log, and set commitIndex to min(leaderCommit, index of last new entry) "
+        "(Raft Figure 2).",
+        near="Keep the whole log, and add the entries whose index is greater than its length. "
+        "Compute the match index from the request alone, and use both `min` and `max` for the "
+        "commit index.",
     ),
     part="append_entries",
     our_code=("learnetcd.core.raft.replication:accept_entries",),
@@ -252,19 +262,19 @@ difference ends the run.
 
 
 def owner_is_known(run: Run, result: object) -> str:
-    """The program must say whether it owns the key, and must not leave the key free."""
-    owner = next(value_at(run.world, member, "owner") for member in run.world.alive_ids)
+    """The program must report whether it owns the key, and must not leave the key free."""
+    owner = world_queries.value_at(run.world, min(run.world.alive_ids), "owner")
     if overwritten(run):
-        return "your program has overwritten the name of another owner."
+        return "your program overwrote or deleted `owner`, which may belong to another client."
     if owner is None:
-        return "in the end /owner is free, though your program could have taken it."
+        return "the v2 key `owner` is still free, although your program could have claimed it."
     if result is not (owner == ME):
-        return f"your program returned {result!r}, but in the end the value of /owner is {owner!r}."
+        return f"your program returned {result!r}, but the final value of `owner` is {owner!r}."
     return ""
 
 
 def overwritten(run: Run) -> bool:
-    """Whether a write replaced the value of the key."""
+    """Whether a write replaced or deleted the key's value."""
     answers = (record.answer for record in run.world.clients.values())
     events = (answer.event for answer in answers if answer is not None)
     writes = (event for event in events if event is not None and event.action != "get")
@@ -275,33 +285,30 @@ ELECTED = "elect S1; settle"
 
 CLAIM = ClientProgram(
     name="claim",
-    title="Take a key, once",
+    title="Claim a key despite timeouts",
     task="""
-Several programs want to be the owner of something. The first one that writes its name to the key
-`owner` has it. Write `claim(client, me)` for one of them: True if `me` is the owner in the end,
-else False. If the key is free, take it.
+Several clients compete for a resource, and the first to write its name to the key `owner` gets it.
+Write `claim(client, me)` for one of them. It must take the key if it is free, and return whether
+`me` ends up as the owner. Use these two calls of the v2 API:
 
-An answer may get lost. Then the write may have been done, or not.
+    client.put("owner", me, prev_exist=False)   creates the key, or raises Refused if it exists
+    client.get("owner")                         returns an object with a `value`, or None
 
-    client.put("owner", me, prev_exist=False)     sets the key only if it does not exist
-    client.get("owner")                           the key, with its `value`; None if there is none
-
-Both may raise `NoAnswer`; then the client asks another member next time. `put` raises `Refused` if
-the key exists. The check runs your program in a simulated cluster, under several faults.
+Either call may raise `NoAnswer`, which means that the outcome is unknown. The next request then
+goes to another member. The check runs your program under several different faults.
 """,
     hints=Hints(
-        question="Your write got no answer. Which two things may have happened, and how can you "
-        "tell them apart?",
-        rule="etcd's v2 API: `prevExist=false` creates a key or fails with error 105. A read with "
-        "quorum comes after all writes that were answered before it.",
-        near="After any failure, read the key. If there is one, its value is the answer. If there "
-        "is none, begin again.",
+        question="You retry a write after `NoAnswer`, and it is rejected. Who might own the key?",
+        rule="In etcd's v2 API, `prevExist=false` creates a key or fails with error code 105. A "
+        "read reflects every write that completed before it, but not one that is still pending.",
+        near="After any failure, read the key. If it exists, its value gives you the result. If "
+        "it doesn't, start over.",
     ),
     weathers=(
-        Weather("No fault", ELECTED),
+        Weather("No faults", ELECTED),
         Weather("Another client was first", "elect S1; put S1 owner=other; settle"),
         Weather(
-            "The write was done, but its answer got lost",
+            "The write commits, but its response is lost",
             ELECTED,
             (
                 (
@@ -311,15 +318,16 @@ the key exists. The check runs your program in a simulated cluster, under severa
             ),
         ),
         Weather(
-            "The write got lost",
+            "The write is lost",
             ELECTED,
             (("write 1", "cut 1|23; crash S1; elect S2; settle"),),
         ),
         Weather(
-            "The write got lost, and another client came next",
+            "The write is lost, and another client claims the key",
             ELECTED,
             (("write 1", "cut 1|23; crash S1; elect S2; put S2 owner=other; settle"),),
         ),
+        *late_commits(ELECTED),
     ),
     judge=owner_is_known,
 )
@@ -328,79 +336,76 @@ the key exists. The check runs your program in a simulated cluster, under severa
 
 AT_A_FOLLOWER = Quiz(
     name="at_a_follower",
-    question="A client sends its write to S3, which follows S1. What happens?",
+    question="A client sends a write to S3, which is a follower of S1. What does S3 do?",
     options=(
         Right(
-            "S3 passes it to S1 inside the cluster, and answers its client when S3 itself applies "
-            "it.",
-            "The client need not know the leader.",
+            "It forwards the write to S1, and responds once it has applied the entry.",
+            why="only the leader assigns indexes, but clients don't need to know who leads",
         ),
         Wrong(
-            "S3 writes it into its own log and passes it on to the others.",
+            "It appends the write to its own log and replicates it.",
             belief="M20",
             refuted_by="forwarding",
-            because="S3's log stays empty until the entry comes back from the leader.",
+            because="S3's log stays empty until the entry arrives from the leader.",
         ),
         Wrong(
-            "S3 refuses: only the leader takes writes.",
+            "It rejects the write, and the client must retry at the leader.",
             belief="M20",
             refuted_by="forwarding",
-            because="In this run the client of S3 gets its answer. (Versions before 2.0 sent "
-            "clients to the leader with an HTTP redirect.)",
+            because="The Raft paper does it that way, but in etcd the write to S3 succeeds.",
         ),
     ),
 )
 
 TIMED_OUT = Quiz(
     name="timed_out",
-    question="A write ran into a timeout. What do you know about it?",
+    question="Your write has timed out. What do you know about it?",
     options=(
         Right(
-            "Nothing: it may have happened, may still happen, or never will.",
-            "Read the key with quorum, or write only what may be written twice.",
+            "Nothing: it may have committed, may commit later, or may never commit.",
+            why="a timeout ends the client's wait, but doesn't remove the entry from any log",
         ),
         Wrong(
-            "It did not happen, so it can be sent again.",
+            "It didn't commit, so it is safe to send again.",
             belief="M8",
             refuted_by="retry-twice",
-            because="In this run the write is done twice.",
+            because="Here the client retries, and the write takes effect twice.",
         ),
         Wrong(
-            "It happened: only the answer got lost.",
+            "It committed, and only the response was lost.",
             belief="M8",
             refuted_by="unknown-lost",
-            because="In this run the write is removed, and never comes back.",
+            because="Here the entry is overwritten and never takes effect.",
         ),
     ),
 )
 
 SECOND_ROUND = Quiz(
     name="second_round",
-    question="The leader has committed. How do the followers learn it?",
+    question="The leader has just committed an entry. How do the followers find out?",
     options=(
         Right(
-            "From the commit index, which every append and every heartbeat carries.",
-            "etcd's leader sends an append at once, if need be without entries. It does not wait "
-            "for an answer.",
+            "From the commit index in the leader's later messages.",
+            why="every AppendEntries and every heartbeat carries that number",
         ),
         Wrong(
-            "By a second round: the leader sends the entry again, as committed, and waits.",
+            "From a second round, which they must acknowledge before the client gets a response.",
             belief="M21",
-            refuted_by="one-write",
-            because="The leader answers its client before any follower knows of the commit.",
+            refuted_by="write-and-commit",
+            because="The leader responds to its client before any follower knows of the commit.",
         ),
         Wrong(
-            "They count the copies themselves.",
+            "By counting the replicas themselves.",
             belief="M22",
-            refuted_by="one-write",
-            because="A follower hears only from its leader. It does not know what the others have.",
+            refuted_by="write-and-commit",
+            because="Followers exchange no messages with each other, so they can't count.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Follow a write to all stores, and say what each member and the client know meanwhile.",
+    summary="Follow a write from proposal to commit, and handle a timeout correctly.",
     exercises=(
         WHEN_ANSWERED,
         WHAT_A_FOLLOWER_KNOWS,
@@ -411,8 +416,8 @@ CHAPTER = read_chapter(
     ),
     quizzes=(SECOND_ROUND, AT_A_FOLLOWER, TIMED_OUT),
     statements=(
-        Statement("A write is answered when a majority has it, and not before.", "one-write"),
-        Statement("A client may write at any member.", "forwarding"),
-        Statement("A write without an answer may have been done.", "unknown-committed"),
+        Statement("A write is acknowledged only once a majority has it on disk.", "one-write"),
+        Statement("A client can send a write to any member.", "forwarding"),
+        Statement("A write that timed out may still have taken effect.", "unknown-committed"),
     ),
 )

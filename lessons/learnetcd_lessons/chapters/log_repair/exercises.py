@@ -1,4 +1,4 @@
-"""The exercises of chapter 7: how logs are repaired."""
+"""The exercises of chapter 7: log repair."""
 
 from __future__ import annotations
 
@@ -19,26 +19,27 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import no_wipe, requiring
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 
 BEGIN = "; run until time 5 s; run 50 ms"
-"""S3 is down until now. The questions are about what follows from this moment on."""
+"""Advances every question's cluster to the same time, with S3 still down."""
 FIRST_ANSWER_MS = 5082
-"""S2 stands 5050 ms after the start. At this time S3 has its first append, and answers it."""
+"""S2 starts its election at 5,050 ms, and S3 responds to the first AppendEntries at this time."""
 ROUND_TRIP_MS = 20
 
 
 def refusals(count: int) -> str:
-    """The condition that S3 took an append after so many refusals. Each costs a round trip."""
+    """Return the condition that S3 accepted after `count` rejections, each one round trip long."""
     since = FIRST_ANSWER_MS + count * ROUND_TRIP_MS
     return f"time {since} ms and not time {since + ROUND_TRIP_MS} ms"
 
 
 COUNTS = (
-    Option("none: it takes the first one", refusals(0)),
+    Option("none", refusals(0)),
     Option("one", refusals(1)),
     Option("two", refusals(2)),
     Option("three", refusals(3)),
@@ -47,58 +48,62 @@ THEN = "restart S3; time out S2; run until S3 committed 1"
 
 HOW_MANY_PROBES = Predict(
     name="how_many_probes",
-    title="How many refusals?",
+    title="Count the rejections",
     task="""
-S3 was away and comes back. At the same time S2 is elected. It knows nothing of S3's log, and begins
-with the guess that it is like its own. How many appends does S3 refuse before it takes one? Look at
-the two logs. The run is played after your answer.
+S3 restarts just as S2 is elected. S2's first AppendEntries names its own last entry as the previous
+entry. Compare the two logs: how many of S2's guesses does S3 reject before it accepts one?
 """,
     hints=Hints(
-        question="What is the last entry that both logs have, with the same index and term? At "
-        "which entry does S2 begin to ask?",
-        rule="Raft §5.3: after a rejection the leader decrements nextIndex and retries. It can "
-        "also bypass all conflicting entries of a term at once. etcd has done that since 3.5.",
-        near="Entry by entry: count the entries of S2 behind the last common one. By terms: S3 "
-        "names its last entry whose term is not newer than that of S2's guess. S2 goes on from its "
-        "own last entry that is not newer than the one named.",
+        question="What is the last entry that the two logs share, and where does S2 start?",
+        rule="After a rejection, the leader decrements nextIndex and retries. As an optimization, "
+        "it can skip all the conflicting entries of a term at once (Raft §5.3).",
+        near="Entry by entry, count S2's entries after the last shared one. By terms, alternate: "
+        "S3 names its last entry whose term is no later than the guess, and S2 then guesses its "
+        "own last entry whose term is no later than that.",
     ),
     rounds=(
         Round(
-            "S2 goes back entry by entry. S3 has the first of four entries.",
+            "S2 has four entries, and S3 has only the first. S2 backs up one entry at a time.",
             COUNTS,
             setup="knob skip_terms off",
             start="elect S1; put S1 a; settle; crash S3; put S1 b; put S1 c; put S1 d; settle"
             + BEGIN,
             then=THEN,
+            why="S3 rejects entries 4, 3 and 2 as the previous entry before S2 tries entry 1",
         ),
         Round(
-            "The same logs, but from now on S2 goes back by terms, as etcd does.",
+            "The logs are the same, but in the remaining questions S2 uses hints, as etcd does.",
             COUNTS,
             start="elect S1; put S1 a; settle; crash S3; put S1 b; put S1 c; put S1 d; settle"
             + BEGIN,
             then=THEN,
+            why="S3's first rejection points S2 straight to entry 1",
         ),
         Round(
-            "S3 led term 1 and wrote b, c and d alone. The others have x, y and z of term 2 there.",
+            "After the shared entry a, S3 has three entries from term 1, and S2 has three from "
+            "term 2.",
             COUNTS,
             start="elect S3; put S3 a; settle; cut 12|3; put S3 b; put S3 c; put S3 d; run 20 ms; "
             "crash S3; heal; elect S1; put S1 x; put S1 y; put S1 z; settle" + BEGIN,
             then=THEN,
+            why="S3's hint names term 1, so S2 skips all of term 2 and arrives at a",
         ),
         Round(
-            "S3 has a, like the others, and behind it b and c, which no other member has.",
+            "S2 has only the entry a. S3 has a, followed by two entries that nobody else has.",
             COUNTS,
             start="elect S3; put S3 a; settle; cut 12|3; put S3 b; put S3 c; run 20 ms; crash S3; "
             "heal; elect S1; settle" + BEGIN,
             then=THEN,
+            why="S3 has S2's last entry, and its extra entries stay until something conflicts",
         ),
         Round(
-            "Behind a, S2 has entries of the terms 1 and 3. S3 has three of term 2.",
+            "The terms of S2's entries are 1, 1, 3, 3. The terms of S3's are 1, 2, 2, 2.",
             COUNTS,
             start="elect S1; put S1 a; settle; cut 1|23; put S1 b; elect S3; cut 1|2|3; put S3 c; "
             "put S3 d; put S3 e; run 20 ms; crash S3; heal; run 300 ms; elect S1; put S1 f; "
             "put S1 g; settle" + BEGIN,
             then=THEN,
+            why="the first hint leads to entry 2, which conflicts too, and the second to entry 1",
         ),
     ),
 )
@@ -107,27 +112,28 @@ the two logs. The run is played after your answer.
 
 REPAIR = Code(
     name="repair",
-    title="Repair a log",
+    title="Implement log repair",
     task="""
-Write `append_entries(follower, request)` again, as in chapter 5. But now the follower's log may
-have entries that the leader's log does not have. Remove those that are in the way, and no others:
-the message may be a late copy.
+Extend your `append_entries(follower, request)` from chapter 5 to handle logs that conflict.
 
-The check runs a whole cluster with your function, and compares each answer with ours. The first
-difference ends the run.
+- Reject a request from an older term, or one that fails the consistency check. A `previous_index`
+  of 0 always passes the check.
+- Remove the first conflicting entry and everything after it, and append the missing entries. If
+  nothing conflicts, remove nothing: the request may be a late duplicate.
+- As before, `match_index` is the last index that the request covers. The commit index advances
+  toward the leader's, but not past `match_index`, and never decreases.
+
+The check runs a whole cluster with your function, and stops at the first result that differs from
+the reference implementation's.
 """,
     hints=Hints(
-        question="The follower has an entry at the index of a new one. When are the two the same "
-        "entry? And what do you know then about the entries behind it?",
-        rule="Raft Figure 2, AppendEntries: 1. refuse an older term, as in chapter 5; 2. refuse if "
-        "there is no entry at prevLogIndex with "
-        "prevLogTerm; 3. if an existing entry conflicts with a new one (same index but different "
-        "terms), delete it and all that follow it; 4. append any new entries not already in the "
-        "log.",
-        near="Go through the new entries in order. If the log has an entry of the same index and "
-        "term, go on. At the first one that is missing or of another term, keep the log up to "
-        "there, add the rest of the new entries, and stop. If there is no such entry, the log "
-        "stays as it is.",
+        question="The follower already has an entry at a new entry's index. How can you tell "
+        "whether they are the same entry?",
+        rule="Reject the request if the log has no entry at prevLogIndex with prevLogTerm. If an "
+        "existing entry conflicts with a new one, delete it and all that follow it. Then append "
+        "any entries not already in the log (Raft Figure 2).",
+        near="Loop over the new entries, skipping those that the log has with the same term. At "
+        "the first one that is missing or different, cut the log there, append the rest, and stop.",
     ),
     part="append_entries",
     our_code=(
@@ -140,71 +146,70 @@ difference ends the run.
 
 
 def a_longer_log_was_repaired(run: Run) -> str:
-    """A follower had more entries than its leader, and has the leader's log now."""
+    """A repair has left a follower's log shorter than it was before."""
     removed = run.events(EntriesRemoved)
     if not removed:
         return longer_than_the_leader(run.world) or "No member has removed an entry yet."
     for gone in removed:
         for taken in run.events(EntriesAccepted):
-            is_answer = (taken.member, taken.step) == (gone.member, gone.step)
-            if is_answer and taken.event.last < gone.event.last:
+            is_same_message = (taken.member, taken.step) == (gone.member, gone.step)
+            if is_same_message and taken.event.last < gone.event.last:
                 return ""
-    last = removed[-1]
-    return f"{last} But its log was not longer than the leader's."
+    name = member_name(removed[-1].member)
+    return f"{name}'s log was repaired, but it was not longer than the leader's."
 
 
 def longer_than_the_leader(world: World) -> str:
-    """Why a member still keeps entries that the leader does not have, or ""."""
+    """Explain why a member still has entries that the leader lacks, or return ""."""
     leader = leader_of_latest_term(world)
     rafts = {member: world.member(member).raft for member in world.alive_ids}
     for member, raft in rafts.items():
         if leader and raft.log.last_index > rafts[leader].log.last_index:
             return (
                 f"{member_name(member)} has more entries than the leader, {member_name(leader)}. "
-                f"It keeps them until {member_name(leader)} writes something in their place."
+                "It keeps them until it receives a conflicting entry."
             )
     return ""
 
 
 LONGER_LOG = MakeIt(
     name="longer_log",
-    title="The longer log gives way",
+    title="Make the longer log lose",
     task="""
-Give a follower a longer log than its leader has, and have it repaired: in the end it is shorter
-than before.
-
-Fewer acts are better.
+Give a member a longer log than the current leader's. Then have the leader repair it, so that the
+log ends up shorter than it was. You may need `elect S1`, `put S1 a`, `cut 1|23`, `heal` and
+`run 1 s`.
 """,
     hints=Hints(
-        question="Which member can add entries to its own log that no other member gets?",
-        rule="Raft §5.4.1: if the last entries of two logs have different terms, the log with the "
-        "later term is more up to date, however short it is. §5.3: the leader's log replaces "
-        "conflicting entries of a follower.",
-        near="Cut a leader off, and write twice at it. The others elect a new leader, and that "
-        "takes one write. Then repair the cable.",
+        question="Which member can append entries that no other member receives?",
+        rule="A follower removes entries only when they conflict with one from the leader (Raft "
+        "§5.3). The length of its log doesn't protect it.",
+        near="Partition the leader and write to it twice. Elect a new leader, write to that one "
+        "once, and heal the partition.",
     ),
-    goal=a_longer_log_was_repaired,
+    goal=requiring(a_longer_log_was_repaired, no_wipe()),
 )
 
 # --- break it -------------------------------------------------------------------------------------
 
 NO_CHECK = BreakIt(
     name="no_check",
-    title="Without a look at the entry before",
+    title="Disable the consistency check",
     task="""
-Here a follower does not compare the previous entry: the rule `previous-entry` is off. It stores the
-new entries behind whatever it has.
+In this cluster, the rule `previous-entry` is disabled: a follower accepts new entries without
+comparing the term of the previous one.
 
-Make two logs that have the same entry at one index, and different entries before it. 9 acts are
-enough.
+Violate Log Matching with at most 9 actions. Two logs must have the same entry at one index, but
+different entries before it. You may need `time out S1`, `settle`, `put S1 a`, `cut 1|23` and
+`heal`. Remember what a newly elected leader assumes about its followers.
 """,
     hints=Hints(
-        question="A leader must send an entry without the one before it. When does it believe that "
-        "the follower has that one already?",
-        rule="Raft §5.3: when a leader comes to power, it sets nextIndex for all followers to the "
-        "index just after the last entry of its own log. It is a guess.",
-        near="S1 is cut off and writes b. S2 leads and writes c. Now S3 is elected: it guesses "
-        "that S1 has c, too. Repair the cable, and write d at S3.",
+        question="When does a leader wrongly assume that a follower already has the previous "
+        "entry?",
+        rule="A new leader initializes every nextIndex to the index just after its own last entry "
+        "(Raft §5.3).",
+        near="Partition S1 and write b to it. Elect S2 and write c. Then elect S3, which assumes "
+        "that S1 has c. Heal the partition, and write d.",
     ),
     twin="previous-entry",
     breaks="log matching",
@@ -215,89 +220,84 @@ enough.
 
 TWO_LEADERS = Quiz(
     name="two_leaders",
-    question="S1 is cut off, and S2 has won term 2. What is S1 now?",
+    question="S1 is still partitioned, and S2 has just won term 2. Without CheckQuorum, what is "
+    "S1's role?",
     options=(
         Right(
-            "Still the leader of term 1, and it can't decide anything.",
-            "It has heard nothing of term 2. (etcd's leaders give up after an election timeout "
-            "without a majority.)",
+            "It is still the leader of term 1, but it can't commit anything.",
+            why="S1 has not heard of term 2, and it can't reach a majority",
         ),
         Wrong(
-            "A follower: there can't be two leaders.",
+            "It is a follower, because there can't be two leaders.",
             belief="M3",
             refuted_by="two-truths",
-            because="S1 could only step down if it heard of term 2, and its cable is broken. There "
-            "are two leaders, of two terms.",
+            because="No message reaches S1, so there are two leaders, each with its own term.",
         ),
         Wrong(
-            "The leader, and x=2 is decided, because it is in the leader's log.",
+            "It is still the leader, so the x=2 in its log is committed.",
             belief="M24",
             refuted_by="cut-leader",
-            because="No other member has the write of S1. It is removed when S1 comes back.",
+            because="No other member has S1's write, and it is removed when S1 reconnects.",
         ),
     ),
 )
 
 OLD_APPEND = Quiz(
     name="old_append",
-    question="A follower has the entries 1 to 9. An append brings 4 and 5, the same as in its log. "
-    "What does it do?",
+    question="A follower has entries 1 to 9. It receives an AppendEntries with entries 4 and 5, "
+    "identical to its own. What does it do?",
     options=(
         Right(
-            "It changes nothing, and says that the logs agree up to 5.",
-            "No entry conflicts. And 6 to 9 may be committed: this may be an old message.",
+            "It changes nothing, and reports success.",
+            why="no entry conflicts, and entries 6 to 9 may already be committed",
         ),
         Wrong(
-            "It removes 6 to 9: the leader's log ends with 5.",
+            "It removes entries 6 to 9, because the leader's log ends at 5.",
             belief="M12",
             refuted_by="late-append",
-            because="A message ends where the leader's log ended when it was sent. Here that was "
-            "long ago, and the follower keeps its last entry.",
+            because="The message is an old one, and the follower keeps its later entry.",
         ),
         Wrong(
-            "It refuses: it has these entries already.",
+            "It rejects the request as a duplicate.",
             belief="M12",
             refuted_by="late-append",
-            because="Its first answer may have been lost. So it confirms the entries once more.",
+            because="The follower acknowledges it again, in case its first response was lost.",
         ),
     ),
 )
 
 FIRST_GUESS = Quiz(
     name="first_guess",
-    question="By a bug, a new leader begins with the next index 1 for every follower. What is in "
-    "danger?",
+    question="Because of a bug, a new leader sets every follower's next index to 1. What is the "
+    "effect?",
     options=(
         Right(
-            "Nothing but time: it sends entries that the followers have already.",
-            "A follower passes over entries that it has. Safety is in its check, not in the "
-            "leader's guess.",
+            "It wastes time resending entries that the followers already have.",
+            why="a follower skips entries that match its own",
         ),
         Wrong(
-            "The followers write their logs anew, and a crash in between loses entries.",
+            "The followers rewrite their logs, and a crash could lose entries.",
             belief="M6",
             refuted_by="late-append",
-            because="This append begins at 1, too. The follower finds its entries there, and "
-            "writes nothing.",
+            because="This AppendEntries also starts at index 1, and the follower writes nothing.",
         ),
         Wrong(
-            "The leader can't commit, because it believes that no follower has anything.",
+            "It can never commit, because it believes that the followers' logs are empty.",
             belief="M6",
             refuted_by="probe-back",
-            because="What it knows is the match index. That comes from answers, whatever the first "
-            "guess was.",
+            because="The followers' responses set the match index, whatever the first guess was.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Say which entries a member loses when it comes back, and how its leader finds them.",
+    summary="Predict which entries a member loses when it rejoins, and how the leader finds them.",
     exercises=(HOW_MANY_PROBES, REPAIR, LONGER_LOG, NO_CHECK),
     quizzes=(TWO_LEADERS, OLD_APPEND, FIRST_GUESS),
     statements=(
-        Statement("Only entries that were never committed are removed.", "cut-leader"),
-        Statement("A late copy of an append removes nothing.", "late-append"),
-        Statement("A leader's wrong guess costs messages, and no entries.", "probe-back"),
+        Statement("Log repair removes only uncommitted entries.", "cut-leader"),
+        Statement("A late duplicate of an AppendEntries removes nothing.", "late-append"),
+        Statement("A wrong next index costs round trips, but never data.", "probe-back"),
     ),
 )

@@ -1,1 +1,1 @@
-"""Chapter 1: one box, one key."""
+"""Chapter 1: a first cluster."""

@@ -1,11 +1,14 @@
-"""The exercises of chapter 1: one member and one key."""
+"""The exercises of chapter 1: a first cluster."""
 
 from __future__ import annotations
 
 from types import ModuleType
 
 from learnetcd.core.member.identity import member_id
+from learnetcd.core.tracing import member_name
 from learnetcd.core.tracing.elections import BecameLeader
+from learnetcd.simulator import world_queries
+from learnetcd.simulator.decisions import Crash
 from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
@@ -18,10 +21,126 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import no_wipe, requiring, value_at, writes
 from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.verdict import mismatch
 from learnetcd_lessons.content.chapter import read_chapter
 
-# --- code: read an answer -------------------------------------------------------------------------
+# --- make it happen: a failover -------------------------------------------------------------------
+
+
+def leader_crashes(run: Run) -> list[tuple[int, int]]:
+    """Return each crash of the most recently elected leader, as (step, member)."""
+    elections = run.events(BecameLeader)
+    return [
+        (step, decision.member)
+        for step, decision in enumerate(run.decisions, 1)
+        if isinstance(decision, Crash)
+        and [won.member for won in elections if won.step < step][-1:] == [decision.member]
+    ]
+
+
+def key_survived_a_failover(run: Run) -> str:
+    """A write was acknowledged, then its leader crashed, and another leader has the key."""
+    acknowledged, crashes = writes(run), leader_crashes(run)
+    if not acknowledged:
+        if crashes:
+            return "The leader crashed before any write was acknowledged. Write a key first."
+        return "No write has been acknowledged yet. Write a key, and step until the client gets OK."
+    if not crashes:
+        return "The write is acknowledged. Now crash the leader."
+    step, crashed = crashes[-1]
+    earlier = [write for write in acknowledged if write.record.answered_in < step]
+    if not earlier:
+        return "Every write was acknowledged after the crash, so none had to survive it."
+    leader = world_queries.leader_of_latest_term(run.world)
+    if not leader:
+        if world_queries.can_elect(run.world):
+            return "The leader is down. Let time pass until the others elect a new one."
+        return "An election needs two of the three members. Restart one, or heal the network."
+    name = member_name(leader)
+    if leader == crashed:
+        return f"{name} was reelected. Crash it again, and leave it down so that another can lead."
+    if not any(value_at(run, leader, write.key) == write.value for write in earlier):
+        return f"{name} is the new leader. Let time pass until it has applied your write."
+    return ""
+
+
+FIRST_FAILOVER = MakeIt(
+    name="first_failover",
+    number=5,
+    title="Survive a leader crash",
+    task="""
+S1 is the leader. Write any key, and wait for the client's OK. Then crash S1, and keep going until
+another member is the leader and has your key.
+
+In a browser, click a member to write to it or crash it. In the TUI, `P` writes, `K` crashes the
+leader, and `→` steps. In a file, the commands are `put S1 color=red`, `crash S1` and `run 1 s`.
+""",
+    hints=Hints(
+        question="Has the client received its OK? And how long do the followers wait before they "
+        "give up on the leader?",
+        rule="A write is safe once it is acknowledged (Raft §5.3). A follower starts an election "
+        "after one to two seconds without a heartbeat (§5.2).",
+        near="Let time pass twice: briefly after the write, and for a few seconds after the crash.",
+    ),
+    goal=requiring(key_survived_a_failover, no_wipe()),
+)
+
+# --- predict: the limits --------------------------------------------------------------------------
+
+ETCD = "profile etcd-3.3"
+WITH_A_KEY = "elect S1; v3 put S1 x=1; settle"
+OUTCOMES = (
+    Option("it succeeds", "c2 done"),
+    Option("it times out", "c2 unknown"),
+)
+
+HOW_MUCH_FAILURE = Predict(
+    name="how_much_failure",
+    number=6,
+    title="How much failure is too much?",
+    task="""
+Three members have committed `x=1`, and S1 is the leader. Predict what happens after each failure.
+""",
+    hints=Hints(
+        question="How many members can still store the new entry?",
+        rule="An entry is committed once a majority of all members has it on disk (Raft §5.3).",
+        near="Two members are a majority of three, and one is not. A disk survives a power "
+        "failure.",
+    ),
+    rounds=(
+        Round(
+            "One follower has crashed. What happens to the next write?",
+            OUTCOMES,
+            setup=ETCD,
+            start=f"{WITH_A_KEY}; crash S3",
+            then="v3 put S1 x=2; run until answered c2",
+            why="S1 and S2 are still a majority, so the leader doesn't need S3",
+        ),
+        Round(
+            "Both followers have crashed, but the leader is fine. What happens to the next write?",
+            OUTCOMES,
+            setup=ETCD,
+            start=f"{WITH_A_KEY}; crash S2; crash S3",
+            then="v3 put S1 x=2; run until answered c2",
+            why="the leader alone is not a majority, so it can't commit the entry",
+        ),
+        Round(
+            "A power failure has stopped all three. Only S2 and S3 restart. What happens to x?",
+            (
+                Option("it is lost", "not S2 applied v3 x=1"),
+                Option("it is still there", "S2 applied v3 x=1"),
+            ),
+            setup=ETCD,
+            start=f"{WITH_A_KEY}; crash S1; crash S2; crash S3",
+            then="restart S2; restart S3; run until leader; settle",
+            why="a committed entry is on two disks, so any two members include one that has it",
+        ),
+    ),
+)
+
+# --- optional: parse a v2 response ----------------------------------------------------------------
 
 ANSWERS = (
     (
@@ -50,74 +169,74 @@ ANSWERS = (
         ("get", "/a", None, 12, 12),
     ),
 )
-"""Answers of an etcd, with their contents."""
+"""Response bodies, each with the expected result."""
 
 REFUSAL = b'{"errorCode":100,"message":"Key not found","cause":"/none","index":13}'
 
 
 def check_reading(module: ModuleType) -> str:
-    """Compare the learner's reading of each answer with its contents."""
+    """Call the learner's parser on each response, and on an error."""
     for body, expected in ANSWERS:
         found = module.read_answer(body)
         if found != expected:
-            return f"Given {body.decode()}, your function gave {found!r}."
+            return mismatch(f"read_answer({body!r})", found, expected)
+    call = f"read_answer({REFUSAL!r})"
     try:
         found = module.read_answer(REFUSAL)
-    except KeyError as refused:
-        said = str(refused.args[0]) if refused.args else ""
-        if said != "/none":
-            return f"Given {REFUSAL.decode()}, your KeyError names {said!r}, which is not its key."
-        return ""
-    return f"Given {REFUSAL.decode()}, your function gave {found!r}, and raised no KeyError."
+    except KeyError as error:
+        if error.args[:1] == ("/none",):
+            return ""
+        return f"{call} raised {error!r}; expected KeyError('/none')."
+    return f"{call} returned {found!r}; expected it to raise KeyError('/none')."
 
 
 READ_ANSWER = Code(
     name="read_answer",
-    title="Read an answer",
+    optional=True,
+    title="Parse a v2 response",
     task="""
-Write `read_answer(body)`: from the bytes of an answer to `(action, key, value, created_index,
-modified_index)`. What has no value (a directory, a key that was just deleted) gives None there.
-When the key does not exist (errorCode 100), raise `KeyError` with the key.
+Write `read_answer(body)`, which takes the bytes of a v2 response and returns the tuple `(action,
+key, value, created_index, modified_index)`. For a directory or a deleted key, the response has no
+value, so `value` is None.
 
-Here `/msg` was written for the second time:
+`node` is the key after the request, and `prevNode` is the key before it:
 
     {"action": "set",
      "node": {"key": "/msg", "value": "again", "modifiedIndex": 9, "createdIndex": 9},
      "prevNode": {"key": "/msg", "value": "hello", "modifiedIndex": 4, "createdIndex": 4}}
 
-And here a client read a key that does not exist:
+If the key doesn't exist, raise a `KeyError` with the key as its argument:
 
     {"errorCode": 100, "message": "Key not found", "cause": "/none", "index": 13}
 """,
     hints=Hints(
-        question="Which of the two nodes in the first answer is the one that was written?",
-        rule="etcd's v2 API: `node` is the key after the request, and `prevNode` the key before "
-        "it, if there was one. An error has `errorCode`, `message`, `cause` and `index`; the cause "
-        "of a missing key is the key.",
-        near='`json.loads` reads the answer. `node.get("value")` is None if there is no value, and '
-        '"" if the value is empty: these two are different.',
+        question="Which field tells you that a response is an error, and which one names the key?",
+        rule="In etcd's v2 API, an error has the fields `errorCode`, `message`, `cause` and "
+        "`index`. For a missing key, `cause` is the key.",
+        near='Parse the body with `json.loads`. `node.get("value")` returns None for a missing '
+        'value and "" for an empty one, which is the distinction you need.',
     ),
     check=check_reading,
 )
 
-# --- predict --------------------------------------------------------------------------------------
+# --- optional: the first index --------------------------------------------------------------------
 
 FIRST_INDEX = Predict(
     name="first_index",
-    title="The first index is not 1",
+    optional=True,
+    title="The index of the first write",
     task="""
-A fresh cluster of one member has elected itself. Now a client writes. Which number does the entry
-of that write get in the log (the Raft index)?
+A simulated cluster of one member starts with an empty log, whose first index is 1. The member
+elects itself, and then a client writes. Which Raft index does the last write get?
 """,
     hints=Hints(
-        question="Whose write is the first in the log?",
-        rule="etcd/raft becomeLeader: a new leader appends an empty entry of its own term. The "
-        "paper asks for it before reads (§8), and chapter 8 shows another reason.",
-        near="Count the elections. Each adds one entry, before the first write of a client.",
+        question="Is the client's write the first entry in the log?",
+        rule="Each leader appends a no-op entry at the start of its term (Raft §8).",
+        near="Count one entry for each election, and one for each write.",
     ),
     rounds=(
         Round(
-            "One election, one write.",
+            "One election, then one write.",
             (
                 Option("1", "committed 1 and not committed 2"),
                 Option("2", "committed 2 and not committed 3"),
@@ -126,10 +245,11 @@ of that write get in the log (the Raft index)?
             setup="members S1; profile etcd-3.3",
             start="elect S1",
             then="put S1 msg=hello; settle",
+            why="the new leader's no-op entry takes index 1",
         ),
         Round(
-            "One election, one write. Then the member lost its power, came back and elected "
-            "itself again. Now one more write.",
+            "One election and one write. The member then restarts and elects itself again, and "
+            "the client writes once more.",
             (
                 Option("2", "committed 2 and not committed 3"),
                 Option("3", "committed 3 and not committed 4"),
@@ -138,9 +258,11 @@ of that write get in the log (the Raft index)?
             setup="members S1; profile etcd-3.3",
             start="elect S1; put S1 msg=hello; settle; crash S1; restart S1; elect S1",
             then="put S1 msg=again; settle",
+            why="the log survives the restart, and each of the two elections adds a no-op entry",
         ),
         Round(
-            "The same by the rules of the paper alone: one election, one write.",
+            "One election and one write again, but this member implements only Figure 2 of the "
+            "Raft paper, without the additions of §8 such as the no-op entry.",
             (
                 Option("1", "committed 1 and not committed 2"),
                 Option("2", "committed 2 and not committed 3"),
@@ -149,39 +271,12 @@ of that write get in the log (the Raft index)?
             setup="members S1; profile paper",
             start="elect S1",
             then="put S1 msg=hello; settle",
+            why="without a no-op entry, the log is still empty when the write arrives",
         ),
     ),
 )
 
-# --- make it happen -------------------------------------------------------------------------------
-
-
-def it_leads(run: Run) -> str:
-    """The single member must lead."""
-    if run.events(BecameLeader):
-        return ""
-    return "S1 does not lead yet."
-
-
-OWN_ELECTION = MakeIt(
-    name="own_election",
-    title="An election of one",
-    task="""
-A cluster of one member elects a leader, too. Make S1 lead. How many votes does it take?
-
-Fewer acts are better. Letting time pass does not count as an act.
-""",
-    hints=Hints(
-        question="A member hears no leader. For what does it wait?",
-        rule="Raft §5.2: a follower that receives no communication over the election timeout "
-        "begins an election: it increments its term and votes for itself.",
-        near="Its timer runs out by itself, within two seconds. Its own vote counts once it is on "
-        "the disk. Then S1 has one vote of one.",
-    ),
-    goal=it_leads,
-)
-
-# --- code: the id ---------------------------------------------------------------------------------
+# --- optional: member IDs -------------------------------------------------------------------------
 
 MEMBERS = (
     (("http://localhost:2380",), "etcd-cluster"),
@@ -189,105 +284,135 @@ MEMBERS = (
     (("http://b:2380", "http://a:2380"), "class"),
     (("http://a:2380", "http://b:2380"), "class"),
     (("https://a:2380",), ""),
-    (("http://10.0.0.7:2380",), "etcd-cluster"),  # its number begins with a zero
+    (("http://10.0.0.7:2380",), "etcd-cluster"),  # its hash begins with a zero
 )
-"""Peer URLs, and the token of the cluster."""
+"""Peer URLs, each with a cluster token."""
 
 
 def check_id(module: ModuleType) -> str:
-    """Compare the learner's ids with those of etcd."""
+    """Compare the learner's IDs with etcd's."""
     for urls, token in MEMBERS:
         found, expected = module.member_id(list(urls), token), f"{member_id(urls, token):x}"
-        if not isinstance(found, str):
-            return f"An id is a text of hexadecimal digits; your function gave {found!r}."
         if found != expected:
-            return (
-                f"The member at {', '.join(urls)} in a cluster with the token {token!r} does not "
-                f"have the id {found!r}."
-            )
+            return mismatch(f"member_id({list(urls)!r}, {token!r})", found, expected)
     return ""
 
 
 MEMBER_ID = Code(
     name="member_id",
-    title="8e9e05c52164694d",
+    optional=True,
+    title="Compute a member ID",
     task="""
-Write `member_id(peer_urls, token)`: the id that etcd gives to a member of a new cluster, as a text
-of hexadecimal digits. With `["http://localhost:2380"]` and `"etcd-cluster"` it must be
-`8e9e05c52164694d`, the id of every single etcd with default settings.
+Write `member_id(peer_urls, token)`, which returns the ID that etcd gives a founding member:
+
+1. Sort the member's peer URLs, concatenate them, and append the cluster token.
+2. Take the first eight bytes of the SHA-1 hash of that string, as a big-endian number.
+3. Format the number in lowercase hexadecimal, without leading zeros.
+
+With the defaults, `["http://localhost:2380"]` and `"etcd-cluster"`, you get `"8e9e05c52164694d"`.
 """,
     hints=Hints(
-        question="All members must compute the same id for a member, even if its URLs are listed "
-        "in another order. How?",
-        rule="etcd's NewMember: join the sorted peer URLs, without anything between them, and "
-        "append the token. Take the SHA-1 of that text. Its first eight bytes are one number, the "
-        "highest byte first.",
-        near="`hashlib.sha1` and `int.from_bytes` do the work. etcd prints the id as a number, so "
-        "zeros in front are left out.",
+        question="Does your result stay the same if the URLs are listed in a different order?",
+        rule="etcd's `NewMember` hashes the sorted URLs and the token with no separators, and the "
+        "ID is printed as a number.",
+        near="Use `hashlib.sha1` on the encoded string, `int.from_bytes` on a slice of the digest, "
+        "and the format code `x`.",
     ),
     our_code=("learnetcd.core.member.identity:member_id",),
     check=check_id,
 )
 
-# --- quizzes --------------------------------------------------------------------------------------
+# --- retired: kept for learners who have begun them -----------------------------------------------
+
+
+def it_leads(run: Run) -> str:
+    """The only member has been elected."""
+    return "" if run.events(BecameLeader) else "S1 has not been elected yet."
+
+
+OWN_ELECTION = MakeIt(
+    name="own_election",
+    optional=True,
+    title="An election with one voter",
+    task="""
+Even a cluster of one member needs a leader. Get S1 elected. `run 1 s` lets time pass, and `time out
+S1` makes its election timer expire at once.
+""",
+    hints=Hints(
+        question="What is a follower waiting for when there is no leader?",
+        rule="A follower that hears from no leader for an election timeout increments its term "
+        "and votes for itself (Raft §5.2).",
+        near="The timer expires within two seconds, and one vote is a majority of one.",
+    ),
+    goal=it_leads,
+)
 
 TWO_NUMBERS = Quiz(
     name="two_numbers",
-    question="An answer says `modifiedIndex` 4 and, in a header, `X-Raft-Index: 7`. Why do they "
-    "differ?",
+    optional=True,
+    question="A v2 response from a single member has `modifiedIndex` 4 and the header "
+    "`X-Raft-Index: 7`. Why do the numbers differ?",
     options=(
         Right(
-            "They count different things: changes of keys, and entries of the log.",
-            "An empty entry changes no key, and neither does a read through the log.",
+            "One counts changes to the store, and the other counts log entries.",
+            why="some entries, such as a leader's no-op entry, change no key",
         ),
         Wrong(
-            "The member is three entries behind.",
+            "The member lags three entries behind the cluster.",
             belief="M17",
             refuted_by="fresh-member",
-            because="There is only one member, so none is behind, and still the numbers differ.",
+            because="This member is the whole cluster, and the two numbers still differ.",
         ),
         Wrong(
             "Three writes have failed.",
             belief="M17",
             refuted_by="fresh-member",
-            because="There was one write, and it succeeded. The log has two entries: the first is "
-            "the leader's own, and empty.",
+            because="Here the only write succeeds, and the two numbers still differ.",
         ),
     ),
 )
 
+# --- quizzes --------------------------------------------------------------------------------------
+
 AFTER_A_CRASH = Quiz(
     name="after_a_crash",
-    question="A single member got `msg=hello`, answered, and lost its power. It starts again. What "
-    "does it have?",
+    question="A cluster of just one member acknowledges `msg=hello`, and immediately loses power. "
+    "What does it have after a restart?",
     options=(
         Right(
-            "`msg=hello`: it was on the disk before the answer left.",
-            "The answer promised that.",
+            "`msg=hello`, every time.",
+            why="a member doesn't acknowledge a write until the entry is on disk",
         ),
         Wrong(
-            "Nothing: the keys are kept in memory.",
+            "Nothing, because no other member has a copy.",
             belief="M18",
             refuted_by="crash-alone",
-            because="The keys are in memory, but their log is on the disk.",
+            because="The member recovers the key from the log on its own disk.",
         ),
         Wrong(
-            "It depends on what the operating system has written meanwhile.",
+            "It depends on whether the operating system had flushed its cache.",
             belief="M25",
             refuted_by="crash-alone",
-            because="The member waits for its disk (a sync) before it answers.",
+            because="The member forces the entry to disk before it responds.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Start a member, write a key over plain HTTP, and read every number in the answer.",
-    exercises=(READ_ANSWER, OWN_ELECTION, FIRST_INDEX, MEMBER_ID),
+    summary="Write a key, kill the leader, and watch the cluster recover with the key intact.",
+    exercises=(
+        FIRST_FAILOVER,
+        HOW_MUCH_FAILURE,
+        READ_ANSWER,
+        OWN_ELECTION,
+        FIRST_INDEX,
+        MEMBER_ID,
+    ),
     quizzes=(AFTER_A_CRASH, TWO_NUMBERS),
     statements=(
-        Statement("A write that was answered survives a crash.", "crash-alone"),
-        Statement("The log has more entries than clients have written.", "fresh-member"),
-        Statement("Even a single member holds an election, and wins with one vote.", "alone"),
+        Statement("A cluster replaces a failed leader by itself.", "failover"),
+        Statement("A write is acknowledged only once a majority has stored it.", "one-write"),
+        Statement("An acknowledged write survives even if every member restarts.", "all-crash"),
     ),
 )

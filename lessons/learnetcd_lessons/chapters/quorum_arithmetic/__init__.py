@@ -1,1 +1,1 @@
-"""Chapter 4: quorum arithmetic."""
+"""Chapter 4: quorums and fault tolerance."""

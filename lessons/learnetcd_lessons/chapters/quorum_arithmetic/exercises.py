@@ -1,4 +1,4 @@
-"""The exercises of chapter 4: how many members must agree."""
+"""The exercises of chapter 4: quorums and fault tolerance."""
 
 from __future__ import annotations
 
@@ -30,49 +30,44 @@ def it_stands_still(run: Run) -> str:
     groups = [world_queries.reached(world, member.id) for member in world_queries.living(world)]
     largest = max(groups, key=len)
     *others, last = map(member_name, largest)
-    size = len(world.member_ids)
-    return (
-        f"{', '.join(others)} and {last} reach each other: {len(largest)} of {size}. "
-        "That is a majority, and it goes on."
-    )
+    names = f"{', '.join(others)} and {last}" if others else last
+    size = len(world_queries.core(world, largest[0]).configuration.voters)
+    return f"{names} are still connected, and {len(largest)} of {size} is a majority."
 
 
-STANDSTILL_HINT = (
-    "Raft §5.2, §5.3: a leader needs the votes of a majority, and an entry needs to be stored by "
-    "a majority. A member that is dead, paused or cut off still counts as one of the cluster."
+QUORUM_RULE = (
+    "Electing a leader and committing an entry both require a majority (Raft §5.2, §5.3). Members "
+    "that are down or unreachable still count toward the total."
 )
 
 STOP_FOUR = MakeIt(
     name="stop_four",
-    title="Stop four",
+    title="Stop a cluster of four",
     task="""
-Bring a cluster of four to a standstill: no leader can commit a write, and no member can be elected.
+Make this four-member cluster unavailable, so that it can neither commit a write nor elect a leader.
+You can crash members (`crash S1`) or partition the network (`cut 1|234`).
 
-Kill as few members as possible. (When you have done it: is there a way without killing any?)
+Once you've done it, try again without crashing anything.
 """,
     hints=Hints(
-        question="How many of four are a majority? How many may be missing, and how many may not?",
-        rule=STANDSTILL_HINT,
-        near="Three of four are a majority. So the cluster survives the death of one member, "
-        "whichever it is. To stop it without a death, leave no three members that hear each other.",
+        question="What is the quorum of a four-member cluster?",
+        rule=QUORUM_RULE,
+        near="The quorum is three, so leave no three running members connected to each other.",
     ),
     goal=it_stands_still,
 )
 
 STOP_FIVE = MakeIt(
     name="stop_five",
-    title="Stop five",
+    title="Stop a cluster of five",
     task="""
-The same with a cluster of five: no leader can commit a write, and no member can be elected.
-
-Is one cut into two groups enough here, as it was with four?
+Now make a five-member cluster unavailable, again with `crash` or `cut`. Is a partition into two
+groups enough this time? A partition can have more than two, as in `cut 1|2|345`.
 """,
     hints=Hints(
-        question="Cut five members into two groups, in any way you like. How many are in the "
-        "larger one?",
-        rule=STANDSTILL_HINT,
-        near="Three of five are a majority, so a third death is one too many. If all stay alive, "
-        "it takes three groups.",
+        question="If you split five members into two groups, how small can the larger one be?",
+        rule=QUORUM_RULE,
+        near="The quorum is three, so you need either three crashes or at least three groups.",
     ),
     goal=it_stands_still,
 )
@@ -81,66 +76,68 @@ Is one cut into two groups enough here, as it was with four?
 
 WHICH_PART = Predict(
     name="which_part",
-    title="Which part goes on?",
+    title="Which side stays available?",
     task="""
-Cables fail, machines die. Which members can still decide a write? The run is played after your
-answer.
+In each of these clusters, S1 is the leader when the failure strikes. Predict which members, if any,
+can commit writes afterward.
 """,
     hints=Hints(
-        question="How many members does the whole cluster have, with the dead ones? How many are "
-        "in the largest part?",
-        rule="A majority is more than half of *all* voting members. Neither the leader nor the "
-        "largest group has a right of its own.",
-        near="Count for each part: is it at least 3 of 5, or 3 of 4? A part that is large "
-        "enough and has no leader elects one. A write that waits in a log is still there when a "
-        "majority returns.",
+        question="How many members does the whole cluster have, and how large is each group?",
+        rule=QUORUM_RULE,
+        near="A group needs three members, whether the cluster has four or five. A large enough "
+        "group elects a leader if it has none. An uncommitted entry stays in the leader's log.",
     ),
     rounds=(
         Round(
-            "Five members are cut into a group of two and three single ones. S1 leads, and is in "
-            "the group of two. Which group can go on?",
+            "Five members are partitioned into one pair and three isolated members. S1 is in the "
+            "pair. Which group can commit writes?",
             (
-                Option("the group of S1: it is the largest, and has the leader", "committed 2"),
+                Option("the pair, which is the largest group and has the leader", "committed 2"),
                 Option("no group", "not can commit and not committed 2"),
                 Option("another group, with a new leader", "can commit and not committed 2"),
             ),
             setup="members S1 S2 S3 S4 S5",
             start="elect S1; put S1 x=1; settle",
             then="cut 12|3|4|5; put S1 x=2; run 5 s",
+            why="the quorum is three, and no group has three members",
         ),
         Round(
-            "Five members are cut into groups of two and three. S1 leads, and is in the group of "
-            "two. Which group can go on?",
+            "Five members are partitioned into a pair and a group of three. S1 is in the pair. "
+            "Which group can commit writes?",
             (
-                Option("the group of S1: it has the leader", "committed 2"),
+                Option("the pair, which has the leader", "committed 2"),
                 Option("no group", "not can commit and not committed 2"),
-                Option("another group, with a new leader", "can commit and not committed 2"),
+                Option("the other three, with a new leader", "can commit and not committed 2"),
             ),
             setup="members S1 S2 S3 S4 S5",
             start="elect S1; put S1 x=1; settle",
             then="cut 12|345; put S1 x=2; run 5 s",
+            why="three of five is a quorum, whereas S1 can reach only one follower",
         ),
         Round(
-            "Four members in two rooms, two in each. The cable between the rooms fails. S1 leads.",
+            "Four members are split evenly between two data centers, and the link between the "
+            "data centers fails. Which one can commit writes?",
             (
-                Option("the room of S1 goes on: it has the leader", "committed 2"),
-                Option("both rooms wait for the cable", "not can commit and not committed 2"),
-                Option("the other room elects a leader", "can commit and not committed 2"),
+                Option("the one with the leader", "committed 2"),
+                Option("neither", "not can commit and not committed 2"),
+                Option("the other one, with a new leader", "can commit and not committed 2"),
             ),
             setup="members S1 S2 S3 S4",
             start="elect S1; put S1 x=1; settle",
             then="cut 12|34; put S1 x=2; run 5 s",
+            why="two of four is only half, and a quorum is more than half",
         ),
         Round(
-            "Three of five members are dead. A client wrote x=2 at S1, which leads, and gave up "
-            "after five seconds. Now one of the dead starts again. What becomes of x=2?",
+            "Three of five members are down. A client sent x=2 to S1 and timed out, but S1 is "
+            "still the leader. Now one member restarts. What happens to x=2?",
             (
-                Option("nothing: the client gave up", "not S3 applied x=2"),
-                Option("it is written, seconds after the client gave up", "S3 applied x=2"),
+                Option("nothing, because the client gave up", "not S3 applied x=2"),
+                Option("it is committed after all", "S3 applied x=2"),
             ),
             setup="members S1 S2 S3 S4 S5",
             start="elect S1; put S1 x=1; settle; crash S3; crash S4; crash S5; put S1 x=2; run 6 s",
             then="restart S3; run 3 s",
+            why="the entry is still in the leader's log when the quorum returns",
         ),
     ),
 )
@@ -152,48 +149,50 @@ IN_TIME = (
 
 FAR_MEMBERS = Predict(
     name="far_members",
-    title="How long does a write take?",
+    title="Predict the write latency",
     task="""
-S1 leads. To a member in the same city a message takes 10 ms, to another continent 100 ms. (All
-answers take 10 ms here, to keep the sums simple.) A client writes at S1. Is the write committed
-50 ms later?
+S1 is the leader. A round trip takes 20 ms to a nearby follower, and 110 ms to a distant one. A
+client writes to S1. Is the write committed within 50 ms?
 """,
     hints=Hints(
-        question="S1 has a copy itself. How many more does it need, and which followers will "
-        "answer first?",
-        rule="Raft §5.3: an entry is committed once the leader has replicated it on a majority of "
-        "the servers. It sends the entry to all of them at once, and waits for the fastest.",
-        near="Three members: one follower must answer. Four or five members: two. Count the "
-        "followers in the city.",
+        question="S1 has one replica itself. How many followers must respond?",
+        rule="The leader sends an entry to all followers in parallel, and commits it once a "
+        "majority of the cluster has stored it (Raft §5.3).",
+        near="With three members, one follower must respond. With four or five, two must. Count "
+        "the nearby followers that are running.",
     ),
     rounds=(
         Round(
-            "Three members: S2 is in the city, S3 is far away.",
+            "There are three members. S2 is nearby, and S3 is distant.",
             IN_TIME,
             setup="members S1 S2 S3; link S1 S3 100 100",
             start="elect S1; settle",
             then="put S1 x=1; run 50 ms",
+            why="S1 and the nearby S2 are a quorum",
         ),
         Round(
-            "To be safer, the team adds a fourth one. S2 is in the city, S3 and S4 are far away.",
+            "To be safer, the team adds a fourth member. S2 is nearby, and S3 and S4 are distant.",
             IN_TIME,
             setup="members S1 S2 S3 S4; link S1 S3 100 100; link S1 S4 100 100",
             start="elect S1; settle",
             then="put S1 x=1; run 50 ms",
+            why="the quorum is now three, so every write waits for a distant follower",
         ),
         Round(
-            "Five members: S2 and S3 are in the city, S4 and S5 are far away.",
+            "There are five members. S2 and S3 are nearby, and S4 and S5 are distant.",
             IN_TIME,
             setup="members S1 S2 S3 S4 S5; link S1 S4 100 100; link S1 S5 100 100",
             start="elect S1; settle",
             then="put S1 x=1; run 50 ms",
+            why="S1 and the two nearby followers are a quorum",
         ),
         Round(
-            "The same five, but S3 has just died.",
+            "In the same five-member cluster, S3 has just crashed.",
             IN_TIME,
             setup="members S1 S2 S3 S4 S5; link S1 S4 100 100; link S1 S5 100 100",
             start="elect S1; settle; crash S3",
             then="put S1 x=1; run 50 ms",
+            why="the quorum is still three, and the third replica is now a distant one",
         ),
     ),
 )
@@ -202,26 +201,25 @@ answers take 10 ms here, to keep the sums simple.) A client writes at S1. Is the
 
 QUORUM = Code(
     name="quorum",
-    title="Count for a cluster",
+    title="Implement the quorum rules",
     task="""
-Write the three functions by which a cluster counts:
+Write three functions:
 
-- `quorum(size)`: how many of `size` members must agree
-- `tolerance(size)`: how many of them may fail while the others go on
-- `commit_index(match_index)`: up to which index a quorum has the log. With `{1: 9, 2: 4, 3: 7}` it
-  is 7: S1 and S3 have the log up to there, and two of three are a quorum.
+- `quorum(size)` returns the number of members that must agree in a cluster of `size`.
+- `tolerance(size)` returns the number of members that may fail.
+- `commit_index(match_index)` returns the highest log index that a quorum has stored. Its argument
+  maps each member to the last index that it has. For `{1: 9, 2: 4, 3: 7}` the result is 7, because
+  S1 and S3 both have every entry up to 7.
 
-The check runs a whole cluster with your functions: its elections and its writes. The first
-difference from ours ends the run.
+The check runs elections and writes with your functions, and stops at the first result that differs
+from the reference implementation's.
 """,
     hints=Hints(
-        question="What is half of 5, and what is half of 4? Which whole number comes next?",
-        rule="Raft §5.2: a candidate wins with the votes of a majority of the servers in the full "
-        "cluster. Figure 2, rules for leaders: an index N may be committed if a majority of "
-        "matchIndex[i] is N or higher. (It has a second condition, for chapter 8.)",
-        near="`//` divides and rounds down; the next number is one more, for odd and even sizes. "
-        "For the last function, sort the numbers, the largest first. If three members are a "
-        "quorum, the third number is the one that all three reach. Python counts places from 0.",
+        question="What is the smallest whole number above half of 4? And above half of 5?",
+        rule="A candidate needs votes from a majority of the full cluster (Raft §5.2). An index N "
+        "can be committed once a majority of matchIndex[i] is at least N (Figure 2).",
+        near="`//` rounds down. For `commit_index`, sort the indexes in descending order: if the "
+        "quorum is three, then three members have reached the third value.",
     ),
     part="quorum",
     our_code=(
@@ -235,86 +233,85 @@ difference from ours ends the run.
 
 SURVIVOR = Quiz(
     name="survivor",
-    question="Of two members, S2 is dead. S1 leads and has all data. Why does it not go on alone?",
+    question="In a two-member cluster, S2 has crashed. S1 is the leader and has all the data. Can "
+    "it commit writes?",
     options=(
         Right(
-            "It can't know that S2 is dead.",
-            "S2 may be alive behind a broken cable, and think the same of S1.",
+            "No, not until S2 is back.",
+            why="one of two is not a majority, and S1 can't tell a crash from a partition",
         ),
         Wrong(
-            "It does: a leader with all data needs no other member.",
+            "Yes, because a leader with all the data needs no other member.",
             belief="M24",
             refuted_by="spare",
-            because="S1 leads and has all data, and its client waits until S2 is back.",
+            because="S1 has all the data, but the write stays uncommitted until S2 returns.",
         ),
         Wrong(
-            "It waits only until an operator confirms that S2 is dead.",
+            "No, and even if S2 comes back, an operator must re-enable writes.",
             belief="M23",
             refuted_by="spare",
-            because="No operator is asked. S1 goes on as soon as S2 answers again.",
+            because="S1 resumes by itself as soon as S2 responds again.",
         ),
     ),
 )
 
 FOURTH_MEMBER = Quiz(
     name="fourth_member",
-    question="A cluster has three members, and a fourth machine is free. What does the cluster "
-    "gain if the machine joins?",
+    question="You have a three-member cluster and a spare machine. What do you gain by adding it "
+    "as a fourth member?",
     options=(
         Right(
-            "Nothing: still only one member may die.",
-            "Three of four are a majority. And there is one more machine that can fail.",
+            "Nothing: the cluster still tolerates only one failure.",
+            why="the quorum grows from two to three along with the cluster",
         ),
         Wrong(
-            "Two members may die instead of one.",
+            "The cluster tolerates two failures instead of one.",
             belief="M9",
             refuted_by="one-more-failure",
-            because="Here two of four die. The other two are no majority, and the write waits.",
+            because="When two of four members fail, the other two are not a majority.",
         ),
         Wrong(
             "Writes get faster, because four members share the work.",
             belief="M9",
             refuted_by="nearest-two",
-            because="They share nothing: each member stores each write. The more members there "
-            "are, the more copies the leader waits for.",
+            because="Every member stores every write, and a larger quorum means a longer wait.",
         ),
     ),
 )
 
 TWO_ROOMS = Quiz(
     name="two_rooms",
-    question="You have two rooms, and either may burn down. How do you place the members, so that "
-    "the others go on without an operator?",
+    question="You have two data centers. How should you place the members so that the cluster "
+    "stays available if either one goes offline?",
     options=(
         Right(
-            "It is not possible with two rooms; a third one with a single member is enough.",
-            "With 2, 2 and 1 members, each fire leaves three of five, or more.",
+            "You can't. You need a third site, even if it has only one member.",
+            why="two sites can't both hold a majority",
         ),
         Wrong(
-            "Three in one room, two in the other.",
+            "Put three members in one and two in the other.",
             belief="M26",
             refuted_by="two-rooms",
-            because="That survives a fire in the smaller room. Here the larger one burns.",
+            because="That survives the loss of the smaller site, but here the larger one fails.",
         ),
         Wrong(
-            "The same number in both, so that each room can stand in for the other.",
+            "Put the same number in each, so that either can take over.",
             belief="M9",
             refuted_by="no-majority",
-            because="Each room has half of the members, and half is no majority. Here it does not "
-            "even take a fire: a cable fails, and neither room can elect a leader.",
+            because="Half is not a majority, so neither side can elect a leader alone.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Say how many members may fail, which part of a cut cluster goes on, and what one more "
-    "member costs.",
+    summary="Work out how many members can fail, which side of a partition stays available, and "
+    "what another member costs.",
     exercises=(STOP_FOUR, STOP_FIVE, WHICH_PART, FAR_MEMBERS, QUORUM),
     quizzes=(SURVIVOR, FOURTH_MEMBER, TWO_ROOMS),
     statements=(
-        Statement("Five members go on without any two of them.", "kill-them"),
-        Statement("Four members bear no more failures than three.", "one-more-failure"),
-        Statement("The largest part of a cut cluster may still be too small.", "largest-group"),
+        Statement("A five-member cluster tolerates any two failures.", "kill-them"),
+        Statement("Four members tolerate no more failures than three.", "one-more-failure"),
+        Statement("Even the largest side of a partition may lack a quorum.", "largest-group"),
     ),
 )

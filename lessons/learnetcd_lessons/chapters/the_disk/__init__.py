@@ -1,1 +1,1 @@
-"""Chapter 6: the disk."""
+"""Chapter 6: the write-ahead log."""

@@ -1,4 +1,4 @@
-"""The exercises of chapter 6: what a crash leaves."""
+"""The exercises of chapter 6: the write-ahead log."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import no_wipe, no_write, requiring
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -24,80 +25,84 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 
 def there_or_gone(condition: str) -> tuple[Option, Option]:
-    """Two answers: a restarted member still has it, or does not."""
+    """Return the two options for a piece of state: it survives the restart, or it doesn't."""
     return Option("still there", condition), Option("gone", f"not {condition}")
 
 
 SURVIVES = Predict(
     name="survives",
-    title="What survives?",
+    title="What survives a crash?",
     task="""
-Eight things that a member knows. Its power fails, and it starts again at once. Which of them are
-there right after the start, before another member has told it anything? (The members are those of
-the paper.)
+A member loses power and restarts at once. Which of these eight things does it still have, before it
+hears from any other member? These members persist only what Figure 2 of the Raft paper requires.
 """,
     hints=Hints(
-        question="What would break if the member forgot it? And from which other member could it "
-        "learn it again?",
-        rule="Raft Figure 2: currentTerm, votedFor and log[] are persistent state. commitIndex and "
-        "lastApplied are volatile, and so is all that only a leader knows.",
-        near="Three of the eight are on the disk for sure. An entry is one of them only if its "
-        "sync was done. The keys are made anew from the log, but only up to the commit index. All "
-        "that clients and other members were connected to is gone.",
+        question="Would forgetting it break a promise? Could the member learn it again?",
+        rule="currentTerm, votedFor and the log are persistent. commitIndex, lastApplied and all "
+        "leader state are volatile (Raft Figure 2).",
+        near="Only three of the eight survive, and an entry does only if its fsync has finished. "
+        "The store is rebuilt from the log, but only up to the commit index.",
     ),
     rounds=(
         Round(
-            "The term. S2 has seen term 2.",
+            "Its term. S2 is in term 2.",
             there_or_gone("S2 term 2"),
             start="elect S1; elect S3",
             then="crash S2; restart S2",
+            why="the term is persistent, so that a member never returns to an old one",
         ),
         Round(
-            "The vote. S2 has given its vote of term 1 to S1. After the start S3 asks for it, in "
-            "term 1. (If the vote is gone, S3 wins.)",
+            "Its vote. S2 voted for S1 in term 1. After the restart, S3 requests a vote for the "
+            "same term, and wins if S2 has forgotten.",
             (Option("still there", "not S3 leads"), Option("gone", "S3 leads")),
             start="cut 1>3 3>1; time out S1; run until S1 leads",
             then="crash S2; restart S2; time out S3; run 30 ms",
+            why="a vote is synced to disk before it is sent",
         ),
         Round(
-            "An entry. S2 has acknowledged x=1.",
+            "An entry that it has acknowledged. S2 has acknowledged x=1.",
             there_or_gone("S2 stored 1"),
             start="elect S1; put S1 x=1; settle",
             then="crash S2; restart S2",
+            why="a follower syncs an entry before it acknowledges it",
         ),
         Round(
-            "A new entry. y=2 has arrived at S2 five milliseconds ago. Its disk takes 50 ms for a "
-            "sync.",
+            "An entry that has just arrived. S2 received y=2 only 5 ms ago, and an fsync takes "
+            "50 ms.",
             there_or_gone("S2 stored 2"),
             setup="disk 50 50",
             start="elect S1; put S1 x=1; settle; put S1 y=2; run until S2 stored 2; run 5 ms",
             then="crash S2; restart S2",
+            why="the fsync had not finished, and S2 had not acknowledged the entry",
         ),
         Round(
-            "The commit index. S2 knows that entry 1 is committed.",
+            "Its commit index. S2 knows that entry 1 is committed.",
             there_or_gone("S2 committed 1"),
             start="elect S1; put S1 x=1; settle",
             then="crash S2; restart S2",
+            why="the commit index is volatile, and the leader's next message restores it",
         ),
         Round(
-            "The keys. S2 has applied x=1, and clients read it there. Can they read it right "
-            "after the start?",
+            "The contents of its store. S2 has applied x=1 to its in-memory store.",
             there_or_gone("S2 applied x=1"),
             start="elect S1; put S1 x=1; settle",
             then="crash S2; restart S2",
+            why="S2 can't reapply the entry until it learns that the entry is committed",
         ),
         Round(
-            "The office. S1 leads, and is back before another member has noticed.",
+            "Its role. S1 is the leader, and restarts before any follower notices.",
             there_or_gone("S1 leads"),
             start="elect S1; put S1 x=1; settle",
             then="crash S1; restart S1",
+            why="every member starts as a follower",
         ),
         Round(
-            "A watch. A client waits at S2 for the next change of x. S2 starts again, and then x "
-            "changes. (If the watch is still there, the client hears of it.)",
+            "A watch. A client has asked S2 to notify it when x changes, and x changes just after "
+            "the restart.",
             there_or_gone("told c2"),
             start="elect S1; put S1 x=1; settle; watch S2 x",
             then="crash S2; restart S2; put S1 x=2; run 1 s",
+            why="a watch belongs to a client's connection, which the crash closed",
         ),
     ),
 )
@@ -108,18 +113,19 @@ LOST_WRITE = BreakIt(
     name="lost_write",
     title="Lose a committed write",
     task="""
-Here members answer before their disks are done (`broken sync-before-reply` in the head), and a sync
-takes 50 ms. All else is as it should be, and there are three copies of each write.
+In this cluster, the rule `sync-before-reply` is disabled: followers acknowledge an entry without
+waiting for their fsync, which takes 50 ms. S1 is the leader.
 
-Lose a write that is committed: a member must become leader that lacks it. You have 8 acts.
+Commit a write, and then get a member elected that doesn't have it, with at most 8 actions. You may
+need `put S1 x=1`, `run until answered c1`, `crash S2`, `restart S2` and `run until leader`.
 """,
     hints=Hints(
-        question="For how long is the write only in the memory of the members? And how many of "
-        "them must forget it?",
-        rule="Raft Figure 2: persistent state is updated on stable storage before responding to "
-        "RPCs. Without that, an answer says only what is in memory, and a crash empties it.",
-        near="Stop as soon as the client has its answer: `run until answered c1`. No disk of a "
-        "follower is done yet. Let the power of the whole room fail, and start two members again.",
+        question="For how long does the write exist only in memory, and how many members must "
+        "lose it?",
+        rule="Persistent state is updated on stable storage before the member responds (Raft "
+        "Figure 2). Without that rule, an acknowledgment describes only the member's memory.",
+        near="Stop as soon as the client has its response, when no fsync has finished yet. Cut "
+        "the power to all three members, and restart two.",
     ),
     twin="sync-before-reply",
     breaks="leader completeness",
@@ -130,85 +136,84 @@ Lose a write that is committed: a member must become leader that lacks it. You h
 
 
 def x_is_still_there(run: Run) -> str:
-    """A majority works, and every member that runs has x=1."""
+    """The cluster has a leader with a quorum, and every running member has x=1."""
     world = run.world
     alive = [member.id for member in world_queries.living(world)]
     if not world_queries.can_commit(world):
-        names = ", ".join(map(member_name, alive)) or "no member"
+        names = ", ".join(map(member_name, alive)) or "none"
         if world_queries.can_elect(world):
-            return f"Running: {names}. They have no leader yet: give them time (`run 5 s`)."
-        return f"Running: {names}. No leader reaches a majority yet."
+            return f"Running members: {names}. Give them time to elect a leader: `run 5 s`."
+        return f"Running members: {names}. The cluster has no quorum yet."
     for member in alive:
         if world_queries.value_at(world, member, "x") != "1":
             name = member_name(member)
             if run.violated():
-                return f"The cluster works, and {name} has no x=1: a committed write is lost."
-            return f"{name} has no x=1 yet. Give it some time: `run 2 s`."
+                return f"The cluster is running, but {name} lacks x=1: a committed write is lost."
+            return f"{name} has not applied x=1 yet. Give it some time: `run 2 s`."
     return ""
 
 
 WORST_DISK = MakeIt(
     name="worst_disk",
-    title="After a bad night",
+    title="Recover from a power failure",
     task="""
-x=1 was committed by S1 and S2. S3 was cut off and never heard of it. Then the power failed, and now
-all three are down:
+S1 and S2 committed x=1 while S3 was partitioned. Then the power failed, and all three are down:
 
-- S1: a byte in its log has changed.
-- S2: its log ends in the middle of a record. It was just writing y=2.
-- S3: its disk is sound.
+- S1's WAL is corrupt: one byte has changed.
+- S2's WAL ends in a torn write, because S2 was in the middle of appending y=2.
+- S3's WAL is intact, but it never received x=1.
 
-Bring the cluster back to work, with x=1. `restart S2` starts a member from its disk, `start S2`
-with an empty one.
+Get the cluster running again with x=1, without writing x yourself. `restart S2` starts a member
+from its disk, `start S2` starts it with an empty disk, and `run 5 s` lets time pass.
 """,
     hints=Hints(
-        question="Which disks have x=1? Which of them can still be read?",
-        rule="etcd cuts off a record that a crash has torn: no promise rested on it. A log whose "
-        "checksum is wrong is refused, because behind the damage there may be promises.",
-        near="The log that looks broken is the one that you need: S2 has x=1, and the torn record "
-        "behind it was never acknowledged. Then S2 needs one more vote, of a member that votes "
-        "for it because its own log is shorter.",
+        question="Which disks contain x=1, and which of those can a member start from?",
+        rule="etcd truncates a torn last record, because nothing was promised about it. It "
+        "refuses to start from a corrupt WAL.",
+        near="S2's WAL looks broken, but it is the one that you need. S2 also needs one more vote, "
+        "from a member whose log is shorter.",
     ),
-    goal=x_is_still_there,
+    goal=requiring(x_is_still_there, no_write("x"), no_wipe(2)),
 )
 
 # --- code -----------------------------------------------------------------------------------------
 
 WAL = Code(
     name="wal",
-    title="Write the log, and read it after a crash",
+    title="Implement the WAL",
     task="""
-Write the three functions by which a member keeps its log, in etcd's own format. This is
-`Record(2, b"entry 1")`, after the checksum 0:
+Write three functions that keep a WAL in etcd's format.
 
-    11 00 00 00 00 00 00 87    the length of the body, and on top how many zeros follow it
-    08 02 10 f8 be c2 e1 0a 1a 07 65 6e 74 72 79 20 31       the body
-    00 00 00 00 00 00 00       zeros, up to a multiple of eight bytes
+`write_record(record, running)` returns a record's bytes, where `running` is the previous record's
+checksum. This is `Record(2, b"entry 1")` with `running=0`:
 
-`write_record` gives these bytes. The length has eight bytes, the lowest first. If zeros follow, its
-top byte is 0x80 + their number. The body is `walpb.Record(type, crc, data).encode()`, and
-`walpb.Record.decode(body)` gives back `type`, `crc` and `data`. The checksum is
-`crc32c.extend(running, data)`, and `running` is the checksum of the record before.
+    11 00 00 00 00 00 00 87                              header
+    08 02 10 f8 be c2 e1 0a 1a 07 65 6e 74 72 79 20 31   body
+    00 00 00 00 00 00 00                                 padding, to a multiple of 8 bytes
 
-`must_sync` says whether the member must wait for the disk. It gets the term, the vote and the
-commit index before and after, and the new entries.
+The header's first seven bytes are the body's length, in little-endian order. Its last byte is 0x80
+plus the number of padding bytes, or 0 if there are none. The body is `walpb.Record(type, crc,
+data).encode()`, where `crc` is `crc32c.extend(running, data)`.
 
-`read_log` finds all whole records. The log ends with its bytes, or at a length of 0. A record is
-not whole if the bytes end before it does, if `walpb.Record.decode` raises `Malformed`, or if its
-checksum is wrong.
+`must_sync(before, after, entries)` gets the old and new hard state and the new entries. It returns
+True if any persistent state has changed.
 
-The check compares your answers with ours. Then a whole cluster keeps its logs with your functions.
+`read_log(log, running)` returns the valid records, up to the end of the bytes or a header of zeros.
+It stops early, with `broken=True`, at a record that is cut short, has the wrong checksum, or makes
+`walpb.Record.decode(body)` raise `Malformed`. A decoded body has `type`, `crc` and `data`, which is
+None if it is empty.
+
+The check compares your results with the reference implementation's, and then runs a whole cluster
+on your WAL.
 """,
     hints=Hints(
-        question="How many bytes are missing to a multiple of eight? Which two of the numbers in a "
-        "state are promises? At which four places can a crash cut a record?",
-        rule="etcd wal/encoder.go and decoder.go: the lower 56 bits of the length are the length, "
-        "the top byte is 0x80 + the padding. Each checksum continues the one before. Raft Figure "
-        "2: term, vote and log must be on stable storage before a member responds.",
-        near="`-n % 8` is what n lacks to a multiple of eight. `int.from_bytes(..., 'little')` "
-        "reads a number, and `to_bytes` writes one. In `read_log`, keep the place at which the "
-        "last whole record ended. Check the end of the bytes before you decode, and the checksum "
-        "after it.",
+        question="Which fields of the hard state are promises? In which parts of a record can the "
+        "file end?",
+        rule="In etcd's WAL, each checksum continues from the previous one. The term, the vote "
+        "and the log must be on stable storage before a member responds (Raft Figure 2).",
+        near="`-n % 8` is the padding for n bytes, and `int.from_bytes` and `int.to_bytes` convert "
+        "the length. In `read_log`, track where the last valid record ended. Check the length "
+        "before you decode, and the checksum afterward.",
     ),
     part="wal",
     our_code=(
@@ -223,88 +228,84 @@ The check compares your answers with ours. Then a whole cluster keeps its logs w
 
 AFTER_THE_NIGHT = Quiz(
     name="after_the_night",
-    question="The power of one member fails, and comes back. What does the member know of its log?",
+    question="A member loses power and restarts. How much of its log does it have?",
     options=(
         Right(
-            "All that its disk had synced, and maybe a little more.",
-            "What was written and not synced may be there or not. No promise rests on it.",
+            "Everything that it had synced, and possibly a little more.",
+            why="fsync guarantees the earlier records, and later ones may have reached the disk",
         ),
         Wrong(
-            "Nothing: it must get the whole log from the leader.",
+            "None of it, until the leader sends it again.",
             belief="M18",
             refuted_by="all-crash",
-            because="Here all three crash at once. There is no leader left, and still x is there.",
+            because="Here all three members crash at once, and the write still survives.",
         ),
         Wrong(
-            "All that it had received.",
+            "Everything that it had received.",
             belief="M18",
             refuted_by="fsync-line",
-            because="S2 had received z, and its disk was not done. After the crash z is gone.",
+            because="S2 had received z but not yet synced it, and the crash loses that entry.",
         ),
     ),
 )
 
 ONE_ENTRY_LESS = Quiz(
     name="one_entry_less",
-    question="A disk reported a sync, and after the crash the last entry is missing all the same. "
-    "The leader has it. Is that harmless?",
+    question="A follower syncs and acknowledges an entry, but its faulty disk loses the entry in "
+    "a crash. The leader still has it. Is that harmless?",
     options=(
         Right(
-            "No: the member has told the leader that it has the entry, and the leader counted it.",
-            "If the leader dies now, perhaps no majority knows of a write that a client was "
-            "promised.",
+            "No, the entry may now be committed without being on a majority.",
+            why="the leader counted that replica, and the next leader may not have the entry",
         ),
         Wrong(
-            "Yes: the leader sends the entry again.",
+            "Yes, the leader will send the entry again.",
             belief="M5",
             refuted_by="lying-disk",
-            because="It would, if it lived. Here it dies, and the two others elect a leader that "
-            "has never heard of x.",
+            because="Here the leader crashes first, and its successor has never seen the entry.",
         ),
         Wrong(
-            "Yes, as long as two of three disks work.",
+            "Yes, as long as the other two disks work.",
             belief="M5",
             refuted_by="lying-disk",
-            because="Two disks work here, those of S1 and S3. The write was on S1's and on the "
-            "lying one.",
+            because="Two disks do work here, but only one of them ever had the entry.",
         ),
     ),
 )
 
 NEW_DISK = Quiz(
     name="new_disk",
-    question="The disk of S2 is beyond repair, and gets replaced. How does S2 come back?",
+    question="S2's disk has failed, and you have replaced it. What is the safe way to bring S2 "
+    "back?",
     options=(
         Right(
-            "As a new member: remove the old one, add the new one.",
-            "The new one has a new id, and no promises that it could have forgotten.",
+            "Remove S2 from the cluster, and add it again as a new member.",
+            why="a new member has a new ID, and no earlier promises to break",
         ),
         Wrong(
-            "Under its old name, with an empty disk: the leader sends it the log.",
+            "Start it as before, and let the leader refill its log.",
             belief="M4",
             refuted_by="lost-disk",
-            because="The log can be sent again, but not the vote. S2 votes twice here, and term 1 "
-            "has two leaders.",
+            because="The leader can't restore a vote, so here S2 votes twice in one term.",
         ),
         Wrong(
-            "With a copy of S1's data directory.",
+            "Start it from a copy of S1's data directory.",
             belief="M4",
             refuted_by="lost-disk",
-            because="Then it remembers the votes of S1, and not its own. That is as bad as the "
-            "empty disk in this run.",
+            because="The copy has S1's identity and votes, so S2's are lost just as they are here.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Say what a crash leaves, read the log of a real member, and tell a torn record from "
-    "a damaged one.",
+    summary="Predict what survives a crash, read a real WAL, and tell a torn write from "
+    "corruption.",
     exercises=(SURVIVES, LOST_WRITE, WAL, WORST_DISK),
     quizzes=(AFTER_THE_NIGHT, ONE_ENTRY_LESS, NEW_DISK),
     statements=(
-        Statement("A crash takes what is not synced, and nothing else.", "fsync-line"),
-        Statement("A write survives even if all members crash at once.", "all-crash"),
-        Statement("One disk that loses a synced entry can cost a committed write.", "lying-disk"),
+        Statement("A crash can lose only records that were not yet synced.", "fsync-line"),
+        Statement("A committed write survives even if all members crash at once.", "all-crash"),
+        Statement("One disk that loses synced data can cost a committed write.", "lying-disk"),
     ),
 )

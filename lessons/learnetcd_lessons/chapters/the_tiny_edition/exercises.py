@@ -18,7 +18,8 @@ TTL = Extension(
     task="""\
 Make keys expire. A PUT with a `ttl` sets a key that disappears `ttl` seconds after the
 request's `now`, and a PUT without one makes the key permanent again. A later request must not
-see an expired key, and the key's watchers must get a delete event.
+see an expired key, and the key's watchers must get a delete event. Deadlines must also survive
+`snapshot` and `restore`.
 """,
     hints=Hints(
         question="A member replays its log an hour after a crash. What time should its store use?",
@@ -34,11 +35,12 @@ see an expired key, and the key's watchers must get a delete event.
 
 PRE_VOTE = Extension(
     name="pre_vote",
-    title="Add pre-vote",
+    title="Add PreVote",
     task="""\
 A partitioned member raises its term with every election timeout, and deposes a healthy leader
 when it comes back. Fix that: let a member poll its peers first, and start a real election only
-if a majority would vote for it. The poll is already sent. Handle the two new messages.
+if a majority would vote for it. The stub already sends the poll, so handle the two new messages.
+A member should support a poll only if it knows no leader and the sender's log is up to date.
 """,
     hints=Hints(
         question="The returning member's log is up to date. Why should its peers still say no?",
@@ -78,10 +80,10 @@ TIMEOUT = Quiz(
     options=(
         Right(
             "The client can't tell: it may still take effect.",
-            "The timeout ends only the wait. The entry may be in a log and commit later.",
+            why="the timeout ends only the wait, and the entry may still commit later",
         ),
         Wrong(
-            "It was cancelled, so the key is unchanged.",
+            "It was canceled, so the key is unchanged.",
             belief="M8",
             refuted_by="unknown-committed",
             because="Here the client gets no response, yet its write is committed.",

@@ -1,1 +1,1 @@
-"""Chapter 3: timers and votes."""
+"""Chapter 3: leader election."""

@@ -1,7 +1,10 @@
-"""The exercises of chapter 3: timers and votes."""
+"""The exercises of chapter 3: leader election."""
 
 from __future__ import annotations
 
+from collections import Counter
+
+from learnetcd.core.tracing import member_name
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -33,54 +36,58 @@ WHO_LEADS = (
 
 NEXT_LEADER = Predict(
     name="next_leader",
-    title="Who leads?",
+    title="Predict the leader",
     task="""
-Five clusters, each stopped just before something happens. Read the timers, the terms, the votes and
-the logs. Which member leads at the end? The run is played after your answer.
+Each of these five clusters is paused just before an election. Look at the timers, the logs and the
+network delays, and predict the winner.
 """,
     hints=Hints(
-        question="Which timer runs out first? And which votes are still free then?",
-        rule="A member votes once in a term, for the first candidate whose log is not behind its "
-        "own. Compare the terms of the last entries, and only if they are equal the lengths.",
-        near="Go through it by hand. The member with the shortest timer stands in the next term "
-        "and votes for itself. For each other member ask: is its vote of that term still free, "
-        "and is the candidate's log at least as new as its own? Two of three votes win.",
+        question="Whose timer expires first, and which members can still vote for it?",
+        rule="A member votes once per term, for the first candidate whose log is at least as up "
+        "to date as its own (Raft §5.2, §5.4.1).",
+        near="The member with the shortest timer votes for itself. For each other member, check "
+        "whether it has already voted, then compare the last entries' terms, and then the lengths. "
+        "If that candidate can't get a second vote, move on to the next timer.",
     ),
     rounds=(
         Round(
-            "There was no leader yet. Which member leads first?",
+            "The cluster has just started. Which member becomes the first leader?",
             WHO_LEADS,
             setup="timer S1 14; timer S2 11; timer S3 18; link S2 S3 40 40",
             then="run until leader",
+            why="S2 times out first, and wins before any other timer expires",
         ),
         Round(
-            "All three timers are equal. Which member leads when every message of term 1 has "
-            "arrived?",
+            "All three timers are equal. Which member wins term 1?",
             WHO_LEADS,
             setup="timer S1 12; timer S2 12; timer S3 12",
             then="run 1250 ms",
+            why="each member votes for itself, which leaves no candidate a second vote",
         ),
         Round(
-            "Two timers are equal, the third is longer. Which member leads when every message has "
-            "arrived?",
+            "S2 and S3 time out together. A message takes 20 ms from S2 to S1, and 10 ms on every "
+            "other link. Which member wins term 1?",
             WHO_LEADS,
             setup="timer S1 19; timer S2 12; timer S3 12; link S2 S1 20 20",
             then="run 1300 ms",
+            why="S1 casts the deciding vote, and S3's request reaches it first",
         ),
         Round(
-            "The leader, S1, has died. S3 was cut off when x was written. Which member leads next?",
+            "The leader, S1, has crashed. S3 missed the last write. Which member leads next?",
             WHO_LEADS,
             start="elect S1; cut 12|3; put S1 x=1; settle; crash S1; heal; timer S3 10; "
             "timer S2 16",
             then="run until leader; run 100 ms",
+            why="S3 asks first, but S2 rejects it for its shorter log and wins the next election",
         ),
         Round(
-            "S1 has the longest log, of term 1; the others have one entry of term 2. S2, which led "
-            "term 2, is down. S1 is the first to stand. Which member leads next?",
+            "S2, the leader of term 2, has crashed. S1 has three entries from term 1, and S3 has "
+            "one from term 2. S1 times out first. Which member leads next?",
             WHO_LEADS,
             start="elect S1; cut 1|23; put S1 a; put S1 b; put S1 c; elect S2; put S2 x; settle; "
             "run 1 ms; crash S1; heal; restart S1; crash S2; timer S1 10; timer S3 15",
             then="run until leader; run 100 ms",
+            why="a later last term beats a longer log, so S3 rejects S1, and S1 votes for S3",
         ),
     ),
 )
@@ -89,36 +96,34 @@ the logs. Which member leads at the end? The run is played after your answer.
 
 
 def all_votes_are_given_and_nobody_can_win(run: Run) -> str:
-    """A split vote: three votes of one term, for three candidates."""
+    """In some term, every member has voted and no candidate has a majority."""
     if disturbed(run):
-        return "All three must be alive and awake from the start to the end of the run."
-    given = votes(run)
-    if not given:
-        return "No member has stood for election yet."
-    for term, voted in given.items():
-        most = max(list(voted.values()).count(candidate) for candidate in voted.values())
-        if len(voted) == len(run.setup.members) and most == 1:
-            return ""
-        if most >= 2:  # two of three
-            continue
-        open_ones = sorted({*run.setup.members} - voted.keys())
-        names = ", ".join(f"S{member}" for member in open_ones)
-        return f"In term {term} a candidate may still win: {names} has its vote left."
-    return "In each term so far two votes went to the same member: that elects it."
+        return "All three members must keep running: don't crash or pause one."
+    ballots, members = votes(run), run.setup.members
+    if not ballots:
+        return "No member has started an election yet."
+    if any(len({*voted.values()}) == len(members) for voted in ballots.values()):
+        return ""
+    term = max(ballots)
+    ((candidate, count),) = Counter(ballots[term].values()).most_common(1)
+    if count > 1:
+        return f"In term {term}, {member_name(candidate)} received {count} votes: a majority."
+    undecided = " and ".join(member_name(one) for one in members if one not in ballots[term])
+    return f"Term {term} can still have a winner, because {undecided} can still vote."
 
 
 SPLIT_VOTE = MakeIt(
     name="split_vote",
-    title="A vote without a winner",
+    title="Cause a split vote",
     task="""
-Make a term in which all three members have voted and no candidate has two votes. Do not crash or
-pause a member. Fewer acts are better.
+Produce a term in which all three members have voted, but no candidate has a majority. Don't crash
+or pause a member. `time out S1` makes S1's election timer expire at once.
 """,
     hints=Hints(
-        question="How many candidates does it take until no vote is left for any of them?",
-        rule="A candidate votes for itself. A member that has not voted gives its vote to the "
-        "first candidate that asks. With two candidates one vote is left, and it decides.",
-        near="All three must stand in the same term, before the first request has arrived.",
+        question="With two candidates, what happens to the third member's vote?",
+        rule="A candidate votes for itself. Any other member votes for the first eligible "
+        "candidate that asks (Raft §5.2).",
+        near="Every member must become a candidate before the first RequestVote arrives.",
     ),
     goal=all_votes_are_given_and_nobody_can_win,
 )
@@ -127,25 +132,25 @@ pause a member. Fewer acts are better.
 
 GRANT_VOTE = Code(
     name="grant_vote",
-    title="Give a vote, or refuse it",
+    title="Implement RequestVote",
     task="""
-Write `grant_vote(voter, request)`: True if the voter gives its vote, else False. A member calls it
-for each vote request. If the request is of a newer term, the member has already moved to that term,
-and its old vote does not count any more.
+Write `grant_vote(voter, request)`, which returns True if the voter grants its vote. Apply the two
+conditions from this chapter, and handle two special cases:
 
-The check runs a whole cluster with your function, and compares each answer with ours. The first
-difference ends the run.
+- A request from an older term is always rejected.
+- A request may arrive twice. A candidate that already has this member's vote gets it again.
+
+If the request has a newer term, the member has adopted that term and cleared its vote before your
+function is called. The check runs a whole cluster with your function, and stops at the first result
+that differs from the reference implementation's.
 """,
     hints=Hints(
-        question="Three things can forbid the vote. Two are about what the voter remembers, one is "
-        "about the two logs. Which are they?",
-        rule="Raft Figure 2, RequestVote: refuse an older term. Say yes only if votedFor is empty "
-        "or this candidate, and the candidate's log is at least as up to date as the voter's. "
-        "§5.4.1 says what that means: the later term of the last entry wins; with equal terms the "
-        "longer log.",
-        near="Python compares tuples from left to right. So make a tuple for each log, with the "
-        "more important number first, and compare the two. And a candidate may ask twice, because "
-        "its first request got lost.",
+        question="There are three reasons to reject a request. Which fields does each one compare?",
+        rule="Reject an older term. Otherwise, grant the vote if votedFor is empty or this "
+        "candidate, and the candidate's log is at least as up to date (Raft Figure 2). The later "
+        "last term is more up to date; if the terms are equal, the longer log is (§5.4.1).",
+        near="Python compares tuples from left to right, so build a tuple for each log with the "
+        "more important number first. Equal logs are good enough.",
     ),
     part="grant_vote",
     our_code=(
@@ -159,20 +164,21 @@ difference ends the run.
 
 TWO_LEADERS = BreakIt(
     name="two_leaders",
-    title="Two leaders in one term",
+    title="Elect two leaders in one term",
     task="""
-A member writes its vote to its disk before it answers, and reads it when it starts. Here this rule
-is off (`broken vote-memory` in the head): a member that restarts has forgotten its vote.
+In this cluster, the rule `vote-memory` is disabled: a member that restarts forgets its vote. Use
+that to elect two leaders in the same term, with at most 8 actions. Stepping and waiting are free.
 
-Make two leaders of the same term, in at most 8 acts.
+You may need `time out S1`, `crash S2`, `restart S2`, `step`, and `cut 1|23`, which partitions S1
+from the others. `cut 1>3 3>1` cuts only the link between S1 and S3.
 """,
     hints=Hints(
-        question="Two leaders of one term need four votes, and there are three members. So one "
-        "member votes twice. What must happen to it in between?",
-        rule="Raft Figure 2: votedFor is persistent state, updated on stable storage before "
-        "responding to RPCs. Here a crash and a restart delete it.",
-        near="S1 wins with the vote of S2, and S3 hears nothing of it. Then S1 is cut off, so "
-        "that S2 does not follow it again. S2 crashes and restarts. S3 stands in the same term.",
+        question="Two leaders need four votes from three members. What must happen to the member "
+        "that votes twice?",
+        rule="votedFor is persistent state, which must reach stable storage before the member "
+        "responds (Raft Figure 2). Here, a crash erases it.",
+        near="Let S1 win with S2's vote while S3 hears nothing. Isolate S1, restart S2, and have "
+        "S3 start an election for the same term.",
     ),
     twin="vote-memory",
     breaks="election safety",
@@ -183,41 +189,42 @@ Make two leaders of the same term, in at most 8 acts.
 
 
 def three_agree(servers: Servers) -> str:
-    """Three servers that know each other, and that have one store."""
-    if (count := len(servers.running)) != 3:  # two can't lose a member
-        return f"It takes three servers; found {count}."
+    """Three servers form one cluster and replicate a write."""
+    if (count := len(servers.running)) != 3:
+        return f"Expected three servers, found {count}."
 
     def check() -> str:
         for number in range(3):
             servers.ask(number, "/v2/keys/lesson", f"{number + 1}")
-            if len(servers.members(number)) != 3:
-                return f"Server {number + 1} does not know three members."
+            if (size := len(servers.members(number))) != 3:
+                return f"Server {number + 1} is in a cluster of {size}, not a cluster of three."
         found = servers.ask(0, "/v2/keys/lesson?quorum=true")["node"]
         is_there = isinstance(found, dict) and found.get("value") == "3"
-        return "" if is_there else "The first server does not have what the third one was told."
+        return "" if is_there else "A write to the third server did not reach the first."
 
     return servers.wait(check)
 
 
 THREE_MEMBERS = Commands(
     name="three_members",
-    title="Three members by hand",
+    optional=True,
+    title="Start three members by hand",
     task="""
-Write three commands, a line each, that start a cluster of three members on this machine. The check
-starts them for a moment, with free ports in place of yours, and asks them.
+`learnetcd cluster` just runs `learnetcd serve` three times. Write those three commands yourself.
+The check runs them briefly, substituting free ports for yours. Each member needs these flags:
 
-The flags are those of etcd: `--name`, `--data-dir`, `--listen-client-urls`,
-`--advertise-client-urls`, `--listen-peer-urls`, `--initial-advertise-peer-urls`,
-`--initial-cluster`.
+- `--name` and `--data-dir`: different for each member
+- `--listen-client-urls` and `--advertise-client-urls`: its URL for clients, such as
+  `http://127.0.0.1:2379`
+- `--listen-peer-urls` and `--initial-advertise-peer-urls`: its URL for peers, on another port
+- `--initial-cluster`: all three members, as `NAME=PEER_URL,NAME=PEER_URL,NAME=PEER_URL`
 """,
     hints=Hints(
-        question="Each member must find the others before there is a leader. From which flag does "
-        "it know them?",
-        rule="etcd's clustering guide, static: `--initial-cluster` lists all members as NAME=URL, "
-        "with commas between them, and is the same for all. The URL of a member must be its own "
-        "`--initial-advertise-peer-urls`.",
-        near="Give the members six ports, such as 2379 to 2384, and each a name and a data "
-        "directory of its own. Only `--initial-cluster` is the same in all three lines.",
+        question="A candidate must know whom to ask for votes. Which flag tells it?",
+        rule="In etcd's static bootstrap, `--initial-cluster` is the same for all members, and "
+        "each member's URL in it must equal that member's `--initial-advertise-peer-urls`.",
+        near="Use six ports, such as 2379 to 2384. Only `--initial-cluster` is identical in all "
+        "three commands.",
     ),
     judge=three_agree,
 )
@@ -226,130 +233,127 @@ The flags are those of etcd: `--name`, `--data-dir`, `--listen-client-urls`,
 
 WHO_IS_NEEDED = Quiz(
     name="who_is_needed",
-    question="S2 stands in a cluster of three. When does it lead?",
+    question="S2 starts an election in a cluster of three. When does it become the leader?",
     options=(
         Right(
-            "When the vote of one other has arrived: two of three, its own included.",
-            "A majority is enough; the third may be slow, cut off or dead.",
+            "As soon as one other member has voted for it.",
+            why="that vote and its own are a majority",
         ),
         Wrong(
-            "When S1 and S3 have both answered yes.",
+            "When both S1 and S3 have voted for it.",
             belief="M19",
             refuted_by="first-leader",
-            because="S2 leads before S3 has even heard of the election.",
+            because="S2 becomes the leader before its request has even reached S3.",
         ),
         Wrong(
-            "As soon as its timer ran out before all others.",
+            "At once, provided that its timer was the first to expire.",
             belief="M7",
             refuted_by="empty-log-refused",
-            because="S3 is the first to stand, and gets no vote: it lacks a committed entry. A "
-            "timer decides which member asks, not which one wins.",
+            because="S3 times out first, but loses because it lacks a committed entry.",
         ),
     ),
 )
 
 AFTER_A_RESTART = Quiz(
     name="after_a_restart",
-    question="S2 voted for S1 in term 5, lost its power and starts again. S3 asks for its vote in "
-    "term 5. What does S2 answer?",
+    question="S2 votes for S1 in term 5, loses power, and restarts. S3 then requests its vote for "
+    "term 5. How does S2 respond?",
     options=(
-        Right("No: its vote is on its disk.", "A vote is a promise, and must survive a crash."),
+        Right("It rejects the request.", why="S2 has reloaded its vote for S1 from disk"),
         Wrong(
-            "Yes, if S3's log is as new as its own: a restarted member begins again.",
+            "It grants the vote, as long as S3's log is up to date.",
             belief="M4",
-            refuted_by="vote-memory",
-            because="In this run S2 does that, and term 1 has two leaders.",
+            refuted_by="lost-vote",
+            because="Here a member does forget its vote, and one term gets two leaders.",
         ),
         Wrong(
-            "Nothing, until it has heard from a leader.",
+            "It stays silent until it hears from a leader.",
             belief="M18",
-            refuted_by="vote-once",
-            because="A member may answer at once. It has read its term and its vote from its disk.",
+            refuted_by="vote-memory",
+            because="S2 responds at once, using the term and vote from its disk.",
         ),
     ),
 )
 
 SPLIT = Quiz(
     name="split",
-    question="All three members vote for themselves in term 7. What has happened to the cluster?",
+    question="All three members vote for themselves in term 7. What is the consequence?",
     options=(
         Right(
-            "It has lost some time: term 7 has no leader, and term 8 follows.",
-            "A term without a leader is allowed; a term with two is not.",
+            "The cluster loses some time, and holds another election in term 8.",
+            why="a term may have no leader, and the candidates soon time out again",
         ),
         Wrong(
-            "It has split into parts that go on independently.",
+            "The cluster splits into parts that continue independently.",
             belief="M10",
             refuted_by="split",
-            because="There are no parts. The members draw new timers, and one of them wins term 2.",
+            because="No member has a majority, so none can act until the next election.",
         ),
         Wrong(
-            "It stands still until an operator restarts a member.",
+            "The cluster is stuck until an operator restarts a member.",
             belief="M23",
             refuted_by="split",
-            because="Candidates have timers, too. When these run out, there is a new election.",
+            because="Candidates have election timers too, and the next election has a winner.",
         ),
     ),
 )
 
 WHO_WAITS_AFRESH = Quiz(
     name="who_waits_afresh",
-    question="S3 keeps asking for votes, with a log that is behind. What does that do to the "
-    "election timer of S2, which refuses?",
+    question="S2 has voted for S1, so it rejects S3's RequestVote for the same term. What does "
+    "that request do to S2's election timer?",
     options=(
         Right(
-            "Nothing: it starts again only when S2 gives a vote, or hears its leader.",
-            "So S2, which could win, stands when its own timer runs out.",
+            "Nothing.",
+            why="within a term, only granting a vote or hearing from the leader resets the timer",
         ),
         Wrong(
-            "Each request starts it again.",
+            "It resets the timer.",
             belief="M11",
             refuted_by="refused-timer",
-            because="If it did, S3, which can't win, would keep S2 from standing, which can.",
+            because="S2's timer expires on its original schedule, despite S3's request.",
         ),
         Wrong(
-            "It stops until S3 gives up.",
+            "It stops the timer until S3 gives up.",
             belief="M11",
             refuted_by="refused-timer",
-            because="S2's timer goes on while S3 asks, and runs out.",
+            because="S2's timer keeps running, and S2 starts its own election.",
         ),
     ),
 )
 
 LONGER_TIMEOUTS = Quiz(
     name="longer_timeouts",
-    question="An operator sets the election timeout so short that members stand before heartbeats "
-    "reach them. What is in danger?",
+    question="An operator makes the election timeout so short that it often expires before a "
+    "heartbeat arrives. What is at risk?",
     options=(
         Right(
-            "Only progress: leaders fall again and again.",
-            "The rule that a term has one leader does not look at a clock.",
+            "Only availability: leaders keep getting replaced.",
+            why="the voting rule, which provides safety, doesn't depend on time",
         ),
         Wrong(
-            "Acknowledged writes: two leaders may commit different entries.",
+            "Acknowledged writes, because two leaders may commit different entries.",
             belief="M7",
             refuted_by="higher-term-deposes",
-            because="A needless election replaces a leader, and does nothing else.",
+            because="An unnecessary election replaces the leader, and does no other harm.",
         ),
         Wrong(
-            "That a term gets two leaders.",
+            "The guarantee of one leader per term.",
             belief="M7",
             refuted_by="vote-once",
-            because="Two members stand in the same moment, and each voter still has only one vote "
-            "in a term. Two leaders at the same time are possible, but in two terms: chapter 8.",
+            because="Two members time out at the same instant, but each voter still has one vote.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Predict the next leader and its term; say what must be on a disk before a vote "
-    "leaves.",
+    summary="Predict who wins an election, and explain why a term never has two leaders.",
     exercises=(NEXT_LEADER, SPLIT_VOTE, GRANT_VOTE, TWO_LEADERS, THREE_MEMBERS),
     quizzes=(WHO_IS_NEEDED, AFTER_A_RESTART, SPLIT, WHO_WAITS_AFRESH, LONGER_TIMEOUTS),
     statements=(
-        Statement("A term has at most one leader, whatever the timers do.", "vote-once"),
-        Statement("A term without a leader costs time, never safety.", "split"),
-        Statement("A member that forgets its vote can make two leaders.", "vote-memory"),
+        Statement("A term has at most one leader, regardless of timing.", "vote-once"),
+        Statement("A split vote costs time, but never safety.", "split"),
+        Statement("A vote must be on disk before it is sent.", "vote-memory"),
     ),
 )

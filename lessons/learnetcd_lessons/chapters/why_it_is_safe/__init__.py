@@ -1,1 +1,1 @@
-"""Chapter 8: why it is safe."""
+"""Chapter 8: Raft's safety rules."""

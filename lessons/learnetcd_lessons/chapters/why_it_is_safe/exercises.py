@@ -1,4 +1,4 @@
-"""The exercises of chapter 8: safety."""
+"""The exercises of chapter 8: Raft's safety rules."""
 
 from __future__ import annotations
 
@@ -16,138 +16,142 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import no_wipe, requiring
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
 # --- predict --------------------------------------------------------------------------------------
 
 STAYS_OR_GOES = (
-    Option("x=1 is in S2's store", "S2 applied x=1"),
-    Option("x=1 is gone, and will not come back", "not S2 applied x=1"),
+    Option("it survives and is applied", "S2 applied x=1"),
+    Option("it is overwritten", "not S2 applied x=1"),
 )
 
 FIGURE_8 = (
     "elect S1; cut 1|23; put S1 x=1; elect S3; cut 1|2|3; put S3 y=2; cut 12|3; "
     "run until S1 term 2; time out S1; run until S1 leads; settle; "
 )
-"""S1 leads term 3, and its x=1 of term 1 is on S1 and S2; S3 has y=2, of term 2."""
+"""S1 leads term 3. S1 and S2 have x=1 from term 1, and S3 has y=2 from term 2."""
 
 SAFE_ENTRIES = Predict(
     name="safe_entries",
-    title="Which entries are safe?",
+    title="Which entries survive?",
     task="""
-Four pictures of logs. In each, a client has written `x=1`, and now the worst possible thing
-happens. Is x=1 there in the end? The run is played after your answer.
+In each of these four clusters, a client has sent `x=1`, and a change of leader is about to happen.
+Predict what becomes of that entry.
 """,
     hints=Hints(
-        question="Does a majority have the entry, and of which term was the leader that counted "
-        "the copies? Can a member win that does not have it?",
-        rule="§5.4.2: an entry is decided when a majority has it durably and it is of the term of "
-        "the leader that counts, or stands before such an entry. §5.4.1: a voter refuses a "
-        "candidate whose log is behind its own: first by the term of the last entry, then by "
-        "length.",
-        near="Write down the last entry of each member, as (term, index). A member can win if one "
-        "other member is not above it. If such a member lacks x=1, the entry can be lost; the "
-        "order of the elections decides.",
+        question="Can the first candidate win, and does it have x=1?",
+        rule="A voter rejects a candidate whose log is less up to date than its own, comparing "
+        "first the term of the last entry and then the length (Raft §5.4.1).",
+        near="Write down each member's last entry as (term, index). A candidate wins if one other "
+        "reachable member's pair is no greater than its own. The winner's log prevails.",
     ),
     rounds=(
         Round(
-            "S1 leads term 1. x=1, of term 1, is on the disks of S1 and S2. S1 dies, and S3, which "
-            "lacks it, is the first to stand.",
+            "S1 replicated x=1 to S2 in term 1, and then crashed. S3, which lacks the entry, times "
+            "out first.",
             STAYS_OR_GOES,
             start="elect S1; cut 12|3; put S1 x=1; run until S1 committed 1; crash S1; heal",
             then="time out S3; run 5 s; elect S2; put S2 z=3; settle",
+            why="S3 needs S2's vote, and S2 rejects a log that is less up to date",
         ),
         Round(
-            "S1 leads term 3. x=1 is of term 1, and on S1 and S2; S3 has one entry of term 2. S1 "
-            "is cut off, and S3 stands.",
+            "S1 leads term 3. S1 and S2 have x=1 from term 1, and S3 has an entry from term 2. S1 "
+            "is now partitioned, and S3 times out.",
             STAYS_OR_GOES,
             start=FIGURE_8,
             then="cut 1|23; run until S3 term 3; time out S3; settle",
+            why="S3's last term, 2, beats S2's last term, 1, so S3 wins",
         ),
         Round(
-            "The same, but S1 has written z=3 behind it, in term 3, and that is on S1 and S2, too. "
-            "S1 is cut off, and S3 stands; after it S2.",
+            "The same, except that S1 has also replicated z=3 to S2 in term 3. S1 is partitioned, "
+            "and S3 times out, followed by S2.",
             STAYS_OR_GOES,
             start=FIGURE_8 + "put S1 z=3; settle",
             then="cut 1|23; run until S3 term 3; time out S3; settle; time out S2; settle",
+            why="S2's log now ends in term 3, so S3 can no longer win",
         ),
         Round(
-            "S1 leads term 1. x=1 is only on S1, which was cut off; the client got no answer. S1 "
-            "loses its power, comes back, and is the first to stand.",
+            "Only S1 has x=1, and the other logs are empty. S1 crashed, but it has restarted and "
+            "times out first.",
             STAYS_OR_GOES,
             start="elect S1; cut 1|23; put S1 x=1; run 20 ms; crash S1; heal; restart S1",
             then="time out S1; run until S1 leads; put S1 z=3; settle",
+            why="S1 wins, and its next write commits the earlier entry along with it",
         ),
     ),
 )
 
 INVARIANTS = (
-    Option("election safety", "violated election safety"),
-    Option("log matching", "violated log matching"),
-    Option("leader completeness", "violated leader completeness"),
+    Option("Election Safety", "violated election safety"),
+    Option("Log Matching", "violated log matching"),
+    Option("Leader Completeness", "violated leader completeness"),
     Option(
-        "none of them: a member loses what it has acknowledged",
+        "none of these yet, but a member loses an entry that it acknowledged",
         "violated durable log or violated committed is durable",
     ),
 )
 
 WHAT_BREAKS = Predict(
     name="what_breaks",
-    title="Which invariant breaks?",
+    title="Match each rule to its invariant",
     task="""
-In each run one rule is off. Which invariant of this chapter breaks first? You may try it before you
-answer: `rule NAME off` in a scene, or `O` on the screen (`learnetcd tui`).
+Each run disables one rule from chapters 3 to 8, and then exploits the gap. Which of these
+invariants is violated?
 """,
     hints=Hints(
-        question="What did the rule compare, and which sentence about the whole cluster needs "
-        "that?",
-        rule="Raft Figure 3 names the sentences. Election safety needs the rule of one vote, and "
-        "log matching the check of the previous entry. Leader completeness needs the comparison "
-        "of logs, and the rule which copies count. All of them need durable logs.",
-        near="Two of the rules are about votes: how many a member has, and which candidates may "
-        "get them. One is about the entry before a new one. One removes acknowledged entries. One "
-        "is about old entries that are counted.",
+        question="Which step of this chapter's argument relies on the disabled rule?",
+        rule="Election Safety needs one vote per term (Raft §5.2), and Log Matching needs the "
+        "consistency check (§5.3). Leader Completeness needs both the log comparison and the "
+        "current-term rule (§5.4).",
+        near="Two of the runs elect a leader that lacks a committed entry. One run has no election "
+        "at all, and its logs never conflict.",
     ),
     rounds=(
         Round(
-            "`one-vote` is off: a member votes for every candidate that asks.",
+            "`one-vote` is disabled: a member votes for every candidate that asks.",
             INVARIANTS,
             setup="broken one-vote; timer S1 12; timer S2 12; timer S3 19; link S2 S3 20 20",
             then="run until violated election safety",
+            why="two candidates can collect a majority in the same term",
         ),
         Round(
-            "`up-to-date` is off: a member votes for candidates whose logs are behind its own.",
+            "`up-to-date` is disabled: a member votes without comparing logs.",
             INVARIANTS,
             setup="broken up-to-date",
             start="elect S1; cut 12|3; put S1 x=1; settle; crash S1; heal",
             then="time out S3; run 50 ms",
+            why="a candidate that lacks a committed entry can now win",
         ),
         Round(
-            "`previous-entry` is off: a follower stores entries without a look at the one before.",
+            "`previous-entry` is disabled: a follower skips the consistency check.",
             INVARIANTS,
             setup="broken previous-entry",
             start="elect S1; put S1 a; settle; cut 1|23; put S1 b; elect S2; put S2 c; settle; "
             "elect S3; crash S1; heal; restart S1",
             then="put S3 d; run until violation",
+            why="a follower appends the leader's entry after one that the leader doesn't have",
         ),
         Round(
-            "`truncate-on-conflict` is off: an append removes all that stands behind its entries, "
-            "also when nothing differs. A copy of an old append arrives late.",
+            "`truncate-on-conflict` is disabled: every AppendEntries replaces the tail of the log. "
+            "A late duplicate now arrives.",
             INVARIANTS,
             setup="broken truncate-on-conflict",
             start="elect S1; crash S3; put S1 a; duplicate S1>S2 append; hold S1>S2 append; "
             "deliver S1>S2 append; put S1 b; deliver S1>S2 append; deliver S2>S1 append reply; "
             "deliver S2>S1 append reply",
             then="release S1>S2 append; deliver S1>S2 append",
+            why="the follower discards a committed entry, but the leader still has it",
         ),
         Round(
-            "`own-term` is off: a leader counts the copies of any entry. It is Figure 8, with "
-            "three members.",
+            "`own-term` is disabled: a leader commits any entry that a majority has. The run "
+            "follows Figure 8.",
             INVARIANTS,
             setup="broken own-term",
             start=FIGURE_8,
             then="cut 1|23; run until S3 term 3; time out S3; run until S3 leads",
+            why="S3 is elected although it lacks the entry that S1 committed",
         ),
     ),
 )
@@ -156,64 +160,59 @@ answer: `rule NAME off` in a scene, or `O` on the screen (`learnetcd tui`).
 
 
 def held_by_a_majority_then_gone(run: Run) -> str:
-    """An entry that a majority had durably, that was not committed, and that was removed."""
+    """A majority had an uncommitted entry, and one of those members later removed it."""
     held = run.events(CommitHeldBack)
     if not held:
-        return (
-            "No leader has yet seen a majority with an entry that it may not commit: one of an "
-            "older term than its own."
-        )
-    removed = run.events(EntriesRemoved)
+        return "No leader has replicated an entry from an earlier term to a majority yet."
     for one in held:
-        for gone in removed:
-            is_it = gone.event.first <= one.event.index <= gone.event.last
-            if gone.step > one.step and is_it:
+        holders = one.event.verdict.facts.copies
+        for gone in run.events(EntriesRemoved):
+            covers_it = gone.event.first <= one.event.index <= gone.event.last
+            if gone.step > one.step and gone.member in holders and covers_it:
                 return ""
     index = held[0].event.index
-    return f"Entry {index} was on a majority and not committed. But no member has removed it since."
+    return f"Entry {index} reached a majority without committing, but it has not been overwritten."
 
 
 OVERWRITTEN = MakeIt(
     name="overwritten",
-    title="On a majority, and gone",
+    title="Overwrite an entry that a majority has",
     task="""
-Bring an entry to the disks of two of three members without its being committed. Then have it
-overwritten. All rules are on.
+With all rules enabled, get an entry onto the disks of two of the three members without committing
+it. Then have another leader overwrite it.
 
-Fewer acts are better.
+You may need `time out S1`, `settle`, `put S1 b` and `cut 1|23`. A deposed leader must hear of the
+newer term before it can start an election, so wait for that with `run until S1 term 2`.
 """,
     hints=Hints(
-        question="A leader commits an entry as soon as a majority has it, if it may. When may it "
-        "not?",
-        rule="§5.4.2: a leader never counts copies of an entry of an earlier term. So the entry "
-        "must reach its second member under a leader of a later term. It is overwritten if a "
-        "member wins that has another entry in its place, of a term in between.",
-        near="S1 writes in term 1 and is cut off. S3 wins term 2 with the vote of S2 and writes, "
-        "alone. S1 wins term 3 with the vote of S2, and sends it the entry. Then S3 wins again.",
+        question="When does a leader leave an entry uncommitted, although a majority has it?",
+        rule="A leader never commits an entry from an earlier term by counting replicas (Raft "
+        "§5.4.2). A member with a conflicting entry from a term in between can still win.",
+        near="S1 appends in term 1 while partitioned, and S3 does the same in term 2. S1 wins term "
+        "3 and replicates its entry to S2. Then S3 wins again.",
     ),
-    goal=held_by_a_majority_then_gone,
+    goal=requiring(held_by_a_majority_then_gone, no_wipe()),
 )
 
 # --- code -----------------------------------------------------------------------------------------
 
 ADVANCE_COMMIT = Code(
     name="advance_commit",
-    title="What is decided?",
+    title="Implement the commit rule",
     task="""
-Write `advance_commit(leader)`: the index up to which a leader's log is committed. The leader calls
-it each time a follower has told it how far their logs agree.
+Write `advance_commit(leader)`, which returns the leader's new commit index. That is the highest
+index that a majority has stored, provided that the entry there is from the leader's current term.
+Otherwise the commit index stays as it is, and it never decreases.
 
-The check runs a whole cluster with your function, and compares each answer with ours. The first
-difference ends the run.
+The check runs a whole cluster with your function, and stops at the first result that differs from
+the reference implementation's.
 """,
     hints=Hints(
-        question="With three members, which of the three numbers in `match_index` does a majority "
-        "reach? And which other condition is there?",
-        rule="Raft Figure 2, rules for leaders: if there exists an N > commitIndex, a majority of "
-        "matchIndex[i] >= N, and log[N].term == currentTerm: set commitIndex = N.",
-        near="Sort the numbers, the highest first: a majority reaches the one in the middle. Look "
-        "at the term of the entry there. Indexes begin with 1 and lists with 0, a match index may "
-        "be 0, and the commit index never falls.",
+        question="Which of the values in `match_index` has a majority reached?",
+        rule="If there is an N > commitIndex such that a majority of matchIndex[i] >= N and "
+        "log[N].term == currentTerm, set commitIndex = N (Raft Figure 2).",
+        near="Sort the match indexes in descending order, take the one at the quorum's position, "
+        "and check that entry's term. Log indexes start at 1, and a match index can be 0.",
     ),
     part="advance_commit",
     our_code=(
@@ -226,21 +225,21 @@ difference ends the run.
 
 FIGURE_EIGHT = BreakIt(
     name="figure_eight",
-    title="Figure 8, by hand",
+    title="Reproduce Figure 8",
     task="""
-Here a leader counts the copies of any entry (`broken own-term` in the head). So a client can be
-told "done", and later its write is gone: two members have applied different entries at the same
-index.
+In this cluster, the rule `own-term` is disabled: a leader commits any entry that a majority has.
+Violate State Machine Safety, so that two members apply different entries at the same index, with
+at most 12 actions.
 
-Make that happen with three members, in at most 12 acts.
+You may need `time out S1`, `settle`, `put S1 b`, `cut 1|23` and `run until S1 term 2`.
 """,
     hints=Hints(
-        question="In exercise 8.2 you have removed an entry that a majority had. What must happen "
-        'before that, so that a client was told "done"?',
-        rule="Raft Figure 8 has five servers, but three are enough, with one place in the log. S1 "
-        "must commit the old entry in term 3: the rule that forbids it is off.",
-        near="Take your way through exercise 8.2. In term 3, S1 commits when S2 has acknowledged "
-        "the entry. Then cut S1 off. S3 must win, and commit its own entry.",
+        question="In exercise 8.2, you overwrote an entry that a majority had. What would S1 have "
+        "done with that entry without the rule?",
+        rule="Without the restriction of Raft §5.4.2, S1 commits and applies its old entry in "
+        "term 3, as soon as S2 acknowledges it.",
+        near="Repeat your solution to exercise 8.2, and make sure that S3 commits its own entry "
+        "after it wins.",
     ),
     twin="own-term",
     breaks="state machine safety",
@@ -251,87 +250,86 @@ Make that happen with three members, in at most 12 acts.
 
 ON_A_MAJORITY = Quiz(
     name="on_a_majority",
-    question="An entry is on the disks of three of five members. Is it committed?",
+    question="An entry is in the logs of three out of five members. Is it committed?",
     options=(
         Right(
-            "That depends on its term, and on the term of the leader that counted.",
-            "Yes, if the leader of the entry's own term knows of the three copies. An entry of an "
-            "older term is committed only when an entry of the leader's own term behind it is.",
+            "Not necessarily. It depends on the entry's term.",
+            why="an entry from an earlier term commits only along with one from the current term",
         ),
         Wrong(
-            "Yes: a majority has it, so it can't be lost any more.",
+            "Yes, because an entry on a majority can't be lost.",
             belief="M2",
             refuted_by="fig8-on",
-            because="In this run two of three members have b, and it is removed.",
+            because="Here a majority has b, and it is overwritten anyway.",
         ),
         Wrong(
-            "Yes, as soon as the three have synced their disks.",
+            "Yes, as soon as all three have synced it to disk.",
             belief="M2",
             refuted_by="fig8-on",
-            because="b is durable at two of three members. But it is not of the leader's own term.",
+            because="Here b is durable on a majority, but it is from an earlier term.",
         ),
     ),
 )
 
 WRONG_GUESS = Quiz(
     name="wrong_guess",
-    question="A leader's next index for a follower is far too high. What can happen?",
+    optional=True,
+    question="A leader's next index for a follower is far too high. What happens?",
     options=(
         Right(
-            "The follower refuses, and the leader tries further down.",
-            "It costs messages. The follower's own check decides what it stores.",
+            "The follower rejects the request, and the leader backs up.",
+            why="the consistency check fails when the follower lacks the previous entry",
         ),
         Wrong(
             "The follower's log gets a gap.",
             belief="M6",
             refuted_by="probe-back",
-            because="It refuses each append whose previous entry it does not have.",
+            because="The follower rejects every request whose previous entry it doesn't have.",
         ),
         Wrong(
-            "The leader counts copies that are not there.",
+            "The leader counts replicas that don't exist.",
             belief="M6",
             refuted_by="probe-back",
-            because="It counts by the match index, which comes from answers. It uses the next "
-            "index only to choose what to send.",
+            because="The leader counts by the match index, which only a response can advance.",
         ),
     ),
 )
 
 TWO_AT_ONCE = Quiz(
     name="two_at_once",
-    question="S1 leads term 1 and is cut off; S3 is elected in term 2. For some seconds both call "
-    "themselves leader. Which invariant is broken?",
+    question="S1 leads term 1 and is partitioned. S3 wins term 2, and for a while both consider "
+    "themselves the leader. Which invariant is violated?",
     options=(
         Right(
-            "None: they lead different terms.",
-            "Election safety speaks of one term. The old leader can't reach a majority, so it can "
-            "decide nothing.",
+            "None of them.",
+            why="the two lead different terms, and S1 can't commit without a majority",
         ),
         Wrong(
-            "Election safety: there is never more than one leader.",
+            "Election Safety, because there are two leaders.",
             belief="M3",
             refuted_by="cut-leader",
-            because="In this run there are two leaders at the same time, and all invariants hold.",
+            because="This run has two leaders at once, and every invariant holds.",
         ),
         Wrong(
-            "Leader completeness: the new leader lacks what the old one writes now.",
+            "Leader Completeness, because S3 lacks S1's newest entries.",
             belief="M24",
             refuted_by="cut-leader",
-            because="What S1 writes now is not committed, so a new leader may lack it.",
+            because="S1's newest entry is not committed, so a new leader doesn't need it.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Say which writes can't be lost any more, and why no election can change that.",
+    summary="Determine which entries can no longer be lost, and prove that no election changes it.",
     exercises=(SAFE_ENTRIES, OVERWRITTEN, ADVANCE_COMMIT, FIGURE_EIGHT, WHAT_BREAKS),
     quizzes=(ON_A_MAJORITY, WRONG_GUESS, TWO_AT_ONCE),
     statements=(
-        Statement("An entry on a majority can still be lost.", "fig8-on"),
+        Statement("An entry from an earlier term can be lost even on a majority.", "fig8-on"),
         Statement(
-            "An entry of the leader's own term commits all entries before it.", "fig8-own-entry"
+            "Committing an entry from the current term commits all earlier entries.",
+            "fig8-own-entry",
         ),
-        Statement("There may be two leaders at once, but not in one term.", "cut-leader"),
+        Statement("Two leaders can exist at once, but never in the same term.", "cut-leader"),
     ),
 )

@@ -1,1 +1,1 @@
-"""Chapter 2: words and the map."""
+"""Chapter 2: the architecture of etcd."""

@@ -1,1 +1,1 @@
-"""Chapter 17: a member of the learner's own, in whole clusters."""
+"""Chapter 17: build your own Raft member."""

@@ -1,4 +1,4 @@
-"""The exercises of chapter 17: a ladder for the learner's whole member."""
+"""The exercises of chapter 17: increasingly demanding tests of the learner's whole member."""
 
 from __future__ import annotations
 
@@ -12,97 +12,98 @@ from learnetcd_lessons.checks.own_member import (
 from learnetcd_lessons.checks.own_server import serves_beside_etcd
 from learnetcd_lessons.content.chapter import read_chapter
 
-# --- the ladder -----------------------------------------------------------------------------------
+# --- the tests ------------------------------------------------------------------------------------
 
 FIRST_LIFE = OwnMember(
     name="first_life",
-    title="A first life",
+    title="Pass a smoke test",
     task="""
-Three of your members elect a leader. A client writes, the leader dies, another one is elected, and
-a client writes again. Then the dead member comes back and gets what it has missed.
+Three of your members must elect a leader and commit a write. The leader then crashes, and the other
+two must elect a new one and commit another write. Finally, the old leader restarts and catches up.
 """,
     hints=Hints(
-        question="Which of your functions had to say yes for the cluster to go on?",
-        rule="Raft Figure 2: an election needs votes, a write needs copies, and both need a "
-        "majority. With one member dead, two of three must be enough.",
-        near="The check names the last rules that said no. If it names `grant_vote`, ask what the "
-        "voter has promised before. If it names `advance_commit`, count the members by hand.",
+        question="At which step did the cluster stop, and which of your functions decides it?",
+        rule="Elections and commits both need only a majority (Raft Figure 2), so two of three "
+        "members must be enough.",
+        near="If no leader is elected, check `grant_vote` and `quorum`. If a write never commits, "
+        "call `advance_commit` by hand with one match index that lags behind.",
     ),
     faces=lives,
-    praise="Your members elect, write, lose a leader, and go on. But only one thing went wrong at "
-    "a time.",
+    praise="Your members elect a leader, replicate writes and survive a crash. So far, though, "
+    "only one thing has gone wrong at a time.",
 )
 
 STORMS = OwnMember(
     name="storms",
-    title="Four storms",
+    title="Survive random faults",
     task="""
-Now messages are lost, doubled and overtaken. Members crash, links break, disks are slow. After each
-step all invariants are checked: is there one leader in a term? Is what was decided still there?
+Your members go through four randomized runs with crashes, partitions, slow disks, and lost,
+duplicated or reordered messages. Every invariant must hold after every step.
 """,
     hints=Hints(
-        question="Which promise was broken, and which of your functions gives it?",
-        rule="Raft Figure 3 has the five promises of the whole cluster. The check names the "
-        "invariant that was broken, and says what it promises.",
-        near="Open the run. It begins one step before the fall. Press ? on the member that the "
-        "sentence names, then go back with `,` until you see the first wrong answer.",
+        question="Which invariant was violated, and which of your functions protects it?",
+        rule="Raft Figure 3 lists the five main invariants, and chapter 8 shows which rule each "
+        "one relies on.",
+        near="Open the recording, which starts one step before the violation. Select the member "
+        "that the message names, and step backward, asking why, until you find its first wrong "
+        "decision.",
     ),
     faces=survives_storms,
-    praise="Four storms broke no promise. Other ones may: `learnetcd check swarm --own raft.py` "
-    "goes on for as long as you like.",
+    praise="No invariant was violated in these four runs. To try more, run `learnetcd check swarm "
+    "--own raft.py`.",
 )
 
 KNOWN_BUGS = OwnMember(
     name="known_bugs",
-    title="The traps of others",
+    title="Avoid the known bugs",
     task="""
-Each of these scenes once caught a member with a known bug. Your members play all of them. Then a
-search tries orders of events that neither a scene nor a storm has.
+Your members play a set of scenes, each of which exposes a known Raft bug. A short run of the model
+checker then tries other orders of events.
 """,
     hints=Hints(
-        question="What does the claim of the scene say, and which chapter told it?",
-        rule="The scene has its source in its second line: `learnetcd tui --scene NAME` shows it, "
-        "with our members.",
-        near="Open the scene twice: with our members, and with yours (`--own raft.py`). Step both "
-        "with `.` up to the first line that differs.",
+        question="What does the failing scene claim, and which chapter explains that rule?",
+        rule="Each scene cites the section of the Raft paper that it tests. `learnetcd tui "
+        "--scene NAME` plays it with the reference implementation.",
+        near="Open the scene twice, once with `--own raft.py`, and step through both runs until "
+        "they differ.",
     ),
     faces=keeps_rules,
-    praise="No scene caught your members, and the short search found nothing. `learnetcd check "
-    "model --own raft.py` searches deeper.",
+    praise="Your members pass every scene, and a short search found nothing. For a deeper search, "
+    "run `learnetcd check model --own raft.py`.",
 )
 
 REFERENCE = OwnMember(
     name="reference",
-    title="The first difference",
+    title="Match the reference",
     task="""
-Your functions and ours get the same questions: first in runs, then all small ones there are. The
-check names the first answer that differs, and the rule behind ours.
+Your functions must return the same results as the reference implementation's, first during
+simulated runs and then on a systematic set of small inputs. The check reports the first difference.
 """,
     hints=Hints(
-        question="Is your answer wrong, or is it only not ours?",
-        rule="A cluster with an even number of members, a learner, a key with two conditions: such "
-        "questions are rare in a run, and each has its chapter.",
-        near="The sentence has the whole question. Call your function with it in a Python shell, "
-        "and go through its lines.",
+        question="Is your result wrong, or only different?",
+        rule="Some inputs rarely occur in a run, such as an even number of members or a write "
+        "with two conditions. The rules of Raft Figure 2 and of the store apply to them as well.",
+        near="The message describes the whole input. Call your function with it in a Python "
+        "shell, and trace through the code.",
     ),
     faces=answers_as_ours,
-    praise="All your answers are ours. So where we are wrong, you are wrong, too.",
+    praise="Every result matches the reference implementation's.",
 )
 
 BESIDE_ETCD = OwnMember(
     name="beside_etcd",
-    title="Beside two real etcds",
+    title="Join a real etcd cluster",
     task="""
-The check starts three servers on this machine: yours, and two real etcds. `etcdctl` writes at
-your member and reads at another one. Your member leads them for a while. Then it is killed, and
-must come back. Where etcd is not installed, two of our members stand in for it.
+The check starts your member and two etcd servers on this machine. It writes through your member and
+reads through another. Your member must then serve as the leader, and recover after being killed. If
+etcd isn't installed, two learnetcd members take its place.
 """,
     hints=Hints(
-        question="What is there in a real cluster that no simulated one has?",
-        rule="Real ids have 64 bits, real values are any text, and real time goes on while your "
-        "code computes.",
-        near="Do by hand what the check does: `learnetcd cluster --own raft.py --etcd`, and "
-        "`etcdctl` in a second terminal. The last line of m1 has the place in your file.",
+        question="Does your code assume anything that is true only in the simulator?",
+        rule="Real member IDs are 64-bit numbers, values can be any text, and the clock keeps "
+        "running while your code computes.",
+        near="Run `learnetcd cluster --own raft.py --etcd` and write a key. If m1 exits, its last "
+        "line names the line of your file that failed.",
     ),
     serves=serves_beside_etcd,
 )
@@ -111,36 +112,36 @@ must come back. Where etcd is not installed, two of our members stand in for it.
 
 WHAT_IT_PROVES = Quiz(
     name="what_it_proves",
-    question="A member commits whatever a majority holds, also entries of older terms (chapter 8). "
-    "It has run for a year, and no write was lost. What do you know?",
+    question="An implementation commits any entry that a majority has, even one from an earlier "
+    "term. It has run in production for a year without losing a write. What can you conclude?",
     options=(
         Right(
-            "That what breaks it has not happened yet.",
-            "It takes three elections at the wrong moments. In a storm they come within seconds.",
+            "The failures that expose the bug haven't happened yet.",
+            why="the bug needs several badly timed elections in a row, which is rare",
         ),
         Wrong(
-            "That its rule is good enough in practice.",
+            "Its commit rule is good enough in practice.",
             belief="M34",
             refuted_by="fig8",
-            because="Here the right moments come, and a decided write is gone.",
+            because="A few partitions and timeouts are enough to lose an acknowledged write.",
         ),
         Wrong(
-            "That the rule about older terms is not needed.",
+            "Raft's rule about earlier terms is unnecessary.",
             belief="M2",
             refuted_by="fig8",
-            because="A majority holds the entry, and it is overwritten all the same.",
+            because="Here a majority has the entry, and it is overwritten anyway.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Run a member of your own beside real etcds, and say what each check of it proves.",
+    summary="Combine your functions into a member, test it under faults, and run it with etcd.",
     exercises=(FIRST_LIFE, STORMS, KNOWN_BUGS, REFERENCE, BESIDE_ETCD),
     quizzes=(WHAT_IT_PROVES,),
     statements=(
-        Statement("One write asks nearly every part of a member.", "one-write"),
-        Statement("A cluster that works may still have a broken rule.", "fig8"),
-        Statement("Only the worst run shows what a rule is for.", "fig8-on"),
+        Statement("A single write exercises almost every part of a member.", "one-write"),
+        Statement("A cluster that appears to work may still have a safety bug.", "fig8"),
+        Statement("Some rules matter only in rare runs, so tests must seek those out.", "fig8-on"),
     ),
 )

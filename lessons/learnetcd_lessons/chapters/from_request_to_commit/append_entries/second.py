@@ -1,14 +1,14 @@
-"""What a follower takes, entry by entry.
+"""AppendEntries, one entry at a time.
 
-Figure 2 reads like this, and chapter 7 will need the loop: there an entry that is already in the
-log has to be looked at before it is passed over.
+This is closer to Figure 2. Chapter 7 needs the loop, because there an existing entry must be
+compared before it is skipped.
 """
 
 from learnetcd.session.student_code import AppendAnswer, AppendRequest, Follower
 
 
 def append_entries(follower: Follower, request: AppendRequest) -> AppendAnswer:
-    """Follow the five steps of the paper but for the third."""
+    """Follow the paper's five steps, except for the third."""
     log, commit_index = list(follower.log), follower.commit_index
     if request.term < follower.current_term:
         return AppendAnswer(False, follower.log, commit_index)

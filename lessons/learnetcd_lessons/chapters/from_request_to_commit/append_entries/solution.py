@@ -1,10 +1,10 @@
-"""What a follower takes."""
+"""Implement AppendEntries."""
 
 from learnetcd.session.student_code import AppendAnswer, AppendRequest, Follower
 
 
 def append_entries(follower: Follower, request: AppendRequest) -> AppendAnswer:
-    """Add what is new behind the log; answer only for as far as the message reaches."""
+    """Append the new entries, and vouch only for the part of the log that the request covers."""
     log, known = follower.log, follower.commit_index
     if request.term < follower.current_term or request.previous_index > len(log):
         return AppendAnswer(False, log, known)

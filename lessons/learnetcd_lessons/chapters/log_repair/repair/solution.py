@@ -1,10 +1,10 @@
-"""What a follower takes, and what it gives up."""
+"""Implement log repair."""
 
 from learnetcd.session.student_code import AppendAnswer, AppendRequest, Follower
 
 
 def append_entries(follower: Follower, request: AppendRequest) -> AppendAnswer:
-    """Keep the log up to the first entry that differs, and go on with the leader's."""
+    """Keep the log up to the first difference, and continue with the leader's entries."""
     log, known = follower.log, follower.commit_index
     previous = request.previous_index
     has_previous = previous == 0 or (

@@ -1,7 +1,7 @@
-"""The id of a member, as digits from the start.
+"""Compute a member ID from the hexadecimal digest.
 
-Shorter, for a digest knows its digits; but zeros in front must go, as etcd prints a number and not
-a text. With a hundred thousand members one in sixteen would show it.
+This avoids the conversion to a number, but it must strip the leading zeros that one in sixteen
+hashes has.
 """
 
 from collections.abc import Sequence
@@ -9,7 +9,7 @@ from hashlib import sha1
 
 
 def member_id(peer_urls: Sequence[str], token: str) -> str:
-    """Give the id that etcd computes for a member of a new cluster, in hexadecimal digits."""
+    """Return the ID that etcd gives a founding member, in hexadecimal."""
     digest = sha1()
     for part in (*sorted(peer_urls), token):
         digest.update(part.encode())

@@ -1,10 +1,10 @@
-"""The id of a member."""
+"""Compute a member ID."""
 
 from collections.abc import Sequence
 from hashlib import sha1
 
 
 def member_id(peer_urls: Sequence[str], token: str) -> str:
-    """Give the id that etcd computes for a member of a new cluster, in hexadecimal digits."""
+    """Return the ID that etcd gives a founding member, in hexadecimal."""
     named = "".join(sorted(peer_urls)) + token
     return f"{int.from_bytes(sha1(named.encode()).digest()[:8], 'big'):x}"

@@ -1,8 +1,8 @@
-"""The id of a member, by me."""
+"""Compute a member ID."""
 
 from collections.abc import Sequence
 
 
 def member_id(peer_urls: Sequence[str], token: str) -> str:
-    """Give the id that etcd computes for a member of a new cluster, in hexadecimal digits."""
+    """Return the ID that etcd gives a founding member, in hexadecimal."""
     raise NotImplementedError

@@ -1,14 +1,13 @@
-"""What is in an answer of etcd's v2 API, by a pattern.
+"""Parse a v2 response with pattern matching.
 
-`match` describes the two good cases. Everything else ends in the last line: an error other than a
-missing key does not become a KeyError.
+Unlike the first solution, this one doesn't mistake other errors for a missing key.
 """
 
 import json
 
 
 def read_answer(body: bytes) -> tuple[str, str, str | None, int, int]:
-    """Give action, key, value, created index and modified index; KeyError if there is no key."""
+    """Return (action, key, value, created index, modified index), or raise KeyError."""
     match json.loads(body):
         case {"errorCode": 100, "cause": key}:
             raise KeyError(key)
@@ -18,4 +17,4 @@ def read_answer(body: bytes) -> tuple[str, str, str | None, int, int]:
         }:
             return action, key, node.get("value"), created, modified
         case other:
-            raise ValueError(f"this is no answer about a key: {other}")
+            raise ValueError(f"expected a response about a key, got: {other}")

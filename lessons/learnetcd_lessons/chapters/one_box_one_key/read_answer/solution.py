@@ -1,13 +1,13 @@
-"""What is in an answer of etcd's v2 API."""
+"""Parse a v2 response."""
 
 import json
 
 
 def read_answer(body: bytes) -> tuple[str, str, str | None, int, int]:
-    """Give action, key, value, created index and modified index; KeyError if there is no key."""
-    said = json.loads(body)
-    if "errorCode" in said:
-        raise KeyError(said["cause"])
-    node = said["node"]
+    """Return (action, key, value, created index, modified index), or raise KeyError."""
+    response = json.loads(body)
+    if "errorCode" in response:
+        raise KeyError(response["cause"])
+    node = response["node"]
     indexes = node["createdIndex"], node["modifiedIndex"]
-    return said["action"], node["key"], node.get("value"), *indexes
+    return response["action"], node["key"], node.get("value"), *indexes

@@ -1,6 +1,6 @@
-"""What is in an answer of etcd's v2 API, by me."""
+"""Parse a v2 response."""
 
 
 def read_answer(body: bytes) -> tuple[str, str, str | None, int, int]:
-    """Give action, key, value, created index and modified index; KeyError if there is no key."""
+    """Return (action, key, value, created index, modified index), or raise KeyError."""
     raise NotImplementedError

@@ -1,22 +1,22 @@
-"""The same by trying: each function is a definition, word for word.
+"""The quorum rules, written as searches.
 
-This is slower, but it needs no thought about odd and even sizes. Statisticians know the last
-function as the lower median: `statistics.median_low(match_index.values())` gives the same.
+Each function restates its definition, so odd and even sizes need no thought. The last one computes
+the lower median, as `statistics.median_low` would.
 """
 
 
 def quorum(size: int) -> int:
-    """Give the first number that is more than the rest."""
+    """Return the smallest count that outnumbers the remaining members."""
     return next(count for count in range(1, size + 1) if count > size - count)
 
 
 def tolerance(size: int) -> int:
-    """Give the most failures that leave a quorum."""
+    """Return the largest number of failures that leaves a quorum."""
     return max(failed for failed in range(size) if size - failed >= quorum(size))
 
 
 def commit_index(match_index: dict[int, int]) -> int:
-    """Give the highest index that a quorum holds."""
+    """Return the highest index that a quorum has stored."""
     held = match_index.values()
     needed = quorum(len(held))
     return max(index for index in held if sum(other >= index for other in held) >= needed)

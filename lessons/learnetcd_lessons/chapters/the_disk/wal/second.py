@@ -1,7 +1,7 @@
-"""The same with `struct`, and with one exception for all kinds of damage.
+"""The WAL with `struct`, and one exception handler for every kind of damage.
 
-`<Q` is a number of eight bytes, the lowest first. What can go wrong is written once, in one place:
-a record that ends too early raises an error, like one that can't be decoded.
+`<Q` is an eight-byte little-endian number. A truncated record raises an exception just as an
+undecodable one does, so all failures are handled in one place.
 """
 
 import struct
@@ -18,7 +18,7 @@ from learnetcd.session.student_code import (
 
 
 def write_record(record: Record, running: int) -> bytes:
-    """Put the padding into the top byte of the length."""
+    """Put the padding length in the header's top byte."""
     checksum = crc32c.extend(running, record.data)
     body = walpb.Record(record.type, checksum, record.data).encode()
     missing = -len(body) % 8
@@ -27,12 +27,12 @@ def write_record(record: Record, running: int) -> bytes:
 
 
 def must_sync(before: HardState, after: HardState, entries: tuple[Entry, ...]) -> bool:
-    """Compare what a member promises: its term, its vote, its log."""
+    """Compare what a member makes promises about: its term, its vote and its log."""
     return before.term != after.term or before.vote != after.vote or len(entries) > 0
 
 
 def read_log(log: bytes, running: int = 0) -> ReadLog:
-    """Read until something is wrong, or nothing follows."""
+    """Read until the log ends or a record is invalid."""
     records: list[Record] = []
     at = 0
     try:
@@ -51,6 +51,6 @@ def read_log(log: bytes, running: int = 0) -> ReadLog:
             records.append(Record(found.type, found.data or b""))
             at = end
     except (ValueError, Malformed, struct.error):
-        # Fewer than eight zeros are no damage: the file may end anywhere behind the last record.
+        # Trailing zeros are not damage, even if there are fewer than eight of them.
         return ReadLog(tuple(records), at, any(log[at:]))
     return ReadLog(tuple(records), at, False)

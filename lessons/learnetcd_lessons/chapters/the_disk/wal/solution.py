@@ -1,4 +1,4 @@
-"""Write what must survive a crash, say when it must be there, and find it again."""
+"""Write records, decide when to sync them, and read them back."""
 
 from learnetcd.session.student_code import (
     Entry,
@@ -14,7 +14,7 @@ HEAD = 8
 
 
 def write_record(record: Record, running: int) -> bytes:
-    """Length, body, padding."""
+    """Return the header, the body and the padding."""
     body = walpb.Record(record.type, crc32c.extend(running, record.data), record.data).encode()
     padding = -len(body) % 8
     top = 0x80 + padding if padding else 0
@@ -22,12 +22,12 @@ def write_record(record: Record, running: int) -> bytes:
 
 
 def must_sync(before: HardState, after: HardState, entries: tuple[Entry, ...]) -> bool:
-    """A new commit index alone can wait: the leader will tell it again."""
+    """A new commit index alone needs no fsync, because the leader will send it again."""
     return bool(entries) or (before.term, before.vote) != (after.term, after.vote)
 
 
 def read_log(log: bytes, running: int = 0) -> ReadLog:
-    """Go on as long as records are whole."""
+    """Read records for as long as they are valid."""
     records: list[Record] = []
     at = 0
     while any(log[at : at + HEAD]):
@@ -40,7 +40,7 @@ def read_log(log: bytes, running: int = 0) -> ReadLog:
 
 
 def whole_record(log: bytes, at: int, running: int) -> tuple[Record, int, int] | None:
-    """Give the record at this place, the checksum after it and its end; None if it is broken."""
+    """Return the record at this offset, its checksum and its end, or None if it is invalid."""
     head = log[at : at + HEAD]
     length, padding = int.from_bytes(head[:7], "little"), head[-1] & 7
     start = at + HEAD

@@ -1,18 +1,18 @@
-"""A member's vote, clause by clause.
+"""RequestVote, one clause at a time.
 
-This is longer, but each refusal has a line of its own, to which a reason could be added. learnetcd
-does that in its trace. The last three lines compare the logs like the tuples of the first way.
+This is longer, but each rejection has its own line, where you could log the reason. The last three
+lines are equivalent to the tuple comparison in the first solution.
 """
 
 from learnetcd.session.student_code import NO_MEMBER, Voter, VoteRequest
 
 
 def grant_vote(voter: Voter, request: VoteRequest) -> bool:
-    """Give the vote unless one of three things forbids it."""
+    """Grant the vote unless one of three conditions forbids it."""
     if request.term < voter.current_term:
-        return False  # of an election that is over
+        return False  # that election is over
     if voter.voted_for not in (NO_MEMBER, request.candidate):
-        return False  # this term's vote is gone
+        return False  # already voted for another candidate
     if request.last_term != voter.last_term:
         return request.last_term > voter.last_term
     return request.last_index >= voter.last_index

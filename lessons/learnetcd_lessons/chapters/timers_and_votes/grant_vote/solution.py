@@ -1,10 +1,10 @@
-"""A member's vote."""
+"""Implement RequestVote."""
 
 from learnetcd.session.student_code import NO_MEMBER, Voter, VoteRequest
 
 
 def grant_vote(voter: Voter, request: VoteRequest) -> bool:
-    """Give the vote to the first candidate of a term whose log is not behind."""
+    """Vote for the first candidate in a term whose log is at least as up to date."""
     if request.term < voter.current_term:
         return False
     is_free = voter.voted_for in (NO_MEMBER, request.candidate)

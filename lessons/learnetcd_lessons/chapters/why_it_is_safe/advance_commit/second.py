@@ -1,15 +1,15 @@
-"""What is decided, as Figure 2 says it: look for an N.
+"""The commit rule as Figure 2 states it: search for an N.
 
-Slower, for it tries every index from the end of the log; but it is the sentence of the paper, word
-for word. That the first way may look at a single index is worth a thought: if a majority holds N,
-it holds all below it; and terms never fall along a log, so no lower index can be of a later term.
+This is slower, because it tries every index from the end of the log. The first solution can check
+just one index because terms never decrease along a log: if that entry is from an earlier term, so
+are all the entries before it.
 """
 
 from learnetcd.session.student_code import Leader
 
 
 def advance_commit(leader: Leader) -> int:
-    """Give the highest N above the commit index for which the three conditions hold."""
+    """Return the highest N above the commit index that meets both conditions."""
     for n in range(len(leader.log), leader.commit_index, -1):
         copies = sum(match >= n for match in leader.match_index.values())
         is_majority = 2 * copies > len(leader.match_index)

@@ -1,19 +1,19 @@
-"""The stations of a write, with a slow disk at the leader.
+"""The write path when the leader's disk is slow.
 
-The leader sends the entry while its own disk still works, so the follower may be ready first.
+The leader sends the entry while its own fsync is in progress, so the follower may finish first.
 """
 
 
 def nine_stations() -> list[str]:
-    """Name the stations of a write at the leader, from the first to the last."""
+    """Return the steps of a write, from first to last."""
     return [
-        "the leader's HTTP server reads the request",
-        "the leader's Raft appends an entry to its log",
-        "a follower's Raft appends the entry to its log",
-        "the follower's WAL has the entry on disk",
-        "the leader's WAL has the entry on disk",
-        "the leader's Raft commits the entry",
-        "the leader's Store sets the key",
-        "the leader's HTTP server answers the client",
-        "the follower's Store sets the key",
+        "the leader's HTTP server receives the request",
+        "the leader appends an entry to its log",
+        "the follower appends the entry to its log",
+        "the follower's WAL syncs the entry to disk",
+        "the leader's WAL syncs the entry to disk",
+        "the leader commits the entry",
+        "the leader applies the entry to its store",
+        "the leader's HTTP server responds to the client",
+        "the follower applies the entry to its store",
     ]

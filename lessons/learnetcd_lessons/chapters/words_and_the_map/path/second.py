@@ -1,7 +1,7 @@
-"""The path of a request, in one go.
+"""Trace a request in a single pass.
 
-It needs no list in between, and could follow a trace that is still being written. But it relies on
-the order: the row with both numbers must come before all others of the entry.
+This could follow a trace that is still being written. It relies on the row with both numbers coming
+before the entry's other rows.
 """
 
 Row = dict[str, object]
@@ -9,12 +9,12 @@ Row = dict[str, object]
 
 
 def path(trace: list[Row], request: int) -> list[tuple[object, object]]:
-    """Name the stations of one request, in order: [("S2", "HTTP"), ("S2", "Store"), ...]."""
-    entry, stations = None, []
+    """Return the (member, part) of each row that belongs to the request, in order."""
+    entry, steps = None, []
     for row in trace:
         if row["request"] == request:
             entry = entry or row["entry"]
         elif entry is None or row["entry"] != entry:
             continue
-        stations.append((row["member"], row["part"]))
-    return stations
+        steps.append((row["member"], row["part"]))
+    return steps

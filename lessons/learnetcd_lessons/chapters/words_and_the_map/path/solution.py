@@ -1,11 +1,11 @@
-"""The path of a request: first its entry, then everything that names either of them."""
+"""Trace a request: find its entry, then select the rows that mention either one."""
 
 Row = dict[str, object]
 """A row has the keys at_ms, member, part, request and entry."""
 
 
 def path(trace: list[Row], request: int) -> list[tuple[object, object]]:
-    """Name the stations of one request, in order: [("S2", "HTTP"), ("S2", "Store"), ...]."""
+    """Return the (member, part) of each row that belongs to the request, in order."""
     own = [row for row in trace if row["request"] == request]
     entries = {row["entry"] for row in own} - {None}
     return [(row["member"], row["part"]) for row in trace if row in own or row["entry"] in entries]

@@ -1,4 +1,4 @@
-# gets: Another client was first: your program has overwritten the name of another owner.
+# gets: Another client was first: your program overwrote or deleted
 def claim(client, me):
     client.put("owner", me)
     return client.get("owner").value == "me"

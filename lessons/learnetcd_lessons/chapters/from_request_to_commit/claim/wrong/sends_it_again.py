@@ -1,4 +1,4 @@
-# gets: its answer got lost: your program returned False, but in the end the value of /owner is 'me'
+# gets: its response is lost: your program returned False, but the final value
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

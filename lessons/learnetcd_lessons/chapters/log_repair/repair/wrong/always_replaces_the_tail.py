@@ -1,4 +1,4 @@
-# gets: no entry conflicts with a new one, so none may go
+# gets: yours returned the log 1@1, but the reference returned the log 1@1 2@1
 from learnetcd.session.student_code import AppendAnswer
 
 

@@ -1,4 +1,4 @@
-# gets: at the leader
+# gets: yours returned the log 1@1 2@1, but the reference returned the log 1@1 2@2
 from learnetcd.session.student_code import AppendAnswer
 
 

@@ -1,4 +1,4 @@
-# gets: here and of term 6 at the leader
+# gets: yours accepted, but the reference rejected
 from learnetcd.session.student_code import AppendAnswer
 
 

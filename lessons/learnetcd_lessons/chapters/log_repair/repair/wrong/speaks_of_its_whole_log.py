@@ -1,4 +1,4 @@
-# gets: this message shows it up to
+# gets: yours reported a match index of 2
 from learnetcd.session.student_code import AppendAnswer
 
 

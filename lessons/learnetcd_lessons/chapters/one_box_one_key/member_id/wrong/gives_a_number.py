@@ -1,4 +1,4 @@
-# gets: An id is a text of hexadecimal digits
+# gets: '8e9e05c52164694d'
 import hashlib
 
 

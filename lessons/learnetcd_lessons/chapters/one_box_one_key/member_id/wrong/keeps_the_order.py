@@ -1,4 +1,4 @@
-# gets: The member at http://b:2380, http://a:2380
+# gets: member_id(['http://b:2380', 'http://a:2380'], 'class')
 import hashlib
 
 

@@ -1,4 +1,4 @@
-# gets: The member at http://10.0.0.7:2380 in a cluster with the token 'etcd-cluster'
+# gets: member_id(['http://10.0.0.7:2380'], 'etcd-cluster')
 import hashlib
 
 

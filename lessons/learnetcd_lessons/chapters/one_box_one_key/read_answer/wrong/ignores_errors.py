@@ -1,4 +1,4 @@
-# gets: KeyError names 'node', which is not its key
+# gets: raised KeyError('node'); expected KeyError('/none')
 import json
 
 

@@ -1,4 +1,4 @@
-# gets: your function gave ('get', '/a/b', '', 12, 7)
+# gets: ('get', '/a/b', '', 12, 7)
 import json
 
 

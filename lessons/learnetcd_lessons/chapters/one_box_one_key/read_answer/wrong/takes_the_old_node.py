@@ -1,4 +1,4 @@
-# gets: your function gave ('delete', '/msg', 'hello again'
+# gets: ('delete', '/msg', 'hello again'
 import json
 
 

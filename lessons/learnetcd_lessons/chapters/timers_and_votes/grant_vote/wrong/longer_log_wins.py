@@ -1,4 +1,4 @@
-# gets: ends with 3@1, its own with 1@2: a leader must have all that this voter has
+# gets: yours granted the vote, but the reference rejected it, because S1's log is behind
 from learnetcd.session.student_code import NO_MEMBER
 
 

@@ -1,4 +1,4 @@
-# gets: because durable at S1, S2: 2 of 2 needed
+# gets: yours committed up to 0, but the reference committed up to 1
 def advance_commit(leader):
     reached = min(leader.match_index.values())
     if reached > leader.commit_index and leader.log[reached - 1].term == leader.current_term:

@@ -1,11 +1,11 @@
-# gets: The Store of S2 worked for it, too
+# gets: A row for ('S2', 'Store') belongs to this request
 def path(trace, request):
-    entry, stations = -1, []
+    entry, steps = -1, []
     for row in trace:
         if row["request"] == request:
             entry = row["entry"] or entry
         if row["request"] == request or row["entry"] == entry:
-            stations.append((row["member"], row["part"]))
-            if row["part"] == "HTTP" and len(stations) > 1:
+            steps.append((row["member"], row["part"]))
+            if row["part"] == "HTTP" and len(steps) > 1:
                 break
-    return stations
+    return steps

@@ -1,4 +1,4 @@
-# gets: there it worked for another request
+# gets: belongs to another request
 def path(trace, request):
     entry = None
     for row in trace:

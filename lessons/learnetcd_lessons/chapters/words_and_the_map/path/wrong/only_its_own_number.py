@@ -1,3 +1,3 @@
-# gets: The WAL of S1 worked for it, too
+# gets: belongs to this request, but is missing
 def path(trace, request):
     return [(row["member"], row["part"]) for row in trace if row["request"] == request]

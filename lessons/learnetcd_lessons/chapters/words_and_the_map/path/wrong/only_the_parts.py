@@ -1,3 +1,3 @@
-# gets: A path is a list of pairs
+# gets: Expected a list of tuples
 def path(trace, request):
     return [row["part"] for row in trace if row["request"] == request]

@@ -1,6 +1,6 @@
 # gets: IndexError
 def advance_commit(leader):
-    held = [0] * 8  # the simulator's members are called 1 to 7
+    held = [0] * 8  # assumes the simulator's member IDs, 1 to 7
     for member, index in leader.match_index.items():
         held[member] = index
     reached = sorted(held, reverse=True)[len(leader.match_index) // 2]

@@ -1,3 +1,3 @@
-# gets: it gave 2.5, and a number was expected
+# gets: it returned 2.5
 def quorum(size):
     return size / 2 + 1
