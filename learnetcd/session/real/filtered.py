@@ -209,6 +209,17 @@ class FilteredSession(LiveSession):
                 break
             self._decide(decision)
         self._at_the_door = self._thread.do(self._cluster.at_the_door)
+        self._note_background(start, was_saved=was_saved)
+
+    def _catch_up(self) -> None:
+        """A client that disconnects after a pass is part of the background too."""
+        start, was_saved = self._timeline.step, not self.unsaved
+        super()._catch_up()
+        if self._is_ready and start == self._background.last:
+            self._note_background(start, was_saved=was_saved)
+
+    def _note_background(self, start: int, *, was_saved: bool) -> None:
+        """Record that the steps after `start` were not the user's."""
         if self._timeline.step == start:
             return
         self._history.loosen(start + 1, self._timeline.step)

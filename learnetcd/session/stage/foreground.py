@@ -10,6 +10,8 @@ from dataclasses import replace
 
 from learnetcd.session.run_tree import Background
 from learnetcd.session.stage.model import Beat, Frame
+from learnetcd.session.stage.spans import Span
+from learnetcd.simulator.decisions import Cancel, TellUnreachable
 
 
 class Foreground:
@@ -42,3 +44,16 @@ class Foreground:
             one for one in frame.clients if one.id not in self._hidden and one.state != "watching"
         )
         return replace(frame, clients=tuple(clients))
+
+
+def is_noise(span: Span, *, hides_watchers: bool) -> bool:
+    """Whether a span only notes closed connections, which real members do between two steps.
+
+    As a beat of its own, it would replace the caption of the crash that caused it.
+    """
+    watchers = span.before.clients.watching if hides_watchers else ()
+    return all(
+        isinstance(step.decision, TellUnreachable)
+        or (isinstance(step.decision, Cancel) and step.decision.request_id in watchers)
+        for step in span.steps
+    )

@@ -23,7 +23,7 @@ from learnetcd.session.session import Grain, Session
 from learnetcd.session.stage import scripts
 from learnetcd.session.stage.beats import beat_of, still_beat
 from learnetcd.session.stage.captions import Words, opening_words, shorten, words_of
-from learnetcd.session.stage.foreground import Foreground
+from learnetcd.session.stage.foreground import Foreground, is_noise
 from learnetcd.session.stage.frames import (
     client_of_view,
     frame_of,
@@ -59,8 +59,9 @@ class _Part:
 class _Outline:
     """The beats of the current branch of one history, from the world `origin` on."""
 
-    def __init__(self, history: History, opening: int) -> None:
+    def __init__(self, history: History, opening: int, *, hides_watchers: bool = False) -> None:
         self.history, self.opening = history, opening
+        self.hides_watchers = hides_watchers
         self.scene = history.beginning.title
         self.shows_disks = history.beginning.grain is Grain.EFFECT
         self.origin: World | None = None
@@ -90,7 +91,12 @@ class _Outline:
             origin, self.parts = self.parts[WINDOW // 2].span.before, self.parts[WINDOW // 2 :]
         self.origin = origin
         while (world := self._end(origin)).step < min(timeline.played_to, step + WINDOW):
-            self.parts.append(self.part(world, timeline.played_to))
+            part = self.part(world, timeline.played_to)
+            if self.parts and is_noise(part.span, hides_watchers=self.hides_watchers):
+                last = self.parts.pop().span
+                joined = Span(last.before, last.steps + part.span.steps, part.span.after)
+                part = _Part(joined, self.scene)
+            self.parts.append(part)
         return origin
 
     def part(self, world: World, last: int) -> _Part:
@@ -234,7 +240,7 @@ class Stage:
         if (background := session.background) and (
             self._outline is None or self._outline.opening < background.last
         ):  # background steps get no beats
-            self._outline = _Outline(history, background.last)
+            self._outline = _Outline(history, background.last, hides_watchers=True)
         if self._outline is None or self._outline.history is not history:
             opening = (
                 history.timeline.step

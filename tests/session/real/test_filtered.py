@@ -18,7 +18,9 @@ from learnetcd.errors import UserError
 from learnetcd.server.local.control_plane import find_programs
 from learnetcd.server.stepped.ticker import Ticker
 from learnetcd.session.real.filtered import GRACE_S, FilteredSession, writes_under
+from learnetcd.session.session import Session
 from learnetcd.session.stage import Stage
+from learnetcd.simulator.decisions import TellUnreachable
 from tests.session.live import WALL_MS, Curl, go_until, put, wait_for
 
 pytestmark = pytest.mark.outside
@@ -84,6 +86,16 @@ def test_an_election_is_left_to_the_user(session):
     assert not any(is_served(session, read, now_s) for now_s in (100, 200))
     session.run_until("leader")
     assert any(is_served(session, read, now_s) for now_s in (300, 400))
+
+
+def test_the_caption_of_a_crash_stays_when_the_others_notice_it():
+    session = Session.open()
+    session.run_until("leader")
+    stage, crashed = Stage(session), leader_of(session) % 3 + 1
+    session.crash(crashed)
+    assert stage.view().beat.kind == "crash"
+    session.choose(TellUnreachable(leader_of(session), crashed))
+    assert stage.view().beat.kind == "crash"
 
 
 def test_the_countdown_runs_from_the_arrival_of_a_write_to_its_response(session):

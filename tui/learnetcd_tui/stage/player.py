@@ -110,6 +110,10 @@ class Player:
             if any(client.state == "waiting" for client in view.beat.after.clients):
                 who = session.countdown or "A client is waiting."
                 return f"{who} Press → to step its request."
+            if session.background and all(
+                one.role != "leader" or not one.up for one in view.beat.after.members
+            ):
+                return "Without a leader, all requests wait. Press → to continue."
             if session.background and view.beat.after.clients:
                 return "Press ← to step back through this write, with no time limit."
             is_new = session.invitation and not view.beat.after.clients
