@@ -64,27 +64,39 @@ class Pieces:
 
 def recorded(session: Session, needs: str) -> dict[str, object]:
     """Record from the current step to the end. `needs` is the message for all other keys."""
-    pieces, view = Pieces(), session.view()
+    pieces = Pieces()
     walks = {act: walk(session, act, pieces) for act in WALKS if stops(session, act) <= MOST}
     if "next_change" not in walks:
         walks["next_change"] = walk(session, "next_change", pieces)
     walks.setdefault("step", walks["next_change"])
     acts = {name: key.act for name, key in NAMED.items() if key.act in (*walks, *SEEKS)}
     offered = ", ".join(f"[data-key='{name}']" for name in acts)
+    return stage_only(Stage(session), needs, pieces) | {
+        "walks": walks,
+        "marks": sorted({mark.step for mark in session.landmarks()}),
+        "acts": acts,
+        "greyed": f":not({offered}, [data-target^='step '])",
+    }
+
+
+def stage_only(stage: Stage, needs: str, pieces: Pieces) -> dict[str, object]:
+    """Record the stage, but only the first frame of Inspect: on the site, Python takes over."""
+    session = stage.session.full()
+    view, first = session.view(), frame(BrowserBridge(session), pieces)
     return {
         "code": session.share_code(),
-        "stage": recorded_script(Stage(session), MOST, view.step, view.length),
+        "stage": recorded_script(stage, MOST, view.step, view.length),
         "panes": [
             {"name": name, "title": title, "folded": name in panes.FOLDED}
             for name, title in panes.TITLES.items()
             if name != "why"  # its answers are computed on request
         ],
         "pieces": pieces.listed(),
-        "walks": walks,
-        "marks": sorted({mark.step for mark in session.landmarks()}),
-        "acts": acts,
+        "walks": {"step": [first]},
+        "marks": [],
+        "acts": {},
         "keys": list(NAMED),
-        "greyed": f":not({offered}, [data-target^='step '])",
+        "greyed": "",
         "needs": needs,
         "refusal": element("p", needs, class_="notice"),
     }
@@ -156,7 +168,9 @@ def stage(name: str, invitation: str = "", following: str = "") -> str:
     )  # fmt: skip
 
 
-def file_of(name: str, session: Session, command: str) -> str:
+def file_of(name: str, stage: Stage, command: str, has_python: bool) -> str:
     """Return the contents of `runs/NAME.js`. `command` opens the same run elsewhere."""
     needs = f"This is a recorded run. To change or continue it, run {command} or learnetcd lab."
-    return f'learnetcdRun("{name}", "{packed(recorded(session, needs))}");\n'
+    session = stage.session.full()
+    run = stage_only(stage, needs, Pieces()) if has_python else recorded(session, needs)
+    return f'learnetcdRun("{name}", "{packed(run)}");\n'

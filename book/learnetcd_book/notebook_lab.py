@@ -56,8 +56,7 @@ def add_to(folder: Path, python: str, notebooks: dict[str, str]) -> None:
     with tempfile.TemporaryDirectory(prefix="learnetcd-lab-") as name:
         work = Path(name)
         (work / "jupyter-lite.json").write_text(json.dumps(settings), encoding="utf-8")
-        for file, text in notebooks.items():
-            write(work / "notebooks" / file, json.dumps(joined(json.loads(text))))
+        write_notebooks(work / "notebooks", notebooks)
         words = ["build", "--lite-dir", str(work), "--output-dir", str(folder.resolve())]
         words += ["--contents", str(work / "notebooks"), "--no-sourcemaps", "--apps", "lab"]
         done = subprocess.run(
@@ -66,6 +65,20 @@ def add_to(folder: Path, python: str, notebooks: dict[str, str]) -> None:
         )  # fmt: skip
         if done.returncode:
             raise UserError(f"JupyterLite could not be built:\n{done.stdout}{done.stderr}")
+
+
+def update(folder: Path, pyodide: Path, notebooks: dict[str, str]) -> None:
+    """Give a built JupyterLite new versions of its notebooks and of learnetcd's source."""
+    write_notebooks(folder / "files", notebooks)
+    lock = json.loads((pyodide / LOCK).read_text(encoding="utf-8"))
+    lock["packages"]["learnetcd"] |= file_entry(pyodide / SOURCE, version=learnetcd.__version__)
+    (pyodide / LOCK).write_text(json.dumps(lock), encoding="utf-8")
+
+
+def write_notebooks(folder: Path, notebooks: dict[str, str]) -> None:
+    """Write notebooks in the form that JupyterLite reads."""
+    for file, text in notebooks.items():
+        write(folder / file, json.dumps(joined(json.loads(text))))
 
 
 def joined(part: Any) -> Any:  # noqa: ANN401  # any part of a notebook

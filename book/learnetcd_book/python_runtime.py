@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import shutil
 import subprocess
+import sys
 import tarfile
 import tempfile
 import zipfile
@@ -32,6 +33,16 @@ SOURCE = "learnetcd.zip"
 """Our own packages, for the pages and for the notebooks."""
 PACKAGES = ("learnetcd", "learnetcd_tui", "learnetcd_lessons", "learnetcd_book")
 
+PRECOMPILE = f"""
+import {{ loadPyodide }} from "./pyodide.mjs";
+const python = await loadPyodide();
+python.mountNodeFS("/site", process.cwd());
+python.unpackArchive(python.FS.readFile("/site/{SOURCE}"), "zip");
+const {{ add_bytecode }} = python.pyimport("learnetcd_book.precompile");
+add_bytecode("/site/python_stdlib.zip", "/site/{SOURCE}");
+"""
+"""A script for node."""
+
 
 def add_to(folder: Path, pyodide: Path | None = None) -> None:
     """Write everything that a page needs to run Python."""
@@ -41,7 +52,10 @@ def add_to(folder: Path, pyodide: Path | None = None) -> None:
             copy_runtime(fetched(Path(name)), folder)
     else:
         copy_runtime(pyodide, folder)
+    (folder / SOURCE).unlink(missing_ok=True)
     pack_source(folder / SOURCE)
+    if node := shutil.which("node"):
+        precompile(node, folder)
     shutil.copyfile(Path(__file__).parent / "theme" / "worker.js", folder / "worker.js")
 
 
@@ -77,12 +91,32 @@ def copy_runtime(pyodide: Path, folder: Path) -> None:
 
 
 def pack_source(path: Path) -> None:
-    """Zip the installed learnetcd packages, along with stubs for the unavailable ones."""
-    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as packed:
-        for name in no_sockets.MISSING:
-            packed.writestr(name, no_sockets.STAND_IN)
+    """Zip the installed learnetcd packages, along with stubs for the unavailable ones.
+
+    Bytecode in an existing archive is kept.
+    """
+    contents: dict[str, bytes | str] = dict.fromkeys(no_sockets.MISSING, no_sockets.STAND_IN)
+    if path.is_file():
+        with zipfile.ZipFile(path) as old:
+            contents |= {name: old.read(name) for name in old.namelist() if name.endswith(".pyc")}
+    new = path.with_suffix(".new")
+    with zipfile.ZipFile(new, "w", zipfile.ZIP_DEFLATED) as packed:
+        for name, content in contents.items():
+            packed.writestr(name, content)
         for package in PACKAGES:
             with as_file(files(package)) as root:
                 for file in sorted(root.rglob("*")):
                     if file.is_file() and "__pycache__" not in file.parts:
                         packed.write(file, Path(package) / file.relative_to(root))
+    new.replace(path)
+
+
+def precompile(node: str, folder: Path) -> None:
+    """Add bytecode to the archives. Without it the pages work too, but Python starts later."""
+    done = subprocess.run(
+        [node, "--input-type=module", "--eval", PRECOMPILE],
+        cwd=folder, capture_output=True, text=True, check=False,
+    )  # fmt: skip
+    if done.returncode:
+        reason = done.stderr.strip()[-300:]
+        print(f"The pages will start slowly, because node failed: {reason}", file=sys.stderr)

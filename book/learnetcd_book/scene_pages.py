@@ -17,14 +17,11 @@ from itertools import groupby
 
 from learnetcd.session.controller.start_here import START_HERE
 from learnetcd.session.figures.svg import element
-from learnetcd.session.stage import Stage
 from learnetcd.session.stage.scripts import following, title
 from learnetcd.simulator.language.library import load_scene, scene_names, scenes
 from learnetcd.simulator.language.scene_file import Scene
-from learnetcd.widgets.stage_still import thumbnail
 from learnetcd_book import frames, registers
 from learnetcd_lessons.content.chapter import chapters
-from learnetcd_lessons.terminal import pages as guiding
 
 LINKED = '<details class="frames" open><summary>The shared run</summary></details>'
 """The stepper for the run in the page's own address."""
@@ -39,7 +36,8 @@ A link to a run consists of this page's address, `#`, a share code and optionall
 `run.html#LE1-...@12`. In the TUI, press `x` to export a run's share code.
 """
 
-OPENING = f"```{{raw}} html\n{frames.stage('first-leader', 'Crash the leader')}\n```\n"
+OPENING_SCENE = "first-leader"
+OPENING = f"```{{raw}} html\n{frames.stage(OPENING_SCENE, 'Crash the leader')}\n```\n"
 """The start page opens on a running election."""
 
 ORPHAN = "---\norphan: true\n---\n"
@@ -60,7 +58,6 @@ MENU = """
 scenes/index
 ```
 """
-COMMAND = "learnetcd tui --scene {}"
 
 
 def pages() -> dict[str, str]:
@@ -72,19 +69,6 @@ def pages() -> dict[str, str]:
         "run.md": ORPHAN + RUN,
         **{f"scenes/{name}.md": scene_page(load_scene(name)) for name in scene_names()},
     }
-
-
-def runs() -> dict[str, str]:
-    """The recorded runs of the scenes."""
-    return {
-        name: frames.file_of(name, guiding.played(load_scene(name)), COMMAND.format(name))
-        for name in scene_names()
-    }
-
-
-def thumbnail_file(name: str) -> tuple[str, str]:
-    """The path and the text of a scene's thumbnail."""
-    return f"_static/thumbnails/{name}.svg", str(thumbnail(Stage.open(name)))
 
 
 def scene_page(scene: Scene) -> str:

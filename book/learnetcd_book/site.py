@@ -10,13 +10,14 @@ load nothing from outside the folder.
 
 from __future__ import annotations
 
+import shutil
 from argparse import Namespace
+from functools import partial
 from pathlib import Path
 
 from learnetcd_book import code_editor, command, notebook_lab, python_runtime
-from learnetcd_lessons.content.chapter import chapters
+from learnetcd_book.workspace import Workspace, workspace
 from learnetcd_lessons.jupyter.lab import needs
-from learnetcd_lessons.jupyter.notebook import file_name, text_of
 
 
 def run(args: Namespace) -> int:
@@ -24,11 +25,22 @@ def run(args: Namespace) -> int:
     out = Path(args.folder)
     needs("site", "jupyterlite_core", "jupyterlite_pyodide_kernel")
     command.refuse_unless_ours(out)
-    command.make(out, has_python=True)
-    python_runtime.add_to(out / "_static" / "python", args.pyodide)
-    if args.pyodide is None:  # with a folder, the build needs no npm
-        code_editor.add_to(out / "_static" / "editor")
-    notebooks = {file_name(chapter): text_of(chapter) for chapter in chapters()}
-    notebook_lab.add_to(out / "lab", "../_static/python", notebooks)
+    with workspace("site") as work:
+        html = command.build(work, has_python=True)
+        add_python(work, html, args.pyodide)
+        shutil.copytree(html, out, dirs_exist_ok=True)
     print(f"Built the site in {out}. To view it: python3 -m http.server -d {out}")
     return 0
+
+
+def add_python(work: Workspace, html: Path, pyodide: Path | None) -> None:
+    """Add the Python runtime, the code editor and JupyterLite to the pages."""
+    python, origin = html / "_static" / "python", str(pyodide and pyodide.resolve())
+    notebooks = {path.name: path.read_text("utf-8") for path in work.folder.glob("notebooks/*")}
+    add_lab = partial(notebook_lab.add_to, html / "lab", "../_static/python", notebooks)
+    work.once("Adding Python", origin, partial(python_runtime.add_to, python, pyodide))
+    work.once("Adding JupyterLite", origin, add_lab)
+    if pyodide is None:  # with a folder, the build needs no npm
+        work.once("Adding the editor", "", partial(code_editor.add_to, html / "_static" / "editor"))
+    python_runtime.pack_source(python / python_runtime.SOURCE)  # a chapter may have changed
+    notebook_lab.update(html / "lab", python, notebooks)

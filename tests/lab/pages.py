@@ -2,8 +2,9 @@
 
 from pathlib import Path
 
+from learnetcd.session.stage import Stage
 from learnetcd.widgets.looks import style_sheet
-from learnetcd_book import command, frames
+from learnetcd_book import frames, source_files
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal import pages
 from tests.places import ROOT
@@ -18,12 +19,13 @@ PAGE = """<!doctype html><meta charset="utf-8">
 def write_pages(folder: Path, bodies: dict[str, str], *, has_python: bool) -> None:
     """Write pages by their names, with the run `first-leader`."""
     session = pages.played(chapter_by_number(3).scene("first-leader"))
-    run = frames.file_of("first-leader", session, "learnetcd tui --scene first-leader")
+    command = "learnetcd tui --scene first-leader"
+    run = frames.file_of("first-leader", Stage(session), command, has_python)
     texts = {
         **{name: PAGE.format(body=body) for name, body in bodies.items()},
         "_static/widget.css": style_sheet(),
         "_static/book.css": (ROOT / "book/learnetcd_book/theme/book.css").read_text("utf-8"),
-        "_static/book.js": command.script(has_python=has_python),
+        "_static/book.js": source_files.script(has_python=has_python),
         "_static/runs/first-leader.js": run,
     }
     for name, text in texts.items():

@@ -3,6 +3,7 @@
 import json
 from collections.abc import Iterator
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 from playwright.sync_api import Browser, Page, expect
@@ -62,7 +63,7 @@ def test_the_first_picture_of_a_page_is_measured(folder: Path, browser: Browser)
 
 def test_a_page_that_is_opened_as_a_file_steps_the_recorded_run(folder: Path, page: Page):
     page.goto((folder / "scene.html").as_uri())
-    expect(page.locator(".verdict")).to_contain_text("Python could not start: it needs")
+    expect(page.locator(".verdict")).to_contain_text("Python could not start")
     page.get_by_role("button", name="Next", exact=True).click()
     expect(page.locator(".candidate .name")).to_have_text("S2")
 
@@ -79,17 +80,41 @@ def test_the_start_page_plays_an_election_and_invites_a_crash(folder: Path, page
     expect(page.locator(".crashed .name")).to_have_text("S2")
 
 
+def test_a_click_before_python_has_started_is_queued(site: str, page: Page):
+    held = []
+    page.context.route("**/learnetcd.zip", lambda route: held.append(route))
+    page.goto(f"{site}/scene.html")
+    page.get_by_role("button", name="Next", exact=True).click()
+    page.locator(".member.candidate").click()
+    page.get_by_role("button", name="Crash S2").click()
+    expect(page.locator(".le-stage")).to_contain_text("Python is still starting")
+    while not held:
+        page.wait_for_timeout(50)
+    held[0].continue_()
+    expect(page.locator(".crashed .name")).to_have_text("S2", timeout=PYTHON_MS)
+
+
+def test_the_modules_of_a_page_come_with_their_bytecode(folder: Path):
+    for archive, name in (
+        ("learnetcd.zip", "learnetcd/core/raft/__pycache__/log.cpython-314.pyc"),
+        ("python_stdlib.zip", "dataclasses.pyc"),
+    ):
+        with ZipFile(folder / "_static" / "python" / archive) as packed:
+            assert name in packed.namelist()
+
+
 def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, page: Page):
     page.goto(f"{site}/index.html")
     page.get_by_text("Step through first-leader here").click()
     page.get_by_role("button", name="Inspect").click()
     cluster = page.locator(".learnetcd").first
 
-    # The recorded run can be stepped at once; then Python takes over, at the same step.
+    # A step in Inspect waits for Python.
     cluster.get_by_role("button", name="step", exact=True).click()
-    expect(cluster.locator("[aria-live]")).to_contain_text("S2 votes for itself")
+    expect(cluster.locator("[aria-live]")).to_contain_text(
+        "S2 becomes a candidate", timeout=PYTHON_MS
+    )
     kill = cluster.get_by_role("button", name="crash", exact=True)
-    expect(kill).to_be_enabled(timeout=PYTHON_MS)
     expect(page.locator(bench.ALIVE)).to_be_visible()
     expect(cluster.locator(".pane-head")).to_contain_text("step 2 of 25")
     cluster.focus()
@@ -97,7 +122,7 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
     kill.click()
     expect(cluster.get_by_role("button", name="S2, down, term 1")).to_be_visible()
 
-    link = page.get_by_text("A link to this run").get_attribute("href")
+    link = page.get_by_text("Link to this run").get_attribute("href")
     assert link
 
     # The reader's code is judged as in the terminal, and is still there at the next visit.

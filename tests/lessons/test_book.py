@@ -44,7 +44,8 @@ def book(tmp_path_factory: pytest.TempPathFactory) -> Path:
     # In a process of its own: Sphinx warns of changes to come in its extensions.
     done = subprocess.run(
         [sys.executable, "-m", "learnetcd", "book", str(out)],
-        env=lab.environment(), capture_output=True, text=True, check=False,
+        env=lab.environment() | {"XDG_CACHE_HOME": str(tmp_path_factory.mktemp("cache"))},
+        capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert (done.returncode, done.stderr) == (0, "")
     assert f"Built the book: {out / 'index.html'}" in done.stdout

@@ -14,7 +14,7 @@ from learnetcd.simulator.language.library import load_scene, scene_names
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.share import code_of
 from learnetcd.widgets.stage_sprites import CANDIDATE
-from learnetcd_book import in_page, python_runtime, scene_pages, work_in_page
+from learnetcd_book import in_page, python_runtime, scene_pages, source_files, work_in_page
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import folder, judge_process
@@ -92,7 +92,8 @@ def test_each_scene_says_what_to_watch_for_and_what_one_knows_then():
         assert re.fullmatch(r"\*\*What to watch for:\*\* .{10,}", watch_for), name
         assert load_scene(name).claim.removesuffix(".") in heading + following, name
         assert f'data-run="{name}"' in stage
-    path, picture = scene_pages.thumbnail_file("split")
+    path = "_static/thumbnails/split.svg"
+    picture = source_files.scene("split", has_python=True)[f"source/{path}"]
     assert f'src="../{path}"' in pages["scenes/index.md"]
     assert len(re.findall(f'<circle [^>]*fill="{CANDIDATE}"', picture)) == 3
 

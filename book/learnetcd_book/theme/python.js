@@ -52,6 +52,8 @@ function startPython() {
   });
 }
 
+const QUEUED = "Python is still starting. Your action will follow in a moment.";
+
 let clusters = 0;
 
 // What a notebook calls the model: first a recorded one; from Python's start on the very cluster. `request`
@@ -81,12 +83,29 @@ function alive(first, request, told = () => {}) {
     tell();
     told(reply);
   };
+  // Until Python is ready, the recording serves steps. Anything else, and all that follows it, is queued.
+  let [isStarting, isQueuing] = [true, false];
+  const early = (state) => {
+    if (!isStarting || !state.stage) return state;
+    return { ...state, stage: { ...state.stage, interactive: true, notice: isQueuing ? QUEUED : "" } };
+  };
+  const sendEarly = (message) => {
+    isQueuing ||= !["seek", "show"].includes(message.stage?.do);
+    if (!isStarting || !isQueuing) return first.send(message);
+    hear(message).catch(() => {}); // `started` reports the failure
+    tell();
+  };
+  const started = hear();
+  started.catch(() => {
+    isStarting = false;
+    tell();
+  });
   return {
-    started: hear(),
-    get: (name) => shown ?? first.get(name),
+    started,
+    get: (name) => shown ?? early(first.get(name)),
     on: (_, listener) => listeners.add(listener),
     off: (_, listener) => listeners.delete(listener),
-    send: (message) => (shown ? hear(message) : first.send(message)),
+    send: (message) => (shown ? hear(message) : sendEarly(message)),
   };
 }
 

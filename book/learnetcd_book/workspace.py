@@ -1,0 +1,131 @@
+"""The workspace: a folder in the user's cache that lets a build reuse the previous one.
+
+    with workspace("site") as work:
+        work.run("Chapters", [Job("chapter 3", digest_of(its_files), make_its_pages)])
+
+A job runs again only if its inputs have changed. A change to learnetcd itself, or to the title or
+summary of any chapter, can affect every page, and therefore empties the workspace.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import shutil
+import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import ProcessPoolExecutor
+from contextlib import contextmanager
+from dataclasses import dataclass
+from hashlib import blake2b
+from importlib.metadata import distributions
+from importlib.resources import files
+from pathlib import Path
+
+from platformdirs import user_cache_path
+
+from learnetcd.errors import UserError
+from learnetcd.progress import counted, working
+from learnetcd_book.python_runtime import PACKAGES
+from learnetcd_lessons.content.chapter import chapters
+
+Texts = Mapping[str, str]
+"""The contents of files, by their paths in the workspace."""
+
+
+@dataclass(frozen=True, slots=True)
+class Job:
+    """A part of the build that can run in another process."""
+
+    name: str
+    inputs: str
+    """A digest of what it depends on, apart from learnetcd itself."""
+    make: Callable[[], Texts]
+
+
+@dataclass(frozen=True, slots=True)
+class Workspace:
+    """The files of the last build, and a stamp for each job that it finished."""
+
+    folder: Path
+
+    def run(self, label: str, jobs: Sequence[Job]) -> None:
+        """Run the jobs that are out of date, on all cores, and write their files."""
+        stale = [job for job in jobs if not self.has(job.name, job.inputs)]
+        pool = ProcessPoolExecutor()
+        try:
+            futures = [pool.submit(job.make) for job in stale]
+            for job, future in zip(counted(label, stale), futures, strict=True):
+                with self.redoing(job.name, job.inputs):
+                    self.write(future.result())
+        finally:
+            pool.shutdown(cancel_futures=True)
+
+    def once(self, label: str, inputs: str, work: Callable[[], None]) -> None:
+        """Call a function that writes into the workspace, unless that was done before."""
+        if not self.has(label, inputs):
+            with working(label), self.redoing(label, inputs):
+                work()
+
+    def write(self, texts: Texts) -> None:
+        """Write the files that differ, so that Sphinx does not read the others again."""
+        for name, text in texts.items():
+            path, data = self.folder / name, text.encode()
+            if not path.is_file() or path.read_bytes() != data:
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_bytes(data)
+
+    def has(self, name: str, inputs: str) -> bool:
+        """Whether this work was finished with the same inputs."""
+        stamp = self.folder / "stamps" / name
+        return stamp.is_file() and stamp.read_text(encoding="utf-8") == inputs
+
+    @contextmanager
+    def redoing(self, name: str, inputs: str) -> Iterator[None]:
+        """Count some work as finished only if it ends without an error."""
+        (self.folder / "stamps" / name).unlink(missing_ok=True)
+        yield
+        self.write({f"stamps/{name}": inputs})
+
+
+@contextmanager
+def workspace(name: str) -> Iterator[Workspace]:
+    """Open the workspace of one kind of build, waiting for any other build that uses it."""
+    work = Workspace(user_cache_path("learnetcd") / name)
+    try:
+        work.folder.parent.mkdir(parents=True, exist_ok=True)
+        lock = work.folder.with_suffix(".lock").open("w")
+    except OSError as error:
+        raise UserError(
+            f"Can't write to the cache folder {work.folder.parent}: {error.strerror}. "
+            "Set XDG_CACHE_HOME to a writable folder."
+        ) from None
+    with lock:
+        with working("Waiting for another build"):
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        if not work.has("learnetcd", common := common_inputs()):
+            shutil.rmtree(work.folder, ignore_errors=True)
+            work.write({"stamps/learnetcd": common})
+        yield work
+
+
+def common_inputs() -> str:
+    """Return a digest of everything but the contents of the chapters."""
+    own = {path for chapter in chapters() for path in files_of(chapter.package)}
+    code = [path for package in PACKAGES for path in files_of(package) if path not in own]
+    outline = [(chapter.slug, chapter.title, chapter.summary) for chapter in chapters()]
+    installed = sorted(f"{one.name} {one.version}" for one in distributions())
+    return digest_of(code, repr([outline, installed, sys.version]))
+
+
+def files_of(package: str) -> list[Path]:
+    """Return the source and data files of a package."""
+    found = Path(str(files(package))).rglob("*")
+    return sorted(path for path in found if path.is_file() and "__pycache__" not in path.parts)
+
+
+def digest_of(paths: Iterable[Path], more: str = "") -> str:
+    """Return a digest of the names and contents of files."""
+    hasher = blake2b(more.encode(), digest_size=16)
+    for path in paths:
+        hasher.update(bytes(path) + b"\0" + path.read_bytes())
+    return hasher.hexdigest()
