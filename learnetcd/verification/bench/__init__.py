@@ -1,9 +1,9 @@
 """`learnetcd bench`: what readable code costs on this machine.
 
-    learnetcd bench         the core and the simulator: events a second, memory, time travel
-    learnetcd bench check   the model checker and the swarm: transitions and events a second
+    learnetcd bench         the core and the simulator: events per second, memory, time travel
+    learnetcd bench check   the model checker and the swarm: transitions and events per second
     learnetcd bench class   a lecture: how soon 500 students see a step
-    learnetcd bench http    a real server and a real etcd: requests a second, watchers, start
+    learnetcd bench http    a real server and a real etcd: requests per second, watchers, start
     learnetcd bench stalls  how long one large request blocks a member, compared with etcd
     learnetcd bench site    the web pages: how soon a student sees a cluster, and breaks it
 

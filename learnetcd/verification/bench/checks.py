@@ -1,9 +1,9 @@
 """Benchmarks for the model checker and the swarm.
 
-    States up to depth 9, 3 members                   4,063    1.8 times those up to depth 8
-    The search, level by level: transitions a second  4,600    each a fork, a move, a key
-    The search, on files: transitions a second        1,500    the same, and bytes are read
-    The swarm: events a second                       16,000    every invariant checked after each
+    States up to depth 9, 3 members                   4,063    1.8 times as many as up to depth 8
+    Model checker, breadth first: transitions per second        4,600
+    Model checker, file-backed disks: transitions per second    1,500
+    Randomized runs: events per second                         16,000
 
 A *transition* is a search's unit of work: fork a world, make one move, check the invariants, and
 compute the state's key to see whether it is new. The number of states is machine-independent.
@@ -57,9 +57,9 @@ def rates(seconds: float = SECONDS) -> Iterator[Figure]:
     on_files = [start for start in starts if start.setup.disks == FILES]
     in_memory = [start for start in starts if start.setup.disks != FILES]
     for name, where, bounds, goal in (
-        ("level by level", in_memory, Bounds(), GOAL),
-        ("on files", on_files, Bounds(), 0),
-        ("by chance", starts, None, GOAL),
+        ("breadth first", in_memory, Bounds(), GOAL),
+        ("file-backed disks", on_files, Bounds(), 0),
+        ("random walks", starts, None, GOAL),
     ):
         search = Search(depth=DEPTH)
         began = time.process_time()
@@ -68,9 +68,9 @@ def rates(seconds: float = SECONDS) -> Iterator[Figure]:
                 break
         rate = search.transitions / (time.process_time() - began)
         yield Figure(
-            f"The search, {name}: transitions a second",
+            f"Model checker, {name}: transitions per second",
             f"{rate:,.0f}",
-            f"{search.transitions:,} of them, {len(search.keys):,} distinct states",
+            f"{search.transitions:,} transitions, {len(search.keys):,} distinct states",
             missed=missed(rate, goal, f"{goal:,}"),
         )
 
@@ -80,8 +80,8 @@ def swarm_rate(seeds: int = SEEDS) -> Figure:
     began = time.process_time()
     steps = sum(run_plan(plan_of(seed)).steps for seed in range(1, seeds + 1))
     rate = steps / (time.process_time() - began)
-    how = f"{steps:,} of them in {seeds} seeds, every invariant checked after each"
-    return Figure("The swarm: events a second", f"{rate:,.0f}", how)
+    how = f"{steps:,} events from {seeds} seeds, with all invariants"
+    return Figure("Randomized runs: events per second", f"{rate:,.0f}", how)
 
 
 # -- growth ----------------------------------------------------------------------------------------
@@ -93,7 +93,7 @@ def growth(levels: int = LEVELS) -> Iterator[Figure]:
     yield Figure(
         f"States up to depth {levels}, 3 members",
         f"{counts[-1]:,}",
-        f"{counts[-1] / counts[-2]:.1f} times those up to depth {levels - 1}: {row(counts)}",
+        f"{counts[-1] / counts[-2]:.1f} times as many as up to depth {levels - 1}: {row(counts)}",
         is_ratio=True,
     )
     depth = levels - 2

@@ -1,7 +1,7 @@
 """The cluster benchmark, which compares three learnetcd members with three real etcds.
 
-    PUT, 64 connections: acknowledged a second, etcd = 1      0.3 x   ours 900/s, etcd 3,000/s
-    From a leader's end to the next write, etcd = 1           1.0 x   ours 1.6 s, etcd 1.6 s
+    PUT, 64 connections: writes per second, etcd = 1      0.3 x   ours 900/s, etcd 3,000/s
+    Failover until the next write, etcd = 1           1.0 x   ours 1.6 s, etcd 1.6 s
     ...
 
 All six processes run throughout, with the same settings, disk and cores. One cluster is idle while
@@ -47,7 +47,7 @@ BETWEEN_KILLS_S = 1.0
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
     refuse_unless_comparable("cluster")
-    print("Measuring; this takes some minutes.\n")
+    print("Measuring; this takes a few minutes.\n")
     with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
         return measure(parts(Path(folder), args.kills))
 
@@ -57,7 +57,7 @@ def parts(folder: Path, kills: int) -> Iterator[Part]:
     with running("learnetcd", folder) as ours, running("etcd", folder) as etcd:
         yield "Idle members", partial(idle, ours, etcd)
         yield "Writes", partial(puts, ours, etcd)
-        yield "A late member", partial(to_catch_up, ours, etcd)
+        yield "A lagging member", partial(to_catch_up, ours, etcd)
         yield "Failover", partial(failovers, ours, etcd, kills)
 
 
@@ -87,7 +87,7 @@ class Cluster:
                 if said is not None and said["state"] == "StateLeader":
                     return place
             time.sleep(0.05)
-        raise AssertionError("nobody leads")
+        raise AssertionError("there is no leader")
 
     def kill(self, place: int) -> None:
         """SIGKILL."""
@@ -162,7 +162,7 @@ def idle(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     yield Figure(
         "Three idle members",
         f"{100 * used[0]:.1f} %",
-        f"of a core, together; etcd: {100 * used[1]:.1f} %",
+        f"of one core in total; etcd: {100 * used[1]:.1f} %",
         missed=missed(used[0], MOST_IDLE, "5 %", at_least=False),
     )
 
@@ -178,9 +178,9 @@ def puts(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     ratio = median(one.per_second / other.per_second for one, other in pairs)
     computing = median(other.cpu_us / one.cpu_us for one, other in pairs)
     yield Figure(
-        f"PUT, {CONNECTIONS} connections: a second, etcd = 1",
+        f"PUT, {CONNECTIONS} connections: writes per second, etcd = 1",
         f"{ratio:.2f} x",
-        f"at the leader, median of {TURNS} turns; for the same computing {computing:.2f} x",
+        f"at the leader, median of {TURNS} rounds; per unit of CPU time {computing:.2f} x",
         True,
         missed(ratio, LEAST_PUTS, f"{LEAST_PUTS} x"),
     )
@@ -189,7 +189,7 @@ def puts(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
         yield Figure(
             f"PUT, {CONNECTIONS} connections: {cluster.name}",
             f"{median(one.per_second for one in rates):,.0f}/s",
-            f"{median(one.cpu_us for one in rates):.0f} us of computing a write, of all members",
+            f"{median(one.cpu_us for one in rates):.0f} µs of CPU time per write, of all members",
         )
 
 
@@ -206,9 +206,9 @@ def to_catch_up(ours: Cluster, etcd: Cluster) -> Iterator[Figure]:
     seconds = {cluster.name: seconds_to_catch_up(cluster) for cluster in (ours, etcd)}
     mine, theirs = seconds[ours.name], seconds[etcd.name]
     yield Figure(
-        f"A member that missed {MISSED_WRITES:,} writes has them",
+        f"Catching up on {MISSED_WRITES:,} missed writes",
         f"{mine:.1f} s",
-        f"after its start, {mine / theirs:.1f} x etcd's {theirs:.1f} s",
+        f"after a restart; {mine / theirs:.1f} x etcd's {theirs:.1f} s",
         missed=missed(mine, MOST_CATCH_UP_S, "5 s", at_least=False),
     )
 
@@ -237,7 +237,7 @@ def failovers(ours: Cluster, etcd: Cluster, kills: int) -> Iterator[Figure]:
             gaps[cluster.name].append(gap(cluster, f"/kill{number}"))
     mine, theirs = median(gaps[ours.name]), median(gaps[etcd.name])
     yield Figure(
-        "From a leader's end to the next write, etcd = 1",
+        "Failover until the next write, etcd = 1",
         f"{mine / theirs:.2f} x",
         f"median of {kills} kills each; ours {mine:.2f} s, etcd {theirs:.2f} s",
         True,

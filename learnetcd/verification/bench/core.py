@@ -2,7 +2,7 @@
 
     An event, in a run ten times as long         1.02 x   50,000 steps against 500,000 ...
     Every invariant and every trace event        2.1 x    ...
-    Events a second, nothing watches             61,000   three members, one process ...
+    Events per second, nothing watches             61,000   three members, one process ...
 
 Ratios are listed first because they are comparable across machines. An *event* is one simulator
 decision, which is almost always a single input to a member: a message, a timer or a completed sync.
@@ -142,22 +142,22 @@ def rates() -> list[Figure]:
     ]
     turns = [[steps / make().go(steps) for make in kinds] for _ in range(TURNS)]
     bare, judged, local, full = map(median, zip(*turns, strict=True))
-    how = f"three members, one process; median of {TURNS} turns of {steps:,} events"
+    how = f"three members, one process; median of {TURNS} rounds of {steps:,} events"
     return [
-        Figure("Cost of the invariants of the whole cluster", f"{bare / judged:.2f} x", how, True),
-        Figure("Cost of every invariant and every trace event", f"{bare / full:.2f} x", how, True),
-        Figure("Events a second, without invariants", f"{bare:,.0f}", how),
+        Figure("Cost of the cluster-wide invariants", f"{bare / judged:.2f} x", how, True),
+        Figure("Cost of all invariants and trace events", f"{bare / full:.2f} x", how, True),
+        Figure("Events per second, without invariants", f"{bare:,.0f}", how),
         Figure(
-            "... with the invariants of the whole cluster",
+            "... with the cluster-wide invariants",
             f"{judged:,.0f}",
             "G1 to G9",
             missed=missed(judged, 15_000, "15,000"),
         ),
-        Figure("... with every invariant", f"{local:,.0f}", "G1 to L11"),
+        Figure("... with all invariants", f"{local:,.0f}", "G1 to L11"),
         Figure(
-            "... and with every trace event kept",
+            "... and all trace events",
             f"{full:,.0f}",
-            f"{len(kept) / steps:.1f} trace events an event",
+            f"{len(kept) / steps:.1f} trace events per event",
             missed=missed(full, 7_000, "7,000"),
         ),
     ]
@@ -172,7 +172,7 @@ def length_of_run() -> list[Figure]:
     # Alternate, so that changes in machine load affect both equally.
     ratio = median(late.go(block) / early.go(block) for _ in range(blocks))
     entries = late.world.member(1).raft.log.last_index
-    how = f"events {short:,} and {10 * short:,}, every invariant; {entries:,} entries in each log"
+    how = f"events {short:,} and {10 * short:,}, all invariants; {entries:,} entries in each log"
     return [
         Figure(
             "Cost of an event in a run ten times as long",
@@ -193,13 +193,13 @@ def time_travel() -> list[Figure]:
         began = time.perf_counter()
         timeline.seek(draw(1, 1, look, steps))
         took.append(1000 * (time.perf_counter() - began))
-    how = f"{looks} moments by chance in a run of {steps:,} events, every invariant"
+    how = f"{looks} random steps in a run of {steps:,} events, all invariants"
     return [
-        Figure("Any moment is shown within, at the median", f"{median(took):.1f} ms", how),
+        Figure("Seeking to a step: median", f"{median(took):.1f} ms", how),
         Figure(
-            "... at the most",
+            "... maximum",
             f"{max(took):.1f} ms",
-            "the same moments",
+            "the same steps",
             missed=missed(max(took), 50, "50 ms", at_least=False),
         ),
     ]
@@ -217,9 +217,7 @@ def memory() -> list[Figure]:
     each = held / timeline.length
     how = f"a timeline of {steps:,} events, with its frames, logs and stores"
     goal = missed(each, 500, "500 bytes", at_least=False)
-    return [
-        Figure("Memory for an event that can be gone back to", f"{each:.0f} bytes", how, True, goal)
-    ]
+    return [Figure("Memory per event that can be rewound to", f"{each:.0f} bytes", how, True, goal)]
 
 
 def long_timeline(steps: int) -> Timeline:
@@ -237,7 +235,7 @@ def repeats(seeds: int) -> list[Figure]:
     for seed in range(1, seeds + 1):
         first, second = (short_run(seed) for _ in range(2))
         same += first == second
-    how = "runs with all kinds of faults, 1,000 steps each, twice; `--seeds N` for another number"
+    how = "runs with all kinds of faults, 1,000 steps each, twice; `--seeds N` sets their number"
     goal = missed(same, seeds, "all")
     return [Figure("Same seed, same digest", f"{same:,} of {seeds:,}", how, True, goal)]
 
@@ -262,22 +260,22 @@ def peer() -> list[Figure]:
     """
     there = find_spec("pysyncobj") is not None
     if not there:
-        print("PySyncObj, our peer, is not here: `pip install pysyncobj` brings it.\n")
+        print("To compare with PySyncObj, install it: `pip install pysyncobj`.\n")
     figures: list[Figure] = []
     for at_a_time, words in ((1, "one at a time"), (500, "500 at a time")):
         how = f"three members in one process, CPU time of {WRITES:,} writes, {words}"
         ours = WRITES / median(our_writes(at_a_time) for _ in range(3))
         figures.append(
             Figure(
-                f"Writes a second, {words}", f"{ours:,.0f}", f"{how}; simulated network and disk"
+                f"Writes per second, {words}", f"{ours:,.0f}", f"{how}; simulated network and disk"
             )
         )
         if there:
             theirs = WRITES / median(their_writes(at_a_time) for _ in range(3))
             value = f"{ours / theirs:.2f} x"
             figures += [
-                Figure("... of PySyncObj", f"{theirs:,.0f}", f"{how}; loopback sockets, no disk"),
-                Figure(f"Writes a second, {words}, PySyncObj = 1", value, how, True),
+                Figure("... with PySyncObj", f"{theirs:,.0f}", f"{how}; loopback sockets, no disk"),
+                Figure(f"Writes per second, {words}, PySyncObj = 1", value, how, True),
             ]
     return figures
 

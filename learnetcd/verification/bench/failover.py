@@ -58,7 +58,7 @@ class Prober:
                 if self._is_acknowledged(connected) and sent_at >= since:
                     return time.perf_counter()
             time.sleep(max(0.0, now + PAUSE_S - time.perf_counter()))
-        raise AssertionError("the cluster acknowledges no write any more")
+        raise AssertionError("the cluster no longer acknowledges writes")
 
     def _send(self, now: float) -> None:
         connected = connect(next(self._ports))

@@ -34,7 +34,7 @@ def measure(parts: Iterable[Part]) -> int:
     """Measure all parts, print their figures and failures, and return the exit code."""
     figures: list[Figure] = []
     failed: list[str] = []
-    with noted(failed, "All parts from here on"):
+    with noted(failed, "All remaining parts"):
         for name, part in parts:
             with noted(failed, name):
                 found = part()
@@ -60,14 +60,14 @@ def some(count: int, seconds: float) -> int:
     if count:
         return count
     raise UserError(
-        f"No request was answered within {seconds:g} s, so there is nothing to compare: this "
-        "machine is busy with something else. End that, and try again."
+        f"No request completed within {seconds:g} s, so there is nothing to compare. This "
+        "machine is too busy; try again when it is idle."
     )
 
 
 def print_table(figures: Sequence[Figure]) -> None:
     """Print the table, ratios first: they are about the same on every machine."""
-    for title, is_ratio in (("The same on every machine", True), ("On this machine", False)):
+    for title, is_ratio in (("Independent of the machine", True), ("On this machine", False)):
         print(title)
         for figure in figures:
             if figure.is_ratio == is_ratio:

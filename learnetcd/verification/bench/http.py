@@ -1,7 +1,7 @@
 """The server benchmark, which compares learnetcd and etcd using the same client.
 
-    GET: answers a second, etcd = 1             0.4 x   ours 14,000/s, etcd 34,000/s
-    PUT, synced: answers a second, etcd = 1     0.4 x   ...
+    GET: requests per second, etcd = 1             0.4 x   ours 14,000/s, etcd 34,000/s
+    PUT, synced: requests per second, etcd = 1     0.4 x   ...
 
 The client alternates between the two servers in short rounds, so that changes in machine load
 affect both, and reports the median. CPU time per response is printed next to the rate, because it
@@ -49,7 +49,15 @@ TURN_S = 0.4
 TLS_TURNS = 11
 TLS_TURN_S = 0.6
 ENTRIES = 100_000
-GOALS = {"GET": 0.7, "PUT": 0.5, "Range": 0.3, "Put": 0.3}
+WORKLOADS = {
+    "PUT": ("PUT, synced", 0.5),
+    "GET": ("GET", 0.7),
+    "Put": ("Put over gRPC, synced", 0.5),
+    "Put+deadline": ("Put with a deadline", 0.5),
+    "Range": ("Range over gRPC", 0.7),
+    "Range+deadline": ("Range with a deadline", 0.7),
+}
+"""Each method's label, and its goal for plain Python. Writes come first, to create the key."""
 MOST_SECONDS_TO_START = 0.5
 MOST_SECONDS_TO_READ = 10.0
 MOST_GROWTH = 1.1
@@ -59,7 +67,7 @@ MOST_COST_OF_TLS = 1.2
 def run(args: Namespace) -> int:
     """Measure, and print the table."""
     refuse_unless_comparable("http")
-    print("Measuring; this takes about three minutes.\n")
+    print("Measuring; this takes about four minutes.\n")
     with TemporaryDirectory(prefix="learnetcd-bench-") as folder:
         return measure(parts(Path(folder), args.writes, args.v3_keys))
 
@@ -69,8 +77,8 @@ def refuse_unless_comparable(what: str) -> None:
     refuse_unless_linux(what)
     if not etcd_is_here():
         raise UserError(
-            f"`learnetcd bench {what}` compares with the real etcd, and there is no program `etcd`"
-            " here. Install it (on Debian: apt-get install etcd-server) and try again."
+            f"`learnetcd bench {what}` compares with the real etcd, but `etcd` was not found."
+            " Install it (on Debian: apt-get install etcd-server) and try again."
         )
 
 
@@ -94,49 +102,43 @@ def to_start(ours: Server, etcd: Server) -> Figure:
     """The time from launch to the first response."""
     seconds = ours.seconds_to_answer
     return Figure(
-        "From the start of a new member to its first answer",
+        "Start of a new member, until its first response",
         f"{1000 * seconds:.0f} ms",
-        f"{ours.computed_first:.2f} s of computing, most of it Python's imports; etcd: "
+        f"{ours.computed_first:.2f} s of CPU time, mostly imports; etcd: "
         f"{1000 * etcd.seconds_to_answer:.0f} ms",
         missed=missed(seconds, MOST_SECONDS_TO_START, "500 ms", at_least=False),
     )
 
 
-# -- requests a second -------------------------------------------------------------------------
+# -- requests per second -----------------------------------------------------------------------
 
 
 def rates(ours: Server, etcd: Server) -> Iterator[Figure]:
     """Measure reads and synced writes, alternating between the servers."""
     taken: dict[tuple[str, str], list[Rate]] = {}
     for _ in range(TURNS):
-        for method in ("PUT", "GET", "Put", "Range"):  # a read needs something to read
+        for method in WORKLOADS:
             for server in (ours, etcd):
                 measured = rate(server, method, TURN_S, CONNECTIONS)
                 taken.setdefault((method, server.name), []).append(measured)
-    how = f"one member, {CONNECTIONS} connections, one core; median of {TURNS} turns"
-    for method, words in (
-        ("GET", "GET"),
-        ("PUT", "PUT, synced"),
-        ("Range", "Range by gRPC"),
-        ("Put", "Put by gRPC, synced"),
-    ):
+    how = f"one member, {CONNECTIONS} connections, one core; median of {TURNS} rounds"
+    for method, (label, goal) in WORKLOADS.items():
         mine, theirs = taken[method, "learnetcd"], taken[method, "etcd"]
         pairs = list(zip(mine, theirs, strict=True))
         ratio = median(one.per_second / other.per_second for one, other in pairs)
         computing = median(other.cpu_us / one.cpu_us for one, other in pairs)
-        goal = GOALS[method]
         yield Figure(
-            f"{words}: answers a second, etcd = 1",
+            f"{label}: requests per second, etcd = 1",
             f"{ratio:.2f} x",
-            f"{how}; for the same computing {computing:.2f} x",
+            f"{how}; per unit of CPU time {computing:.2f} x",
             True,
             missed(ratio, goal, f"{goal} x"),
         )
         for name, found in (("ours", mine), ("etcd", theirs)):
             yield Figure(
-                f"{words}: {name}",
+                f"{label}: {name}",
                 f"{median(one.per_second for one in found):,.0f}/s",
-                f"{median(one.cpu_us for one in found):.0f} us of computing an answer",
+                f"{median(one.cpu_us for one in found):.0f} µs of CPU time per request",
             )
 
 
@@ -145,7 +147,7 @@ def rates(ours: Server, etcd: Server) -> Iterator[Figure]:
 
 def cost_of_tls(folder: Path) -> Figure:
     """How much TLS slows down reads, compared with etcd."""
-    name = "TLS: what it costs of the rate of GETs, etcd = 1"
+    name = "Slowdown of GETs under TLS, etcd = 1"
     pki = folder / "pki"
     try:
         certificates.make(pki)
@@ -164,7 +166,7 @@ def cost_of_tls(folder: Path) -> Figure:
     return Figure(
         name,
         f"{cost:.2f} x",
-        f"ours answers {mine:.2f} times as many without, etcd {theirs:.2f}; by computing "
+        f"ours is {mine:.2f} times as fast without TLS, etcd {theirs:.2f}; by CPU time "
         f"{computing:.2f} x",
         True,
         missed(cost, MOST_COST_OF_TLS, f"{MOST_COST_OF_TLS} x", at_least=False),
@@ -199,7 +201,7 @@ def to_read_a_log(folder: Path) -> Figure:
     return Figure(
         f"Start with a log of {ENTRIES:,} writes",
         f"{seconds:.1f} s",
-        f"read once, checked, applied; {computed:.1f} s of computing",
+        f"read, verified and applied; {computed:.1f} s of CPU time",
         missed=missed(seconds, MOST_SECONDS_TO_READ, "10 s", at_least=False),
     )
 
@@ -243,7 +245,7 @@ def flat_memory(folder: Path, writes: int) -> Figure:
     return Figure(
         f"Memory after {written:,} writes",
         f"{growth:.2f} x",
-        f"the most in the last quarter ({late // 1024} MiB) to that in the first",
+        f"the peak of the last quarter ({late // 1024} MiB), relative to the first",
         True,
         missed(growth, MOST_GROWTH, f"{MOST_GROWTH} x", at_least=False),
     )

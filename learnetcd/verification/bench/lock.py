@@ -1,6 +1,6 @@
 """The lock benchmark: how fast a lock changes hands among ten competing clients.
 
-    A lock that ten clients want: hand-overs a second, etcd = 1     0.5 x   ours 61/s, etcd 120/s
+    Lock handovers per second, 10 clients, etcd = 1     0.5 x   ours 61/s, etcd 120/s
 
 Each client acquires the lock, releases it immediately and tries again. A handover involves one
 deletion, nine events for the waiting clients, ten attempts to create the key and nine rejections.
@@ -39,9 +39,9 @@ def lock(ours: Server, etcd: Server) -> Figure:
     ]
     mine, theirs = (median(one) for one in zip(*found, strict=True))
     return Figure(
-        f"A lock that {CLIENTS} clients want: hand-overs a second, etcd = 1",
+        f"Lock handovers per second, {CLIENTS} clients, etcd = 1",
         f"{median(one / other for one, other in found):.2f} x",
-        f"ours {mine:,.0f}/s, etcd {theirs:,.0f}/s; the same recipe at both",
+        f"ours {mine:,.0f}/s, etcd {theirs:,.0f}/s; both with the same recipe",
         True,
     )
 

@@ -53,11 +53,11 @@ def proxy(ours: Server, etcd: Server, folder: Path) -> Figure:
         for number in range(len(pairs))
     )
     return Figure(
-        "Proxy: answers to GETs through it, directly = 1",
+        "GETs per second through the proxy, direct = 1",
         f"{our_get.of_rate:.2f} x",
         f"etcd's {its_get.of_rate:.2f}; PUTs {our_put.of_rate:.2f}, etcd's {its_put.of_rate:.2f}; "
-        f"{our_get.computing_us:.0f} us of computing a GET, {our_get.of_direct:.2f} times what the "
-        f"member needs; etcd's {its_get.computing_us:.0f} us, {its_get.of_direct:.2f} times",
+        f"{our_get.computing_us:.0f} µs of CPU time per GET, {our_get.of_direct:.2f} times the "
+        f"member's; etcd's {its_get.computing_us:.0f} µs, {its_get.of_direct:.2f} times",
         True,
         missed(our_get.of_rate, GOAL, f"{GOAL} x"),
     )

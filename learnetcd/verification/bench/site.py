@@ -45,7 +45,7 @@ def run(args: Namespace) -> int:
     """Measure, and print the table."""
     site: Path = args.site
     if not (site / SCENE).is_file():
-        raise UserError(f"{site} has no pages to measure; make them by: learnetcd site {site}")
+        raise UserError(f"{site} has no pages to measure. Build them with: learnetcd site {site}")
     with chromium() as browser:
         print("Measuring; this takes half a minute.\n")
         return measure(
@@ -60,14 +60,11 @@ def chromium() -> Iterator[Browser]:
         from playwright.sync_api import sync_playwright  # needs the `dev` extra
     except ImportError:
         raise UserError(
-            f"This needs playwright, which drives a browser. Type: {how_to_add('dev')}"
+            f"This needs playwright, which drives a browser. Install it with: {how_to_add('dev')}"
         ) from None
     program = shutil.which("chromium") or shutil.which("google-chrome")
     if program is None:
-        raise UserError(
-            "This needs the browser Chromium, which is not here: install it (on Debian: apt-get "
-            "install chromium)."
-        )
+        raise UserError("Chromium was not found. Install it (on Debian: apt-get install chromium).")
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=program, args=ASKS_NOBODY)
         yield browser
@@ -97,9 +94,9 @@ def page(browser: Browser, site: Path, path: str = SCENE, visits: int = 2) -> It
             began = time.monotonic()
             tab.goto(f"{address}/{path}", wait_until="commit")
             tab.locator(".le-stage .member").first.wait_for()
-            yield figure(f"Visit {number}: a run is seen", began, sent, MOST_SECONDS_TO_SEE)
+            yield figure(f"Visit {number}: the run is visible", began, sent, MOST_SECONDS_TO_SEE)
             tab.locator(ALIVE).first.wait_for()
-            yield figure("... the cluster answers all keys", began, sent, MOST_SECONDS_TO_RUN)
+            yield figure("... Python responds", began, sent, MOST_SECONDS_TO_RUN)
             tab.close()
     student.close()
 

@@ -35,12 +35,12 @@ def many_v3_keys(folder: Path, count: int) -> Iterator[Figure]:
     yield Figure(
         f"Start with {count:,} v3 keys",
         f"{seconds:.1f} s",
-        f"{computed:.1f} s of computing",
+        f"{computed:.1f} s of CPU time",
     )
     yield Figure(
-        "Memory for a v3 key with a value of 100 bytes",
+        "Memory per v3 key with a 100-byte value",
         f"{1024 * (memory - least) / count:.0f} bytes",
-        f"{memory // 1024} MiB in all; {least // 1024} MiB without keys",
+        f"{memory // 1024} MiB in total; {least // 1024} MiB without keys",
     )
 
 

@@ -68,13 +68,13 @@ def told(way: Way, server: Server, is_ours: bool) -> Iterator[Figure]:
     count = json.loads(out)["told"]
     goal = missed(each, MOST_KIB_A_WATCHER, "20 KiB", at_least=False) if is_ours else ""
     yield Figure(
-        f"An idle watcher by {way.name}: {server.name}",
+        f"Memory per idle watcher over {way.name}: {server.name}",
         f"{each:.1f} KiB",
-        "its memory",
+        "resident memory",
         missed=goal,
     )
     yield Figure(
-        f"Watchers by {way.name} that are told: {server.name}",
+        f"Watchers notified over {way.name}: {server.name}",
         f"{count:,}",
         f"of {WATCHERS:,}, all within {took:.1f} s",
         missed=missed(count, WATCHERS, "all"),

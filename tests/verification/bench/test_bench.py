@@ -48,5 +48,5 @@ def test_a_part_that_fails_takes_no_other_figure_with_it(capsys: pytest.CaptureF
     assert "First half" in said
     assert "Hand-overs" in said
     assert "FAILED: Halves: this machine is busy\n" in said
-    assert "FAILED: All parts from here on: ConnectionError\n" in said
+    assert "FAILED: All remaining parts: ConnectionError\n" in said
     assert figure.measure([("Lock", list)]) == 0

@@ -24,6 +24,6 @@ def test_the_table_says_transitions_events_and_growth(
     monkeypatch.setattr(checks.growth, "__defaults__", (4,))
     assert cli.main(["bench", "check"]) == 0
     said = capsys.readouterr().out
-    assert "The search, level by level: transitions a second" in said
-    assert "The swarm: events a second" in said
-    assert "times those up to depth 3: " in said
+    assert "Model checker, breadth first: transitions per second" in said
+    assert "Randomized runs: events per second" in said
+    assert "times as many as up to depth 3: " in said

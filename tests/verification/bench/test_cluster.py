@@ -23,7 +23,7 @@ def test_every_figure_of_a_cluster_is_measured(tmp_path: Path, monkeypatch: pyte
         assert ours.servers[leader].process.poll() is None  # it was started again
     assert idle.value.endswith(" %")
     assert puts.value == "1.00 x"
-    assert late.name == "A member that missed 50 writes has them"
+    assert late.name == "Catching up on 50 missed writes"
     assert seconds > 0.1
 
 

@@ -98,5 +98,5 @@ def test_a_server_that_ends_by_itself_is_noticed(tmp_path: Path, monkeypatch: py
 
 def test_a_machine_that_answers_nothing_is_told_so_in_a_sentence():
     assert some(3, 0.5) == 3
-    with pytest.raises(UserError, match=r"No request was answered within 0\.5 s"):
+    with pytest.raises(UserError, match=r"No request completed within 0\.5 s"):
         some(0, 0.5)

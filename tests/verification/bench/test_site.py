@@ -11,10 +11,10 @@ from learnetcd.verification.bench import site
 
 
 def test_what_is_missing_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
-    with pytest.raises(UserError, match=f"make them by: learnetcd site {tmp_path}"):
+    with pytest.raises(UserError, match=f"Build them with: learnetcd site {tmp_path}"):
         site.run(Namespace(site=tmp_path))
     monkeypatch.setattr(shutil, "which", lambda _: None)
-    with pytest.raises(UserError, match="needs the browser Chromium"), site.chromium():
+    with pytest.raises(UserError, match="Chromium was not found"), site.chromium():
         pass
 
 

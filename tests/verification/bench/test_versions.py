@@ -40,4 +40,4 @@ def test_a_busy_moment_does_not_count_and_a_cost_misses_the_goal():
 
 def test_a_folder_without_learnetcd_is_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]):
     assert main(["bench", "http", "--against", str(tmp_path)]) == 2
-    assert "holds no source of learnetcd" in capsys.readouterr().err
+    assert "is not a checkout of learnetcd" in capsys.readouterr().err
