@@ -1,4 +1,4 @@
-# gets: because no entry conflicts with a new one, so none may go
+# gets: yours returned the log 1@1, but
 from learnetcd.session.student_code import AppendAnswer
 
 

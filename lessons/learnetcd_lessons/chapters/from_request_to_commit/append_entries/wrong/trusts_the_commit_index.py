@@ -1,4 +1,4 @@
-# gets: the leader's commit index is 1, this message reaches to 0
+# gets: yours set the commit index to 1
 from learnetcd.session.student_code import AppendAnswer
 
 

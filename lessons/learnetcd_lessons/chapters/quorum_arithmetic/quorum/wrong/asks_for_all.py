@@ -1,3 +1,3 @@
-# gets: are more than half already
+# gets: yours returned a quorum of 3
 def quorum(size):
     return size

@@ -1,3 +1,3 @@
-# gets: a number was expected
+# gets: it returned 2.5
 def quorum(size):
     return size / 2 + 1

@@ -1,4 +1,4 @@
-# gets: could decide something else
+# gets: yours returned a quorum of 2
 def quorum(size):
     return (size + 1) // 2
 

@@ -1,3 +1,3 @@
-# gets: are left then
+# gets: yours returned a fault tolerance of 1
 def tolerance(size):
     return size // 2

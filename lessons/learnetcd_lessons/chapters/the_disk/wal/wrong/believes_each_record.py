@@ -1,4 +1,4 @@
-# gets: begins no whole record
+# gets: a corrupt record
 def whole_record(log, at, running):
     head = log[at : at + HEAD]
     length, padding = int.from_bytes(head[:7], "little"), head[-1] & 7

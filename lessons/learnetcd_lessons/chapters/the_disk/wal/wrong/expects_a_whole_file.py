@@ -1,4 +1,4 @@
-# gets: and then something broken, because at byte 0
+# gets: a corrupt record
 def whole_record(log, at, running):
     head = log[at : at + HEAD]
     length, padding = int.from_bytes(head[:7], "little"), head[-1] & 7

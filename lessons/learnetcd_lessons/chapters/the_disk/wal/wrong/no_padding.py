@@ -1,4 +1,4 @@
-# gets: the lowest first, the padding on top
+# gets: yours wrote 00 00 00 08
 def write_record(record, running):
     body = walpb.Record(record.type, crc32c.extend(running, record.data), record.data).encode()
     padding = 0

@@ -1,3 +1,3 @@
-# gets: because the term rose from 0 to 1
+# gets: because the term increased
 def must_sync(before, after, entries):
     return bool(entries)

@@ -1,3 +1,3 @@
-# gets: only the commit index moved, and that can be learned again
+# gets: yours waited for fsync
 def must_sync(before, after, entries):
     return True

@@ -1,3 +1,3 @@
-# gets: and an entry is acknowledged
+# gets: entries must be durable
 def must_sync(before, after, entries):
     return (before.term, before.vote) != (after.term, after.vote)
