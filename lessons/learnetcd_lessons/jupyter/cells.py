@@ -73,7 +73,7 @@ class Said:
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         """Words and picture, for a notebook."""
-        words = f"<p>{html.escape(self.text).replace(chr(10), '<br>')}</p>"
+        words = f'<p style="white-space: pre-wrap">{html.escape(self.text)}</p>'
         picture = self.figure.svg if self.figure else ""
         return {"text/html": words + picture, "text/plain": repr(self)}
 
@@ -235,7 +235,8 @@ class Lesson:
                 return Said(f"Pass your function: lesson.check({name!r}, {name})")
         if verdict.passed:
             self.solved.add(name)
-        return Said(f"{'Done' if verdict.passed else 'Not yet'}: {verdict.sentence}")
+        output = f"\n\nOutput:\n{verdict.printed.rstrip()}" if verdict.printed.strip() else ""
+        return Said(f"{'Done' if verdict.passed else 'Not yet'}: {verdict.sentence}{output}")
 
     def check_code(self, exercise: Code | Commands, text: str) -> ExerciseResult:
         """Judge the text of a cell; in a learner's folder it becomes the file of the exercise."""

@@ -168,7 +168,7 @@ def outcome(id_: str, verdict: ExerciseResult) -> str:
     heading = f"{'Done' if verdict.passed else 'Not yet'}: {id_} {title_of(id_)}"
     lines = [heading, fitted(verdict.sentence)]
     if verdict.printed.strip():
-        lines += ["", "Your code printed:", verdict.printed.rstrip()]
+        lines += ["", "Output:", verdict.printed.rstrip()]
     if not verdict.passed and not id_.endswith("quiz"):
         lines.append(f"For a hint: learnetcd lesson hint {id_}")
     return "\n".join(lines)
