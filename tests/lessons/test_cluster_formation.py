@@ -15,13 +15,13 @@ ALONE = "But it fails if etcd-0-8 stops, because the others cannot reach each ot
 NONE = "No cluster: no member reaches a majority."
 
 VERDICTS = {
-    "as in the article": ALL,
+    "the original files": ALL,
     "etcd-0-14 has the members in another order": ALL,
     "etcd-0-14 has another token": TWO,
     "each host has a token of its own": NONE,
     "etcd-0-14 does not list etcd-0-8": TWO,
     "etcd-0-14 has no ETCD_INITIAL_CLUSTER": f"{TWO} etcd-0-14 is a cluster of its own.",
-    "etcd-0-14 has the name of its neighbour": TWO,
+    "etcd-0-14 has the name of another host": TWO,
     "etcd-0-14 has the state 'existing'": ALL,
     "all three have the state 'existing'": NONE,
     "etcd-0-14 listens for members only at 127.0.0.1": ALL,
@@ -34,8 +34,8 @@ def test_what_the_examples_form(title: str):
     assert formed(files(title)).verdict == VERDICTS[title]
 
 
-def test_the_article_has_the_ids_that_it_prints():
-    ids = [host.id for host in formed(files("as in the article")).hosts]
+def test_the_original_files_give_the_ids_that_etcd_computes():
+    ids = [host.id for host in formed(files("the original files")).hosts]
     assert ids == ["2d2e457c6a1a76cb", "d2d2e9fc758e6790", "56e0b6dad4c53d42"]
 
 

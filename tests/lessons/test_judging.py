@@ -137,10 +137,10 @@ def test_a_long_run_is_watched_by_its_file(here: Path):
 @pytest.mark.parametrize(
     ("act", "said"),
     [
-        ("run 1 s", "Oak still has the lock. It lives for five seconds."),
-        ("crash S1\ncrash S2\ncrash S3", "Oak still has the lock."),
-        ("delete S1 lock", "Oak's lock was deleted, so it did not end by its time. Begin again"),
-        ("put S1 lock=elm", "Oak's lock was written again, so it did not end by its time."),
+        ("run 1 s", "Oak still holds the lock"),
+        ("crash S1\ncrash S2\ncrash S3", "Oak still holds the lock"),
+        ("delete S1 lock", "Oak's lock was deleted."),
+        ("put S1 lock=elm", "Oak's lock was overwritten."),
     ],
 )
 def test_a_lock_that_will_not_end_by_its_time_is_told(here: Path, act: str, said: str):

@@ -1,4 +1,4 @@
-"""The configuration files of the article's three hosts, and common operator mistakes in them.
+"""The configuration files of three example hosts, and common operator mistakes in them.
 
     files("etcd-0-14 has another token")    three texts like /etc/etcd/etcd.conf
 
@@ -29,7 +29,7 @@ MEMBERS = ",".join(f"{name}=http://{address}:2380" for name, address in HOSTS.it
 LAST = "etcd-0-14=http://172.16.0.14:2380"
 
 CHANGES: dict[str, tuple[tuple[tuple[str, ...], str, str], ...]] = {
-    "as in the article": (),
+    "the original files": (),
     "etcd-0-14 has the members in another order": (
         (("etcd-0-14",), MEMBERS, ",".join(reversed(MEMBERS.split(",")))),
     ),
@@ -43,7 +43,7 @@ CHANGES: dict[str, tuple[tuple[tuple[str, ...], str, str], ...]] = {
     "etcd-0-14 has no ETCD_INITIAL_CLUSTER": (
         (("etcd-0-14",), f'ETCD_INITIAL_CLUSTER="{MEMBERS}"\n', ""),
     ),
-    "etcd-0-14 has the name of its neighbour": (
+    "etcd-0-14 has the name of another host": (
         (("etcd-0-14",), 'NAME="etcd-0-14"', 'NAME="etcd-0-17"'),
     ),
     "etcd-0-14 has the state 'existing'": ((("etcd-0-14",), '"new"', '"existing"'),),
@@ -58,7 +58,7 @@ CHANGES: dict[str, tuple[tuple[tuple[str, ...], str, str], ...]] = {
         for name in ("etcd-0-17", "etcd-0-14")
     ),
 }  # fmt: skip
-"""For each title: the hosts whose files differ from the article, the old text and the new one."""
+"""For each title: the hosts whose files differ from the original, the old text and the new one."""
 
 
 FORMS = {"hosts": CHANGES}
@@ -99,4 +99,4 @@ def configuration_of(text: str) -> Configuration:
 def table(form: str) -> str:
     """Return a Markdown table of a form's examples and the clusters that they produce."""
     rows = [f"| {title} | {formed(files(title)).verdict} |" for title in FORMS[form]]
-    return "\n".join(["| the files | what they form |", "|---|---|", *rows])
+    return "\n".join(["| configuration | result |", "|---|---|", *rows])

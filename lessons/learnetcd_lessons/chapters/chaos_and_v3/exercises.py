@@ -1,11 +1,11 @@
-"""The exercises of chapter 16: half-ill clusters, and what v3 gives their clients."""
+"""The exercises of chapter 16: partial failures."""
 
 from __future__ import annotations
 
 from itertools import pairwise
 
-from learnetcd.simulator.decisions import Campaign, SetTimer, Skew
-from learnetcd_lessons.checks.clients import ME
+from learnetcd.simulator.decisions import Campaign, SetTimer, Skew, Transfer
+from learnetcd_lessons.checks.clients import ME, late_commits
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     ClientProgram,
@@ -20,7 +20,7 @@ from learnetcd_lessons.checks.exercise import (
     Weather,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import disturbed
+from learnetcd_lessons.checks.goals import no_crash
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -30,13 +30,13 @@ HIGHEST_TERM = 20
 
 
 def terms_rose(run: Run) -> str:
-    """All members live and are in a high term, and no timer was touched."""
-    if disturbed(run):
-        return "All three must be alive, all the time: no crash and no pause."
-    by_hand = [*run.decided(Campaign)[1:], *run.decided(SetTimer), *run.decided(Skew)]
-    if by_hand:  # the first one made S1 the leader
-        return "You have set off a timer yourself, or changed a clock. Only cables may fail here."
-    terms = {member: run.world.member(member).raft.term for member in run.world.member_ids}
+    """Every member has reached a high term, through network faults alone."""
+    if forbidden := no_crash(run):
+        return forbidden
+    by_learner = run.decisions[run.start_step :]
+    if any(isinstance(one, Campaign | SetTimer | Skew | Transfer) for one in by_learner):
+        return "You forced an election or changed a timer. Only the network may fail here."
+    terms = {member: run.world.member(member).raft.term for member in run.world.alive_ids}
     lowest = min(terms, key=terms.__getitem__)
     if terms[lowest] <= HIGHEST_TERM:
         return f"S{lowest} is in term {terms[lowest]}. All three must get above {HIGHEST_TERM}."
@@ -45,19 +45,21 @@ def terms_rose(run: Run) -> str:
 
 TERMS_RISE = MakeIt(
     name="terms_rise",
-    title="Twenty elections, and all are alive",
+    title="Twenty elections without a crash",
     task="""
-S1 leads in term 1. Bring all three members above term 20. No member may crash or pause, and you may
-not touch a timer or a clock. Only cables may fail: `cut` and `heal`.
+S1 is the leader of term 1. Bring all three members above term 20, using only network faults. You
+may not crash or pause a member, force an election, or change a timer or a clock.
 
-`cut 1>3` cuts one direction. `run 40 s` lets time pass, and does not count as an act.
+    cut 1|23        partition the network into groups
+    cut 2>1 3>1     drop messages in one direction only, here on two links
+    heal            repair all links
+    run 40 s        let time pass
 """,
     hints=Hints(
-        question="What makes a member stand for election, again and again? And which members hear "
-        "of its new term?",
-        rule="Raft §5.2: a follower that hears no leader for an election timeout stands, in a new "
-        "term. §5.1: a member that hears of a higher term takes it over, and a leader steps down.",
-        near="S3 must hear no other member, and all others must hear S3.",
+        question="What makes a member keep starting elections, and who learns of its new terms?",
+        rule="Raft §5.2: a follower that hears from no leader starts an election in a new term. "
+        "§5.1: any member that sees a higher term adopts it.",
+        near="Stop all messages to S3, but let S3's own messages through.",
     ),
     goal=terms_rose,
 )
@@ -65,66 +67,69 @@ not touch a timer or a clock. Only cables may fail: `cut` and `heal`.
 # --- predict --------------------------------------------------------------------------------------
 
 WHO_LEADS = (
-    Option("S1 still leads, and has led all the time", "S1 leads and not S1 term 2"),
-    Option("S1 has lost its office, though it may have it again", "S1 term 2"),
+    Option("S1 remains the leader throughout", "S1 leads and not S1 term 2"),
+    Option("S1 steps down at some point", "S1 term 2"),
 )
-DEAF = "cut 2>1 3>1; run 10 s"
+CANNOT_RECEIVE = "cut 2>1 3>1; run 10 s"
 COMES_BACK = "cut 12|3; run 10 s; heal; run 5 s"
 
 WHOSE_RULES = Predict(
     name="whose_rules",
-    title="The same fault, other rules",
+    title="Does the leader survive?",
     task="""
-S1 leads term 1. Then there is a fault. Does S1 stay the leader?
+S1 is the leader of term 1 when a fault occurs. Does it remain the leader? Each question uses one of
+three profiles:
 
-`paper` has none of the new rules. `etcd-3.3` has check-quorum, and members that hear their leader
-ignore candidates. `etcd-3.5` also has pre-vote.
+    paper       only the rules in Figure 2 of the Raft paper
+    etcd-3.3    adds CheckQuorum and leader stickiness
+    etcd-3.5    adds PreVote as well
 """,
     hints=Hints(
-        question="Which member hears too little: the leader, or a follower? And what does it do "
-        "then, under these rules?",
-        rule="Thesis §6.2: a leader that hears no majority for an election timeout steps down. "
-        "§9.6: with pre-vote, a member raises its term only if a majority would vote for it.",
-        near="The paper's leader never asks itself whether it is heard. A member that comes back "
-        "with a higher term deposes the leader, also under etcd-3.3: the leader's own message is "
-        "refused, with that term. With pre-vote the term has not risen.",
+        question="Which member is missing messages, and what does this profile make it do?",
+        rule="Thesis §6.2: a leader that hears from no majority steps down. §9.6: with PreVote, a "
+        "member increments its term only if a majority would vote for it.",
+        near="Stickiness applies only to vote requests. A higher term in a response to the leader "
+        "still deposes it, so ask whether the isolated member's term has risen.",
     ),
     rounds=(
         Round(
-            "S1 hears no other member for ten seconds. The rules are those of the paper.",
+            "Profile `paper`. For ten seconds, S1 can send but not receive.",
             WHO_LEADS,
             start="elect S1; settle",
-            then=DEAF,
+            then=CANNOT_RECEIVE,
+            why="without CheckQuorum, a leader steps down only when it receives a higher term",
         ),
         Round(
-            "The same, with the rules of etcd-3.3.",
+            "Profile `etcd-3.3`. For ten seconds, S1 can send but not receive.",
             WHO_LEADS,
             setup="profile etcd-3.3",
             start="elect S1; settle",
-            then=f"{DEAF}; heal; run 3 s",
+            then=f"{CANNOT_RECEIVE}; heal; run 3 s",
+            why="CheckQuorum makes S1 step down when no majority responds",
         ),
         Round(
-            "S3 hears no other member for ten seconds, and all hear S3. The rules are those of "
-            "etcd-3.3.",
+            "Profile `etcd-3.3`. S3 can send but not receive, and the fault does not end.",
             WHO_LEADS,
             setup="profile etcd-3.3",
             start="elect S1; settle",
             then="cut 1>3 2>3; run 10 s",
+            why="S1 and S2 are in contact, so leader stickiness makes them ignore S3's requests",
         ),
         Round(
-            "S3 is cut off for ten seconds, in both directions, and comes back. The rules are "
-            "those of etcd-3.3.",
+            "Profile `etcd-3.3`. S3 is completely isolated for ten seconds, and then reconnects.",
             WHO_LEADS,
             setup="profile etcd-3.3",
             start="elect S1; settle",
             then=COMES_BACK,
+            why="S3's term rose while it was isolated, and its first response carries that term",
         ),
         Round(
-            "The same, with the rules of etcd-3.5.",
+            "Profile `etcd-3.5`. S3 is completely isolated for ten seconds, and then reconnects.",
             WHO_LEADS,
             setup="profile etcd-3.5",
             start="elect S1; settle",
             then=COMES_BACK,
+            why="S3 never won a PreVote, so it is still in term 1 when it returns",
         ),
     ),
 )
@@ -133,21 +138,26 @@ ignore candidates. `etcd-3.5` also has pre-vote.
 
 UNKNOWN_BUILD = BreakIt(
     name="unknown_build",
-    title="A build that was changed",
+    title="Find the missing rule",
     task="""
-These three members run a build in which one rule is missing. On a quiet day it passes every test.
-Find a schedule under which any invariant breaks, in at most 6 acts.
+These three members run a build from which one rule is missing. It passes every test in which
+nothing goes wrong. Using at most 6 commands, violate any invariant in a way that a correct build
+would survive. Waiting is free, and S1 is the leader. When you succeed, the check names the rule.
 
-You choose the faults: cables, crashes, pauses, clocks, and what clients ask for meanwhile.
-`learnetcd lesson acts` lists all of them. After a success you are told which rule it was.
+    put S1 x=1                  a v2 write; add ttl:5 for a key that expires
+    get S2 x quorum             a linearizable v2 read
+    cut 1|23, heal              partition the network, and repair it
+    crash S2, restart S2        stop a member, and start it from its disk
+    pause S2, resume S2         freeze a process, and let it continue
+    skew S2 1500                make a clock run 1.5 times as fast
+    time out S2                 start an election
+    run 4 s                     let time pass
 """,
     hints=Hints(
-        question="Elections, logs and disks have had their chapters. Which other thing do members "
-        "have, that is never quite the same at two of them?",
-        rule="etcd #2802: whether a key has expired must be decided by an entry, and not by the "
-        "clock of each member.",
-        near="Write a key that ends by itself: `put S1 x=1 ttl:5`. Then let one member believe "
-        "that it is later than it is.",
+        question="Apart from their logs, what is never quite the same on two members?",
+        rule="A replicated state machine must be deterministic: its state may depend on the log, "
+        "but not on anything local to one member (chapter 10).",
+        near="Write a key with a TTL. Then make one member believe that it is later than it is.",
     ),
     twin="leaders-clock",
     breaks="same content",
@@ -159,80 +169,91 @@ You choose the faults: cables, crashes, pauses, clocks, and what clients ask for
 
 
 def promoted_once(run: Run, result: object) -> str:
-    """Each change of the primary is counted in the same revision, and there is one by the order."""
+    """Every promotion is counted in the same revision, and the program made exactly one."""
     keys = run.world.member(min(run.world.alive_ids)).v3.store.keys
-    seen = list[tuple[str, int]]()
+    states = list[tuple[str, int]]()
     for revision in range(2, keys.current_revision + 1):
         primary, promotions = (keys.get(key, revision) for key in (b"primary", b"promotions"))
-        assert primary is not None, "it was there before the program"
-        assert promotions is not None, "it was there before the program"
-        now = primary.value.decode(), int(promotions.value)
-        if now not in seen[-1:]:
-            seen.append(now)
-    for (_, earlier), (primary_now, later) in pairwise(seen):
-        if later != earlier + 1:
-            return f"{primary_now} became the primary, and promotions stayed at {earlier}."
-    times = sum(one == ME for one, _ in seen)
+        if primary is None or promotions is None or not promotions.value.isdigit():
+            return "your program deleted one of the two keys, or stored an invalid count."
+        state = primary.value.decode(), int(promotions.value)
+        if state not in states[-1:]:
+            states.append(state)
+    for (_, before), (name, after) in pairwise(states):
+        if after != before + 1:
+            return f"{name} became the primary, but promotions went from {before} to {after}."
+    times = sum(name == ME for name, _ in states)
     if times == 0:
-        return "the order was not carried out."
-    return f"the order was carried out {times} times." if times > 1 else ""
+        return "your program never made the promotion."
+    return f"your program made the promotion {times} times." if times > 1 else ""
 
 
 START = "elect S1; v3 txn S1 then put primary=db1, put promotions=0; settle"
-DONE_UNANSWERED = "deliver S1>S2 append; run 3 ms; crash S1; run until leader; settle"
-LOST = "cut 1|23; crash S1; run until leader; settle"
+RESPONSE_LOST = "deliver S1>S2 append; run 3 ms; crash S1; run until leader; settle"
+REQUEST_LOST = "cut 1|23; crash S1; run until leader; settle"
 ETCD = "profile etcd-3.5"
 
 PROMOTE = ClientProgram(
     name="promote",
-    title="Both, and once",
+    title="An idempotent transaction (v3)",
+    optional=True,
     task="""
-The key `primary` names the database that takes all writes, and `promotions` counts how often that
-has changed. An operator has given order 7: make `me` the primary. Write `promote(client, me)`,
-which carries it out. In v2 that takes two requests. In v3 it takes one.
+The key `primary` names the primary database, and `promotions` counts how often it has changed.
+Write `promote(client, me)`, which executes order number 7: set `primary` to `me` and add one to
+`promotions`, in the same revision.
 
-Each promotion costs hours of copying, so one order must not cause two. But answers get lost. And
-other programs carry out other orders meanwhile.
+Each promotion costs hours, so this order must take effect exactly once. Other clients execute other
+orders in the meantime. You may write additional keys.
 
-    found = client.v3_get("primary")      None if there is no such key
-    found.value, found.mod_revision       also: version, create_revision
-    client.v3_txn("mod(a)=3", "put a=1, put b=2")
+    found = client.v3_get("primary")      None if the key does not exist
+    found.value, found.mod_revision
+    client.v3_txn("version(a)=0 and mod(b)=3", "put a=1, put b=2")
 
-`v3_txn` does all of it if the condition holds, and says whether it did. `version(a)=0 and mod(b)=3`
-are two conditions; the first one holds if there is no key `a`. You may write more keys than those
-two. Both functions may raise `NoAnswer`; then the client asks another member next time.
+`v3_txn` runs the operations if all comparisons hold, and returns whether they did. Both calls can
+raise `NoAnswer`. A transaction that timed out may be lost, may have committed, or may commit later.
 """,
     hints=Hints(
-        question="Your transaction got no answer. What could it have left behind, by which you "
-        "recognise later that it was done?",
-        rule="etcd's v3 API: a transaction is one revision. All of its writes are there, or none. "
-        "So one of them can testify for the others.",
-        near="Write a third key in the same transaction, a receipt for order 7. Look for it before "
-        "each try. And let the transaction fail if `promotions` has changed since you read it.",
+        question="What could your transaction leave behind to prove later that it has run?",
+        rule="etcd's v3 API: a transaction is atomic, so any one of its writes is evidence of all "
+        "the others. Only a comparison inside the transaction is free of races.",
+        near="Write a third key in the same transaction, as a receipt for order 7. Make the "
+        "transaction depend on the receipt being absent and the counter being unchanged. Retry "
+        "until the receipt exists.",
     ),
     weathers=(
-        Weather("No fault", START, setup=ETCD),
+        Weather("No faults", START, setup=ETCD),
         Weather(
-            "Another order is carried out between your requests",
+            "Another order is executed after your first request",
             START,
             (("request 1", "settle; v3 txn S1 then put primary=db3, put promotions=1; settle"),),
             ETCD,
         ),
         Weather(
-            "It was done, but the answer got lost", START, (("write 1", DONE_UNANSWERED),), ETCD
-        ),
-        Weather("It got lost", START, (("write 1", LOST),), ETCD),
-        Weather(
-            "It was done, the answer got lost, and another order came next",
+            "Another order is executed after your second request",
             START,
             (
                 (
-                    "write 1",
-                    f"{DONE_UNANSWERED}; v3 txn S2 then put primary=db3, put promotions=2; settle",
+                    "request 2",
+                    "settle; v3 txn S1 if value(promotions)=0 then put primary=db3, "
+                    "put promotions=1; settle",
                 ),
             ),
             ETCD,
         ),
+        Weather("The response is lost", START, (("write 1", RESPONSE_LOST),), ETCD),
+        Weather("The request is lost", START, (("write 1", REQUEST_LOST),), ETCD),
+        Weather(
+            "The response is lost, and another order follows",
+            START,
+            (
+                (
+                    "write 1",
+                    f"{RESPONSE_LOST}; v3 txn S2 then put primary=db3, put promotions=2; settle",
+                ),
+            ),
+            ETCD,
+        ),
+        *late_commits(START, ETCD),
     ),
     judge=promoted_once,
 )
@@ -241,115 +262,112 @@ two. Both functions may raise `NoAnswer`; then the client asks another member ne
 
 DEAD_OR_DEAF = Quiz(
     name="dead_or_deaf",
-    question="Two clusters have three members each. In the first one the leader dies. In the "
-    "second one the leader lives, and all that it says arrives, but it hears no answer. Which "
-    "cluster is better off, by the rules of the paper?",
+    question="Two three-member clusters run basic Raft. In the first, the leader crashes. In the "
+    "second, the leader's messages arrive, but it receives nothing. Which is better off?",
     options=(
         Right(
-            "The first one. It has a new leader soon, and the second one never.",
-            "The followers of a dead leader hear nothing, so one of them stands. Those of a deaf "
-            "one hear heartbeats, and wait.",
+            "The first. It soon has a new leader, whereas the second never does.",
+            why="followers start an election only when the heartbeats stop",
         ),
         Wrong(
-            "The second one: all its members are alive.",
+            "The second, because all of its members are running.",
             belief="M35",
             refuted_by="deaf-leader",
-            because="x=2 is never decided here, and no member stands for election.",
+            because="x=2 is never committed here, and no member starts an election.",
         ),
         Wrong(
-            "Both are alike: S2 and S3 are a majority, and go on without S1.",
+            "Neither. In both, the two followers are a majority and continue without the leader.",
             belief="M35",
             refuted_by="deaf-leader",
-            because="They could go on. But nothing tells them that they should.",
+            because="They could continue, but they keep receiving heartbeats, so they never try.",
         ),
     ),
 )
 
 WAIT_LONGER = Quiz(
     name="wait_longer",
-    question="A deaf follower stands for election again and again. An engineer makes all election "
-    "timeouts ten times as long. What is the result?",
+    question="A follower that can't receive keeps starting elections. An engineer makes every "
+    "election timeout ten times as long. What is the result?",
     options=(
         Right(
-            "The same trouble, less often. And after a real crash, clients wait ten times as long.",
-            "S3 still hears no leader, however long it waits. A timeout says when a member acts, "
-            "and not whether it should.",
+            "The disruptions are rarer, and recovery from a real crash takes ten times as long.",
+            why="no heartbeat ever reaches that follower, however long it waits",
         ),
         Wrong(
-            "The cluster is calm: now S3 waits long enough for the leader.",
+            "The disruptions stop, because the follower now waits long enough for the leader.",
             belief="M7",
             refuted_by="one-way-cut",
-            because="No heartbeat reaches S3, also not a late one. So its timer fires in the end.",
+            because="The heartbeats to S3 are lost, not late, so its timer eventually fires.",
         ),
         Wrong(
-            "It is dangerous: with wrong timeouts, members may decide different things.",
+            "Safety is at risk, because members with wrong timeouts can commit different entries.",
             belief="M7",
             refuted_by="fast-clock",
-            because="Here a timer is wrong by a factor of twenty. There is an election too many, "
-            "and all invariants hold.",
+            because="One timer is off by a factor of twenty here, and every invariant still holds.",
         ),
     ),
 )
 
 BEHIND_THE_CUT = Quiz(
     name="behind_the_cut",
-    question="S1 leads. The cable between S1 and S3 is cut, and S2 reaches both. With the rules of "
-    "etcd-3.5, S1 leads on. A client sends its write to S3. What happens?",
+    question="S1 is the leader, with PreVote and CheckQuorum enabled. S1 and S3 can't reach each "
+    "other, but S2 can reach both. A client sends a write to S3. What happens?",
     options=(
         Right(
-            "It gets no answer, and should ask another member.",
-            "S3 knows no leader to which it could pass the write.",
+            "The write times out, and the client has to try another member.",
+            why="a follower can forward a write only directly to the leader",
         ),
         Wrong(
-            "S3 passes it to S2, and S2 passes it to S1.",
+            "S3 forwards it to S2, which forwards it to S1.",
             belief="M20",
             refuted_by="ask-another",
-            because="Members pass a write only to the leader, and never through each other.",
+            because="Members never relay messages for each other, so the write at S3 times out.",
         ),
         Wrong(
-            "It is done: two of three members can reach S3's log or the leader's.",
+            "It commits, because S3 and S2 are a majority.",
             belief="M35",
             refuted_by="ask-another",
-            because="The cluster works, and S3 still can't serve. x=3, sent to S2, is done.",
+            because="Only the leader can commit. The write sent to S2 succeeds, but S3's does not.",
         ),
     ),
 )
 
 ONE_REVISION = Quiz(
     name="one_revision",
-    question="A v3 store is at revision 7. A transaction writes three keys. At which revision is "
-    "the store then?",
+    optional=True,  # retired: chapter 10 now asks this
+    question="A v3 store is at revision 7, and a transaction writes three keys. What is the "
+    "revision afterward?",
     options=(
-        Right(
-            "8",
-            "A transaction is one change. A client that reads at 7 sees none of its writes, and "
-            "one that reads at 8 sees all of them.",
-        ),
+        Right("8", why="all the writes of a transaction share one revision"),
         Wrong(
-            "10: each key that is written counts.",
+            "10, one more for each key",
             belief="M17",
             refuted_by="v3-one-revision",
-            because="Ann and Ben change in the same revision, 4. There is none in between.",
+            because="Both balances change in revision 4, with no state in between.",
         ),
         Wrong(
-            "That depends on how many entries the log has.",
+            "It depends on the length of the Raft log.",
             belief="M17",
             refuted_by="v3-one-revision",
-            because="The reads and the refused transaction change nothing, and get no revision.",
+            because="The revision counts changes to the store, not log entries.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Say what a half-ill cluster does to its clients, and write clients that survive it.",
+    summary="Explain how partial failures stall Raft, and how CheckQuorum and PreVote help.",
     exercises=(TERMS_RISE, WHOSE_RULES, UNKNOWN_BUILD, PROMOTE),
     quizzes=(DEAD_OR_DEAF, WAIT_LONGER, BEHIND_THE_CUT, ONE_REVISION),
     statements=(
-        Statement("A deaf leader does more harm than a dead one.", "deaf-leader"),
-        Statement("A wrong clock costs time, and no decision.", "fast-clock"),
         Statement(
-            "After an outage, a new leader gives all v3 leases their whole time again.", "all-there"
+            "Without CheckQuorum, a leader that can't receive is worse than a crashed one.",
+            "deaf-leader",
         ),
+        Statement(
+            "With PreVote, a member that can't win an election does not disrupt the others.",
+            "one-way-cut-calm",
+        ),
+        Statement("Clock skew can hurt Raft's availability, but not its safety.", "fast-clock"),
     ),
 )

@@ -1,4 +1,4 @@
-"""The exercises of chapter 13: what three hosts must agree on before they can agree on anything."""
+"""The exercises of chapter 13: bootstrapping a cluster, and checking its health."""
 
 from __future__ import annotations
 
@@ -27,73 +27,78 @@ WORKS = (Option("yes", "can commit"), Option("no", "not can commit"))
 
 DOES_IT_WORK = Predict(
     name="does_it_work",
-    title="Does it take writes?",
+    title="Does it accept writes?",
     task="""
-The configurations are right, and name all members. But not all hosts are there. Will the cluster
-take a write, ten seconds later?
+Each cluster is configured correctly, but some hosts or links are missing. It has three members
+unless the question says otherwise. Ten seconds later, can it commit a write?
 """,
     hints=Hints(
-        question="How many members are in the list, and how many of them can hear one leader?",
-        rule="Raft §5.2: a candidate wins if it receives votes from a majority of the servers in "
-        "the full cluster. The list says how many that are, not the number of running processes.",
-        near="Count the members of the list, and take more than half. Then look for one member "
-        "that is alive and reaches so many, itself included.",
+        question="How many members are configured, and how many of them can one leader reach?",
+        rule="Raft §5.2: a candidate needs votes from a majority of the full cluster, whether or "
+        "not the other members are running.",
+        near="Work out the majority of the configured members. Then look for one running member "
+        "that can reach that many, counting itself.",
     ),
     rounds=(
         Round(
-            "The first start. S1 is up; S2 and S3 are still being installed.",
+            "S1 has started for the first time. S2 and S3 are still being installed.",
             WORKS,
             setup="profile etcd-3.3",
             start="crash S2; crash S3",
             then="run 10 s",
+            why="one of three configured members is not a majority",
         ),
         Round(
-            "Now S2 is started, too.",
+            "Now S2 starts too. S3 has never run.",
             WORKS,
             setup="profile etcd-3.3",
             start="crash S2; crash S3; run 3 s",
             then="restart S2; run 10 s",
+            why="even the first election needs only a majority",
         ),
         Round(
-            "After a power failure S2 and S3 come back. S1, on which it all began, does not.",
+            "After a power failure, S2 and S3 come back. S1, the original leader, does not.",
             WORKS,
             setup="profile etcd-3.3",
             start="elect S1; put S1 x=1; settle; crash S1; crash S2; crash S3",
             then="restart S2; restart S3; run 10 s",
+            why="no member is special, so any two of the three can elect a leader",
         ),
         Round(
-            "Five hosts are ordered, and the list has all five. Two have been delivered.",
+            "The initial cluster lists five members, but only two machines have been delivered.",
             WORKS,
             setup="profile etcd-3.3; members S1 S2 S3 S4 S5",
             start="crash S3; crash S4; crash S5",
             then="run 10 s",
+            why="all five count from the start, so a majority is three",
         ),
         Round(
-            "S2 and S3 can't reach each other. S1 reaches both.",
+            "S2 and S3 can't reach each other. S1, the leader, can reach both.",
             WORKS,
             setup="profile etcd-3.3",
             start="cut 2>3 3>2; elect S1",
             then="run 10 s",
+            why="followers exchange messages only with the leader",
         ),
         Round(
-            "The same hosts, and S1 stops.",
+            "S2 and S3 still can't reach each other, and now S1 stops.",
             WORKS,
             setup="profile etcd-3.3",
             start="cut 2>3 3>2; elect S1; settle",
             then="crash S1; run 10 s",
+            why="a majority is running, but neither member can get the other's vote",
         ),
     ),
 )
 
 # --- code -----------------------------------------------------------------------------------------
 
-
-STARTED = (
-    ("only etcd-0-8 is started", files("as in the article")[:1]),
-    ("etcd-0-14 is not started yet", files("as in the article")[:2]),
+PARTLY_STARTED = (
+    ("only etcd-0-8 is running", files("the original files")[:1]),
+    ("etcd-0-14 is not running yet", files("the original files")[:2]),
 )
 EXAMPLES = (
-    "as in the article",
+    "the original files",
     "etcd-0-14 has the members in another order",
     "etcd-0-14 has another token",
     "each host has a token of its own",
@@ -103,39 +108,40 @@ EXAMPLES = (
 
 
 def check_works(module: ModuleType) -> str:
-    """Compare the function with what the files of each example form."""
-    for title, texts in (*STARTED, *((title, files(title)) for title in EXAMPLES)):
+    """Compare the function with the cluster that each example's files produce."""
+    for title, texts in (*PARTLY_STARTED, *((title, files(title)) for title in EXAMPLES)):
         hosts = [configuration_of(text) for text in texts]
         for host, found in zip(hosts, formed(texts).hosts, strict=True):
-            said = module.works(host, hosts)
-            if not isinstance(said, bool):
-                return f"The answer is True or False; your function gave {said!r}."
-            if said == bool(found.trouble):
-                return f"For {host.name} your function says {said}. The case: {title}."
+            result, expected = module.works(host, hosts), not found.trouble
+            if result is not expected:
+                return (
+                    f'In the case "{title}", your function returned {result!r} for {host.name}; '
+                    f"expected {expected}."
+                )
     return ""
 
 
 WORKS_TOGETHER = Code(
     name="works",
-    title="Who is in?",
+    title="Which hosts form a cluster?",
     task="""
-Write `works(host, hosts)`: whether this host gets into a cluster that takes writes. `hosts` are all
-hosts that are started, this one included. Each of them has
+Write `works(host, hosts)`, which returns True if `host` ends up in a cluster that accepts writes.
+Any such cluster counts, even one with a single member. `hosts` lists all running hosts, including
+this one. Each has these attributes:
 
     host.name       "etcd-0-8"
-    host.members    the URLs in its list: ["http://172.16.0.8:2380", "http://172.16.0.17:2380", ...]
+    host.members    its initial cluster: ["http://172.16.0.8:2380", "http://172.16.0.17:2380", ...]
     host.token      "etcd-token"
 
-All cables are good, and all addresses are right. The hosts may have been configured by three people
-who did not talk to each other.
+The network works, and every host is at the address that it lists for itself. However, the hosts
+were configured by three people who never spoke to each other.
 """,
     hints=Hints(
-        question="Which of the hosts will listen to this one? And how many must they be?",
-        rule="etcd 3.4, etcdserver/api/membership/cluster.go: the id of a cluster is a hash of its "
-        "sorted member ids, and these are hashes of addresses and token. A member refuses messages "
-        "from another cluster.",
-        near="Count the hosts with the same members, in any order, and the same token. Compare the "
-        "number with the length of the list, not with the number of hosts that are started.",
+        question="Which hosts accept this one's messages, and how many of them does it need?",
+        rule="The cluster ID is a hash of the sorted member IDs, each of which is a hash of a peer "
+        "URL and the token. A member rejects messages with a different cluster ID.",
+        near="Count the hosts that have the same token and the same members, in any order. They "
+        "must be a majority of the configured members, not of the running hosts.",
     ),
     check=check_works,
 )
@@ -144,72 +150,60 @@ who did not talk to each other.
 
 
 def healthy_with_a_dead_member(servers: Servers) -> str:
-    """Two of three members run, and `cluster-health` has three healthy lines."""
+    """Two of three members are running, and `cluster-health` reports three healthy ones."""
     if len(servers.running) != 2:
-        return f"{numbered(len(servers.running))} run at the end. Let two run, and one be dead."
+        return f"Expected 2 running servers at the end, but found {len(servers.running)}."
 
     def check() -> str:
-        members = servers.members()
-        if len(members) != 3:
-            return f"There are {len(members)} members. The dead one must still be in the list."
-        names = {member["id"]: member["name"] for member in members}
-        _, health = servers.ctl("--endpoints", servers.running[0].url, "cluster-health")
-        for line in health.split("\n"):
-            if line.startswith("member "):
-                _, id_, _, state, *_ = line.split()
-                if state != "healthy:":
-                    return f"`cluster-health` says of {names[id_]}: {state.rstrip(':')}."
+        names = {member["id"]: member["name"] for member in servers.members()}
+        if len(names) != 3:
+            return f"Expected 3 members, including the stopped one, but found {len(names)}."
+        _, report = servers.ctl("--endpoints", servers.running[0].url, "cluster-health")
+        for id_, name in names.items():
+            if f"member {id_} is healthy" not in report:
+                return f"`cluster-health` does not report {name or id_} as healthy."
         return ""
 
     return servers.wait(check)
 
 
-def numbered(count: int) -> str:
-    """`3 members`."""
-    return f"{count} member{'' if count == 1 else 's'}"
-
-
 THREE_HEALTHY_LINES = Commands(
     name="three_healthy_lines",
-    title="Three healthy lines, two living members",
+    title="Fool a health check (v2)",
+    optional=True,
     task="""
-The file starts three members, and then stops m3. `learnetcd ctl cluster-health` would notice that:
-m3 is unreachable.
+The exercise file starts three members and then stops m3. The check runs the v2 command
+`cluster-health` against m1, which correctly reports that m3 is unreachable.
 
-Change the commands of the servers so that `cluster-health` prints three healthy lines, though m3 is
-dead. (The check carries out your commands, and asks m1.)
+Change the servers' flags so that it reports three healthy members, although m3 is still stopped.
 """,
     hints=Hints(
-        question="Where does `cluster-health` learn at which address it should ask about m3?",
-        rule="etcdctl 3.4, cluster_health.go: for each member in the list, the first of its client "
-        "URLs that answers counts.",
-        near="Each member says with `--advertise-client-urls` where clients find it. The address "
-        "need not be its own. Give all three an address at which a living member answers.",
+        question="How does `cluster-health` know which address to check for m3?",
+        rule="For each member in the list, `cluster-health` tries the advertised client URLs, and "
+        "reports the result from the first one that responds.",
+        near="Nothing verifies that `--advertise-client-urls` leads to the member that advertises "
+        "it. Have m3 advertise the address of a member that keeps running.",
     ),
     judge=healthy_with_a_dead_member,
 )
 
 
 def each_is_where_it_says(servers: Servers) -> str:
-    """Three members in one cluster, and each one answers at the address that it advertises."""
+    """Three servers form one cluster, and each responds at the client URLs that it advertises."""
     if len(servers.running) != 3:
-        return f"{numbered(len(servers.running))} run at the end, and it should be three."
-    places = {one.url: place for place, one in enumerate(servers.running)}
+        return f"Expected 3 running servers at the end, but found {len(servers.running)}."
+    listening = {server.url: server.name for server in servers.running}
 
     def check() -> str:
+        ids = [{member["id"] for member in servers.members(number)} for number in range(3)]
+        if len(ids[0]) != 3 or not ids[0] == ids[1] == ids[2]:
+            return "The servers are running, but they are not one cluster of three members."
         servers.ask(0, "/v2/keys/lesson", "kept")
         for member in servers.members():
             for url in member["clientURLs"]:
-                if url not in places:
+                if (found := listening.get(url, "no member")) != member["name"]:
                     return servers.as_written(
-                        f"{member['name']} says that clients find it at {url}, and no member "
-                        "listens there."
-                    )
-                answers = servers.ask(places[url], "/v2/stats/self")["name"]
-                if answers != member["name"]:
-                    return servers.as_written(
-                        f"{member['name']} says that clients find it at {url}, and {answers} "
-                        "answers there."
+                        f"{member['name']} advertises {url} to clients, but {found} listens there."
                     )
         return ""
 
@@ -218,18 +212,18 @@ def each_is_where_it_says(servers: Servers) -> str:
 
 REPAIR = Commands(
     name="repair",
-    title="Three hosts, three mistakes",
+    title="Fix three broken configurations",
     task="""
-These commands should start a cluster of m1, m2 and m3. Each of them has a mistake. Repair them, so
-that all three are in one cluster, and each one is found where it says.
+The commands in the exercise file are meant to start a cluster of m1, m2 and m3, but each contains
+one mistake. Fix them, so that the three servers form one cluster, and each can be reached at the
+URLs that it advertises. The check starts real servers, and reports the first problem that it finds.
 """,
     hints=Hints(
-        question="Which of the settings must be the same for all three? Which must lead to the "
-        "member that has them?",
-        rule="etcd's clustering guide: the list of members must be the same at all of them, and "
-        "the name and the advertised peer URLs of a member must be those in the list.",
-        near="Look at the ports. m1 sends its clients to m3, and m2 is not where the list says. "
-        "And the third name is not in the list.",
+        question="Which of a member's own settings must agree with its entry in the member list?",
+        rule="etcd's clustering guide: a member's name and advertised peer URLs must match its "
+        "entry in `--initial-cluster`.",
+        near="Compare each advertised port with the matching listen port, and each name with the "
+        "names in the list.",
     ),
     judge=each_is_where_it_says,
 )
@@ -238,85 +232,84 @@ that all three are in one cluster, and each one is found where it says.
 
 THE_FIRST_HOST = Quiz(
     name="the_first_host",
-    question="You start etcd on the first of three hosts. It runs, but takes no write. What do you "
-    "do?",
+    question="You start etcd on the first of three hosts. It runs, but accepts no writes. What is "
+    "the least that you must do?",
     options=(
-        Right(
-            "Start the second one.",
-            "Two of three are a majority. They elect a leader, and take writes.",
-        ),
+        Right("Start one more host.", why="two of three members can elect a leader and commit"),
         Wrong(
-            "Start the two others: a new cluster needs all its members once.",
+            "Start both other hosts, because a new cluster needs all of its members once.",
             belief="M19",
             refuted_by="first-start",
-            because="S3 has never been started, and x=1 is written.",
+            because="S3 never starts here, and x=1 is committed anyway.",
         ),
         Wrong(
-            "Restart it, as often as it takes: an election may fail.",
+            "Restart it until an election succeeds.",
             belief="M23",
             refuted_by="first-start",
-            because="S1 tries again by itself, and it can't win. It has one vote of three.",
+            because="S1 retries by itself, but can't win with one vote out of three.",
         ),
     ),
 )
 
 WORKS_TODAY = Quiz(
     name="works_today",
-    question="Two of three members listen for others only at 127.0.0.1. When will you notice?",
+    question="S2 and S3 accept no connections from peers, but both can connect to S1. When will "
+    "you notice?",
     options=(
         Right(
-            "Maybe not before the third one stops.",
-            "It is the only one that both can reach. Then two members are alive, and no one leads.",
+            "Possibly not until S1 stops.",
+            why="S1 can lead both of them, and they need each other only when it is gone",
         ),
         Wrong(
-            "At the first start: such members can't form a cluster.",
+            "At the first start, because these members can't form a cluster.",
             belief="M34",
             refuted_by="one-way-home",
-            because="All three have x=1. The two open the connections, and S1 answers over them.",
+            because="All three store x=1, because S1 uses the connections that the others opened.",
         ),
         Wrong(
-            "Never: if one stops, two are left, and two are a majority.",
+            "Never. If one member stops, the other two are still a majority.",
             belief="M35",
             refuted_by="one-way-home",
-            because="Two are alive in the end, and there is no leader. A majority must also hear "
-            "each other.",
+            because="Two members are running at the end, but they can't exchange votes.",
         ),
     ),
 )
 
 WHAT_IS_HEALTHY = Quiz(
     name="what_is_healthy",
-    question="`cluster-health` prints three healthy lines, each with a result from "
-    "http://127.0.0.1:2379. What do you know?",
+    question="A health check of a three-member cluster prints three healthy lines, all with the "
+    "address http://127.0.0.1:2379. What do you know?",
     options=(
         Right(
-            "The member at this address works, and it reaches a majority.",
-            "It was asked three times. The third member may be dead.",
+            "The member at that address is running, and it can reach a majority.",
+            why="the same member served three linearizable reads, each of which needs a majority",
         ),
         Wrong(
-            "All three members work.",
+            "All three members are running.",
             belief="M33",
             refuted_by="one-answers-for-all",
-            because="S3 is dead, and S1 answers all three questions.",
+            because="S3 is down here, and S1 serves all three reads.",
         ),
         Wrong(
-            "Only that the member at this address works; the two others may be dead.",
+            "Only that the member at that address is running. Both others may be down.",
             belief="M20",
             refuted_by="one-answers-for-all",
-            because="Each question is a read through the log, and S2 must agree to it. If S2 were "
-            "dead, too, S1 would have no answer.",
+            because="Each read needs a response from S2. Once S2 is down too, the check fails.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Say which configurations form a cluster, and what a health check has looked at.",
+    summary="Configure a new cluster, and verify that it really tolerates a failure.",
     exercises=(DOES_IT_WORK, WORKS_TOGETHER, THREE_HEALTHY_LINES, REPAIR),
     quizzes=(THE_FIRST_HOST, WORKS_TODAY, WHAT_IS_HEALTHY),
     statements=(
-        Statement("A new cluster needs a majority of its list, not all of it.", "first-start"),
-        Statement("A cluster may work today, and stop with the next member.", "one-way-home"),
-        Statement("One living member can answer for a dead one.", "one-answers-for-all"),
+        Statement("A new cluster needs a majority of its configured members.", "first-start"),
+        Statement("A cluster can work perfectly and have no fault tolerance.", "one-way-home"),
+        Statement(
+            "A healthy endpoint proves that a majority is up, not that every member is.",
+            "one-answers-for-all",
+        ),
     ),
 )

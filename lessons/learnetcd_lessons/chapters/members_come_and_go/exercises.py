@@ -1,6 +1,8 @@
-"""The exercises of chapter 14: how a change of members changes the majority."""
+"""The exercises of chapter 14: membership changes."""
 
 from __future__ import annotations
+
+from itertools import pairwise
 
 from learnetcd.core.raft.configuration import ConfigChange, changed
 from learnetcd_lessons.checks.exercise import (
@@ -23,69 +25,74 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 
 def is_written(request: int) -> tuple[Option, Option]:
-    """Two answers: a write was answered in time, or not."""
+    """Whether a write is acknowledged before it times out."""
     return (
-        Option("it is told that x=1 is written", f"c{request} done"),
-        Option("it gets no such answer", f"not c{request} done"),
+        Option("it is acknowledged", f"c{request} done"),
+        Option("it times out", f"not c{request} done"),
     )
 
 
-WRITE = "put S1 x=1; run 6 s"
+WRITE = "v3 put S1 x=1; run 8 s"
 
 STILL_WRITING = Predict(
     name="still_writing",
-    title="Can it still write?",
+    title="Is the cluster still available?",
     task="""
-S1 leads. An operator changes the members at S1, one change after the other. Then a client asks S1
-to write `x=1`, and waits for five seconds. What does the client get?
+S1 is the leader, and etcd's safety check for membership changes is off. An operator makes the
+changes described, one after the other. A client then sends a write to S1. What happens to it?
 """,
     hints=Hints(
-        question="How many members does the cluster have after the changes, and how many of them "
-        "run? Could each change itself be decided?",
-        rule="Thesis §4.1: a change of members is an entry, and needs a majority like any other. "
-        "When it is applied, the new members count. All voters count, also those that do not run.",
-        near="Write down two numbers after each change: the voters, and those of them that run. "
-        "The next entry needs more than half of the voters. A learner is no voter.",
+        question="Could each change be committed? And how many voters are running afterward?",
+        rule="Thesis §4.1: a membership change is a log entry, and needs a majority like any "
+        "other. Every voter counts, whether or not it is running.",
+        near="After each change, write down the number of voters and the number that are running. "
+        "The next entry needs more than half of the voters. A learner is not a voter.",
     ),
     rounds=(
         Round(
-            "Three members, and S3 is dead. S4 is added. Its machine is still in the post.",
+            "There are three members, and S3 is down. S4 is added, but has not been started.",
             is_written(2),
             start="elect S1; crash S3",
             then=f"change S1 +S4; settle; {WRITE}",
+            why="four voters have a quorum of three, and only two are running",
         ),
         Round(
-            "The same, but S3 is removed before S4 is added.",
+            "As before, but S3 is removed before S4 is added.",
             is_written(3),
             start="elect S1; crash S3",
             then=f"change S1 -S3; settle; change S1 +S4; settle; {WRITE}",
+            why="there are never more than three voters, so S1 and S2 remain a quorum",
         ),
         Round(
-            "Three members, all alive. S4 is added, and then S5. Neither has been started.",
+            "All three members are running. S4 is added, and then S5. Neither has been started.",
             is_written(3),
             start="elect S1",
             then=f"change S1 +S4; settle; change S1 +S5; settle; {WRITE}",
+            why="three running members are a quorum of four, and also of five",
         ),
         Round(
-            "Two members, and S2 is dead. S2 is removed.",
+            "There are two members, and S2 is down. The operator tries to remove S2.",
             is_written(2),
             setup="members S1 S2",
             start="elect S1; crash S2",
             then=f"change S1 -S2; settle; {WRITE}",
+            why="the removal itself needs both members, so it never commits",
         ),
         Round(
-            "One member. S2 is added as a learner, and has not been started.",
+            "S1 is the only member. S2 is added as a learner, but has not been started.",
             is_written(2),
             setup="members S1",
             start="elect S1",
             then=f"change S1 +S2 learner; settle; {WRITE}",
+            why="a learner does not count toward the quorum",
         ),
         Round(
-            "Five members; S4 and S5 are dead. Both are removed. Then S3 dies, too.",
+            "There are five members, and S4 and S5 are down. Both are removed. Then S3 crashes.",
             is_written(3),
             setup="members S1 S2 S3 S4 S5",
             start="elect S1; crash S4; crash S5",
             then=f"change S1 -S4; settle; change S1 -S5; settle; crash S3; {WRITE}",
+            why="removing the failed members lowered the quorum to two",
         ),
     ),
 )
@@ -96,19 +103,26 @@ TWO_LEADERS = BreakIt(
     name="two_leaders",
     title="Two leaders in one term",
     task="""
-Here a leader accepts a change of members while another one is under way (`broken one-change` in the
-head). S1 leads S1, S2 and S3. S4 and S5 run, and wait to be added.
+In this cluster, a leader accepts a membership change while another is in progress. S1 leads S1, S2
+and S3, and the log is empty. S4 and S5 are running, and waiting to be added.
 
-Make two members win the same term, in at most 8 acts. (Waiting does not count.)
+Make two members win the same term, using at most 8 commands. Waiting is free. The scene
+`two-at-once` is a good starting point.
+
+    change S1 +S4                 ask S1 to add S4
+    cut 145|23                    partition the network, replacing any earlier cut
+    cut 2|145 1>3                 separate S2 from S1, S4 and S5, and drop messages from S1 to S3
+    run until S1 committed 1      wait for a commit; also: run until S4 applied 2
+    time out S3                   make S3 start an election
+    settle                        wait until all messages have been handled
 """,
     hints=Hints(
-        question="Which majority of three members and which majority of five share no member? "
-        "What must S2 and S3 not know?",
-        rule="Thesis §4.1: if several servers are added at once, the old and the new configuration "
-        "can have disjoint majorities. A member counts by the changes that it has applied.",
-        near="S1 adds S4 and S5. It needs S3 to decide both changes, but S3 must not learn that "
-        "they are decided: `cut 2|145 1>3` lets S3 answer and hear nothing. Then S3 stands with "
-        "S2, and S4 with S1 and S5.",
+        question="Which majority of three and which majority of five have no member in common?",
+        rule="Thesis §4.1: if several servers are added at once, the old and new configurations "
+        "can have disjoint majorities. In etcd, a member uses the changes that it has applied.",
+        near="S1 needs S3's acknowledgments to commit the changes, but S3 must not learn that they "
+        "are committed. Once S4 has applied both, split the cluster, and hold an election on each "
+        "side.",
     ),
     twin="one-change",
     breaks="election safety",
@@ -119,25 +133,25 @@ Make two members win the same term, in at most 8 acts. (Waiting does not count.)
 
 START_CHANGE = Code(
     name="start_change",
-    title="May this change begin?",
+    title="Allow one change at a time",
     task="""
-Write `start_change(leader)`: whether a leader may put a change of members into its log now.
+Write `start_change(leader)`, which returns whether the leader may append a membership change now.
 
-A cluster may also be between two sets of voters (`leader.is_joint`). Then the only change that may
-begin is the one that ends this state (`leader.leaves_joint`). At other times there is nothing to
-end, and that change is refused.
+    leader.last_change      the index of the last entry that may be a membership change
+    leader.applied_index    the index of the last entry that the leader has applied
+    leader.is_joint         whether the cluster is in a joint configuration
+    leader.leaves_joint     whether the requested change is to leave a joint configuration
 
-The check compares your answers with ours. Then a whole cluster changes its members with your
-function.
+A joint configuration is a transitional state, described at the end of this chapter. While the
+cluster is in one, the only change allowed is to leave it. At any other time, that change is
+invalid.
 """,
     hints=Hints(
-        question="From when on do the members count by a change: when it is in the log, when it is "
-        "decided, or when it is applied? Which two numbers of the leader tell whether that is "
-        "over?",
-        rule="Thesis §4.1: a leader starts no change before the one before it is done. In etcd a "
-        "change is done when it is applied.",
-        near="The last change is done if its index is not above `applied_index`. And `is_joint` "
-        "and `leaves_joint` must be both true, or both false.",
+        question="Which two numbers tell you whether the previous change is complete?",
+        rule="Thesis §4.1: a leader does not start a change until the previous one is complete. In "
+        "etcd, that means applied.",
+        near="The last change is complete if its index is at most the applied index. In addition, "
+        "`is_joint` and `leaves_joint` must be both true or both false.",
     ),
     part="start_change",
     our_code=(
@@ -152,7 +166,7 @@ PEERS = "m1=http://127.0.0.1:2380,m2=http://127.0.0.1:2382,m3=http://127.0.0.1:2
 
 
 def member(number: int) -> str:
-    """The command that starts one of the first three members."""
+    """The command that starts one of the original members."""
     client, peer = (f"http://127.0.0.1:{port + 2 * number}" for port in (2377, 2378))
     return (
         f"learnetcd serve --name m{number} --strict-reconfig-check=false "
@@ -161,7 +175,7 @@ def member(number: int) -> str:
     )
 
 
-ONE_DIED = f"""
+ONE_FAILED = f"""
 {member(1)}{member(2)}{member(3)}
 learnetcd ctl set lesson kept
 stop m3
@@ -169,37 +183,40 @@ rm -r m3.etcd
 """
 
 
-def most_members(servers: Servers) -> int:
-    """The largest number of voters that the cluster has ever had, by the log of m1."""
+def voter_counts(servers: Servers) -> list[int]:
+    """The number of voters after each membership change in m1's log."""
     stored = on_disk(servers.folder, "m1").stored
     configuration = stored.snapshot.configuration
-    most = len(configuration.voters)
+    counts = [len(configuration.voters)]
     for entry in stored.entries:
         if isinstance(entry.payload, ConfigChange):
             configuration = changed(configuration, entry.payload)
-            most = max(most, len(configuration.voters))
-    return most
+            counts.append(len(configuration.voters))
+    return counts
 
 
 def three_again_and_never_four(servers: Servers) -> str:
-    """Three members have the key, and no change has raised the majority above the living."""
+    """m3 was removed and replaced, and the quorum never exceeded the two surviving members."""
+    if not {"m1", "m2"} <= {server.name for server in servers.running}:
+        return "Keep m1 and m2 running."
 
     def check() -> str:
         if (count := len(servers.members())) != 3:
-            return f"There are {count} members at the end, and there should be three."
+            return f"Expected 3 members at the end, but found {count}."
         if len(servers.running) != 3:
-            return f"{len(servers.running)} of the three members run."
-        for number, server in enumerate(servers.running):
-            node = servers.ask(number, "/v2/keys/lesson")["node"]
-            assert isinstance(node, dict), "a key"
-            if node["value"] != "kept":
-                return f"{server.name} has another value of /lesson."
-        if (most := most_members(servers)) > 3:
+            return f"Expected 3 running servers at the end, but found {len(servers.running)}."
+        counts = voter_counts(servers)
+        if not any(after < before for before, after in pairwise(counts)):
+            return "m3 was never removed. A member that has lost its disk must not keep its ID."
+        if (most := max(counts)) > 3:
             return (
-                f"m1, m2 and the new member run, and have the key. But for a moment there were "
-                f"{most} members, and {most // 2 + 1} of them had to agree. Only two ran. If the "
-                "new one had not started, no client could write any more."
+                f"For a while, there were {most} voters and a quorum of {most // 2 + 1}, with only "
+                "two running. If the new member had failed to start, the cluster would be stuck."
             )
+        if counts[-1] != 3:
+            return "The new member is still a learner. Promote it."
+        for number in range(3):
+            servers.ask(number, "/v2/keys/lesson")  # raises until the member has caught up
         return ""
 
     return servers.wait(check)
@@ -207,120 +224,117 @@ def three_again_and_never_four(servers: Servers) -> str:
 
 REPLACE = Commands(
     name="replace",
-    title="Replace a dead member",
+    title="Replace a failed member",
     task="""
-Three members have a key `/lesson`: m1, m2 and m3. The machine of m3 has burnt, with its disk. Write
-the commands that put a new member in its place. At no moment may the cluster need more members than
-run.
+In a cluster of m1, m2 and m3, the machine of m3 has been destroyed. Write the commands that replace
+it with a new voting member, m4. The quorum must never be larger than the number of running members.
+The servers use `--strict-reconfig-check=false`, so they won't stop you from making a mistake.
 
-    m1    clients http://127.0.0.1:2379    peers http://127.0.0.1:2380
-    m2    clients http://127.0.0.1:2381    peers http://127.0.0.1:2382
-    m3    clients http://127.0.0.1:2383    peers http://127.0.0.1:2384
+    m1    peer URL http://127.0.0.1:2380
+    m2    peer URL http://127.0.0.1:2382
+    m4    peer URL http://127.0.0.1:2386
 
-`$m3` stands for the id of m3. The check starts the three servers, ends m3, and carries out your
-commands. The servers run with `--strict-reconfig-check=false`, so they do not stop you from a
-mistake.
+The exercise file has most of the command that starts m4. You can also use these, in which `$m3`
+stands for the ID of the member named m3:
+
+    etcdctl member add NAME --peer-urls=URL [--learner]
+    etcdctl member remove ID
+    etcdctl member promote ID
 """,
     hints=Hints(
-        question="Two of three members run. How many must agree after a fourth one was added, and "
-        "how many after the dead one was removed?",
-        rule="etcd, runtime reconfiguration: remove the failed member first, then add the new one. "
-        "Start it with `--initial-cluster-state existing`, and with the members that are there "
-        "now in `--initial-cluster`.",
-        near="Three commands: `learnetcd ctl member remove` with the id of m3, `learnetcd ctl "
-        "member add` with a name and an address for peers, and `learnetcd serve --name m4 ...`. "
-        "The new member's `--initial-cluster` has m1, m2 and m4.",
+        question="What is the quorum after you add a fourth member? And after you remove m3?",
+        rule="etcd's runtime reconfiguration guide: remove the failed member, and then add the new "
+        "one. Start it with `--initial-cluster-state existing` and the current member list.",
+        near="You need three commands: remove m3, add m4, and start m4. Its `--initial-cluster` "
+        "lists m1, m2 and m4.",
     ),
     judge=three_again_and_never_four,
-    before=ONE_DIED,
+    before=ONE_FAILED,
 )
 
 # --- quizzes --------------------------------------------------------------------------------------
 
 TWO_NEW_ONES = Quiz(
     name="two_new_ones",
-    question="Three members shall become five. May both new ones be added in the same moment, if "
-    "all five machines run?",
+    question="You want to grow from three members to five, and all five machines are running. Is "
+    "it safe to switch directly to the new configuration?",
     options=(
         Right(
-            "No: two of the old members may decide something while the three others decide "
-            "something else.",
-            "The members do not hear of the change at the same time. One by one, the majorities "
-            "before and after always share a member.",
+            "No. Two of the old members could form one majority, and the other three another.",
+            why="members switch at different times, and those two majorities need not overlap",
         ),
         Wrong(
-            "Yes: the new list is an entry of the log, so all members agree on it.",
+            "Yes. The configuration is a log entry, so all members agree on it.",
             belief="M14",
             refuted_by="two-at-once",
-            because="The lists are in the log here, too. But S3 has not yet heard that they are "
-            "decided, and still counts three members.",
+            because="The changes are in the log here too, but S3 has not applied them, and still "
+            "counts three members.",
         ),
         Wrong(
-            "Yes: five members are safer than three, so the change can only help.",
+            "Yes. Five members are safer than three, so the change can only help.",
             belief="M9",
             refuted_by="two-at-once",
-            because="In this run five members apply different entries at the same index.",
+            because="In this run, members apply different entries at the same index.",
         ),
     ),
 )
 
 THE_SECOND_MEMBER = Quiz(
     name="the_second_member",
-    question="A cluster of one gets a second member, by `member add`. The second server has not "
-    "been started yet. Can clients write?",
+    question="You add a second voting member to a single-member cluster, but you have not started "
+    "it yet. Can clients write?",
     options=(
         Right(
-            "No: two members count, and both are needed.",
-            "So start the second server at once. Have its command ready before you add it.",
+            "No. The quorum is now two.",
+            why="a member counts as soon as the change is applied, whether or not it is running",
         ),
         Wrong(
-            "Yes: a member counts only when it runs.",
+            "Yes. A member counts only once it is running.",
             belief="M36",
             refuted_by="grow-from-one",
-            because="x=2 waits until S2 has started.",
+            because="The write of x=2 waits until S2 has started.",
         ),
         Wrong(
-            "Yes: S1 leads, and has all the data.",
+            "Yes. S1 is the leader, and it has all the data.",
             belief="M24",
             refuted_by="grow-from-one",
-            because="S1 has x=2 in its log, and may not decide it alone.",
+            because="S1 has x=2 in its log, but can't commit it alone.",
         ),
     ),
 )
 
 A_LEARNER_HELPS = Quiz(
     name="a_learner_helps",
-    question="A cluster has two voters and a learner. One voter dies. The learner has every entry. "
-    "Does the cluster go on?",
+    question="A cluster has two voters and a learner that has every entry. One voter fails. Can "
+    "the cluster still commit writes?",
     options=(
         Right(
-            "No: one of two voters is no majority.",
-            "A learner must become a voter before it can help, and that is a change, which needs a "
-            "majority itself.",
+            "No. One of two voters is not a majority.",
+            why="a learner does not count, and promoting it would itself need a quorum",
         ),
         Wrong(
-            "Yes: two of the three members have each new entry.",
+            "Yes. Two of the three members store each new entry.",
             belief="M2",
             refuted_by="learner",
-            because="S1 knows that the learner has x=2, and still may not count it.",
+            because="S1 knows that the learner has x=2, but may not count that copy.",
         ),
         Wrong(
-            "Yes: the leader makes the learner a voter in place of the dead one.",
+            "Yes. The leader promotes the learner to replace the failed voter.",
             belief="M36",
             refuted_by="learner",
-            because="The dead voter still counts, so nothing can be decided, and no such change.",
+            because="The failed voter still counts, so nothing commits, not even a promotion.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Add, remove and replace members without losing the majority.",
+    summary="Add, remove and replace members without losing safety or the quorum.",
     exercises=(TWO_LEADERS, START_CHANGE, STILL_WRITING, REPLACE),
     quizzes=(TWO_NEW_ONES, THE_SECOND_MEMBER, A_LEARNER_HELPS),
     statements=(
         Statement("Members change one at a time, so that majorities overlap.", "two-at-once"),
-        Statement("A new member counts before it runs.", "grow-from-one"),
-        Statement("A dead member is removed before its successor is added.", "replace-member"),
+        Statement("A new voter counts toward the quorum before it is running.", "grow-from-one"),
+        Statement("Remove a failed member before you add its replacement.", "replace-member"),
     ),
 )

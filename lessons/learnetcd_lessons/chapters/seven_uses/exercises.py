@@ -1,13 +1,17 @@
-"""The exercises of chapter 15: programs that share work by etcd, and that may stand still."""
+"""The exercises of chapter 15: leases, locks, fencing tokens and work queues."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import pairwise
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.namespace import event_outside, is_clients
-from learnetcd.core.member.request import KeyRequest, Method, Outcome
+from learnetcd.core.member.request import KeyRequest, Method
 from learnetcd.core.store.event import Event
 from learnetcd.core.tracing.storage import KeysExpired
+from learnetcd.core.tracing.v3 import LeaseEnded
+from learnetcd.core.wire.rpcpb.lease import LeaseGrantRequest
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd_lessons.checks.clients import ME, SAVED
 from learnetcd_lessons.checks.exercise import (
@@ -23,27 +27,25 @@ from learnetcd_lessons.checks.exercise import (
     Weather,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import writes
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
-# --- what the judges read from a run --------------------------------------------------------------
+# --- queries about a run --------------------------------------------------------------------------
 
 
-def writes(run: Run, key: str) -> Iterator[tuple[ClientRecord, KeyRequest]]:
-    """The requests that set a key, in the order of asking."""
-    for record in run.world.clients.values():
-        request = record.request
-        if isinstance(request, KeyRequest) and request.method is Method.PUT and request.key == key:
-            yield record, request
+def v2_puts(run: Run, key: str, value: str) -> list[tuple[ClientRecord, KeyRequest]]:
+    """The v2 requests to set a key to a value, whether or not they succeeded."""
+    return [
+        (record, request)
+        for record in run.world.clients.values()
+        if isinstance(request := record.request, KeyRequest)
+        and (request.method, request.key, request.value) == (Method.PUT, key, value)
+    ]
 
 
-def is_done(record: ClientRecord) -> bool:
-    """Whether the client was told that its request is done."""
-    return record.answer is not None and record.answer.outcome is Outcome.DONE
-
-
-def changes(run: Run) -> Iterator[Event]:
-    """All changes of keys, in the order of the store; none if all members are down."""
+def v2_changes(run: Run) -> Iterator[Event]:
+    """All changes to v2 keys, in the order that they were applied; none if all members are down."""
     stores = (run.world.member(member).store for member in run.world.alive_ids)
     newest = max(stores, key=lambda store: store.etcd_index, default=None)
     for event in () if newest is None else newest.history:
@@ -55,88 +57,158 @@ def changes(run: Run) -> Iterator[Event]:
 
 
 def a_write_comes_late(run: Run) -> str:
-    """Oak sends its prices while it has the lock, and they arrive after those of elm."""
-    sent = [record for record, request in writes(run, "/prices") if request.value == "oak"]
+    """Oak sends its prices while it holds the lock, and they are applied after Elm's."""
+    sent = [record for record, _ in v2_puts(run, "/prices", "oak")]
     if not sent:
-        return "Oak has not sent its prices yet: `put S3 prices=oak`, at a member of your choice."
-    ended = [one.at_ms for one in run.events(KeysExpired) if "lock" in str(one)]
-    if not ended:
-        if later := [event for event in changes(run) if event.node.key == "/lock"][1:]:
-            how = "deleted" if later[0].is_removal else "written again"
-            return (
-                f"Oak's lock was {how}, so it did not end by its time. Begin again, and let the "
-                "five seconds pass."
-            )
-        return "Oak still has the lock. It lives for five seconds."
-    if late := [one for one in sent if one.asked_at >= ended[0]]:
+        return "Oak has not sent its v2 write of prices=oak yet."
+    later = [event for event in v2_changes(run) if event.node.key == "/lock"][1:]
+    if not later:
+        return "Oak still holds the lock, which has a TTL of five seconds."
+    if later[0].action != "expire":
+        how = "deleted" if later[0].is_removal else "overwritten"
+        return f"Oak's lock was {how}. Let it expire instead."
+    expiries = (
+        one
+        for one in run.events(KeysExpired)
+        if one.event.etcd_index >= later[0].node.modified_index
+    )
+    expired_at = next(expiries).at_ms
+    if late := [one for one in sent if one.asked_at >= expired_at]:
         return (
-            f"Oak sent its prices after {late[0].asked_at} ms. But its lock had ended after "
-            f"{ended[0]} ms. Let it send them while it has the lock."
+            f"Oak sent its write at {late[0].asked_at:,} ms, but its lock expired at "
+            f"{expired_at:,} ms. It must send the write while it holds the lock."
         )
-    locks = [one for one, asked in writes(run, "/lock") if asked.value == "elm" and is_done(one)]
+    locks, prices = (
+        [write.record for write in writes(run, key) if (write.value, write.api) == ("elm", "v2")]
+        for key in ("lock", "prices")
+    )
     if not locks:
-        return "Elm has no lock yet: `put S1 lock=elm prev_exist:off`."
-    theirs = [one for one, asked in writes(run, "/prices") if asked.value == "elm" and is_done(one)]
-    if not theirs:
-        return "Elm has the lock now. Let it write its prices: `put S1 prices=elm`."
-    if theirs[-1].asked_at < locks[0].answered_at:
+        return "Elm has not acquired the lock yet."
+    if not prices:
+        return "Elm holds the lock, but its write of prices=elm has not been acknowledged yet."
+    if prices[-1].asked_in < locks[0].answered_in:
         wait = f"run until answered c{locks[0].request_id}"
-        return f"Elm wrote its prices before it knew that it has the lock. Let it wait: `{wait}`."
-    prices = [event.node.value for event in changes(run) if event.node.key == "/prices"]
-    if prices[-1:] != ["oak"]:
-        return "In the end the prices are those of elm, as they should be."
+        return f"Elm wrote before it knew that it had the lock. Make it wait: `{wait}`."
+    values = [event.node.value for event in v2_changes(run) if event.node.key == "/prices"]
+    if values[-1:] != ["oak"]:
+        return "The final prices are Elm's. Oak's write must be applied after them."
     return ""
 
 
 LATE_WRITE = MakeIt(
     name="late_write",
-    title="Too late without a pause",
+    title="A late write without a pause",
     task="""
-Oak has the lock for five seconds. It sends `prices=oak` in this time, and never stands still. After
-that, elm gets the lock and writes `prices=elm`. And still, in the end the prices are those of oak.
+Oak holds a lock, which in this exercise is a v2 key with a TTL of five seconds. Oak never pauses,
+and sends its write while it still holds the lock. After the lock expires, Elm acquires it, waits
+for the response, and writes its own prices. Make the final value `prices=oak` anyway.
 
-Make that happen. Fewer acts are better.
+    put S3 prices=oak                 Oak's write; S1 is the leader, but any member will do
+    put S1 lock=elm prev_exist:off    Elm acquires the lock
+    put S1 prices=elm                 Elm's write
+    hold S2>S1, release S2>S1         delay the oldest message on a link, and let it continue
+    run 6 s, settle                   let time pass, or wait for all responses
 """,
     hints=Hints(
-        question="Oak's request leaves in time. Where can it be for five seconds?",
-        rule="Raft §8: a client may ask any member, and a follower passes the request on to the "
-        "leader. A network may delay any message for any time (§2).",
-        near="Let oak ask S3, and hold the message in which S3 passes the write on: `hold S3>S1 "
-        "proposal`. Release it when elm has written.",
+        question="Oak's request leaves in time. Where could it spend the next five seconds?",
+        rule="A follower forwards writes to the leader. Raft §2: the network can delay any message "
+        "for any length of time.",
+        near="Send Oak's write to a follower, and hold the message that forwards it to the leader. "
+        "Release it after Elm has written.",
     ),
     goal=a_write_comes_late,
 )
 
 # --- predict --------------------------------------------------------------------------------------
 
-SEVEN_STATEMENTS = Predict(
-    name="seven_statements",
-    title="Seven statements",
+KEY_STATES = (
+    Option("it still exists", "S2 applied v3 oak=up"),
+    Option("it has been deleted", "not S2 applied v3 oak=up"),
+)
+
+
+def lease_round(question: str, at_three_seconds: str, why: str) -> Round:
+    """Ask whether a key with a five-second lease exists after seven seconds."""
+    return Round(
+        question,
+        KEY_STATES,
+        setup="profile etcd-3.5",
+        start="elect S1; v3 lease S1 grant 5 id:7; v3 put S1 oak=up lease:7; settle",
+        then=f"run 3 s; {at_three_seconds}; run 4 s",
+        why=why,
+    )
+
+
+LEASE_OUTCOMES = Predict(
+    name="lease_outcomes",
+    number=5,
+    title="Does the key survive? (v3)",
     task="""
-Each question begins with what the article says about one of the seven uses. Then some programs rely
-on it. What comes of it? The run is played after your answer.
+A client is granted a lease with a TTL of 5 seconds, and attaches the key `oak` to it. Three seconds
+later, one thing happens. What is the state of the key after 7 seconds in all?
 """,
     hints=Hints(
-        question="What does etcd know in this situation? Which requests has it got, and from whom?",
-        rule="etcd's v2 API: a key goes when a client deletes it, or when its time to live is over "
-        "by the leader's clock. Nothing else removes it. Each watcher of a key gets its events.",
-        near="Write down the keys after each act, and ask only what the store does with them. No "
-        "member calls your programs, and no member knows what a value means.",
+        question="Is the key still attached to the lease, and has anything reset the lease's time?",
+        rule="etcd's v3 API: a lease expires if it receives no keep-alive within its TTL. Its "
+        "expiry deletes the keys that are attached to it at that time.",
+        near="Only a keep-alive or a new leader restarts the countdown. The most recent put "
+        "decides whether a key is attached to the lease.",
+    ),
+    rounds=(
+        lease_round(
+            "The client sends one keep-alive.",
+            "v3 lease S1 keep-alive 7",
+            "the keep-alive moved the deadline to 8 seconds",
+        ),
+        lease_round(
+            "The client writes the key again, with the same lease.",
+            "v3 put S1 oak=up lease:7",
+            "a put does not renew the lease, so it expired after 5 seconds",
+        ),
+        lease_round(
+            "The client writes the key again, without naming a lease.",
+            "v3 put S1 oak=up",
+            "a put without a lease detaches the key, which then never expires",
+        ),
+        lease_round(
+            "A follower, S3, crashes.",
+            "crash S3",
+            "the leader tracks the deadline, and still has a quorum for the revocation",
+        ),
+        lease_round(
+            "The leader crashes, and the others elect a new one.",
+            "crash S1",
+            "a new leader restarts every lease with its full TTL",
+        ),
+    ),
+)
+
+SEVEN_STATEMENTS = Predict(
+    name="seven_statements",
+    title="What etcd does not do for you",
+    task="""
+Each question shows an application that relies on etcd for one of the seven patterns. What happens?
+The runs use v2 keys with TTLs, but the answers are the same for v3 keys with leases.
+""",
+    hints=Hints(
+        question="What does etcd actually know here? Which requests has it received?",
+        rule="A key disappears only when a client deletes it or its TTL expires. Every watcher of "
+        "a key receives all of its events.",
+        near="Consider only what the store does with each request. etcd never contacts your "
+        "programs, and it does not know what a value means.",
     ),
     rounds=(
         Round(
-            "Section 3.1: services are found in etcd. Oak's key has a time to live of 5 s. Oak "
-            "burns down, and two seconds later a program asks for its address. What does it get?",
-            (
-                Option("oak's address", "c2 done"),
-                Option("error 100: there is no such key", "c2 refused 100"),
-            ),
+            "Service discovery: Oak registers its address with a TTL of 5 s, and then crashes. Two "
+            "seconds later, a client looks it up. What does the client get?",
+            (Option("Oak's address", "c2 done"), Option("key not found", "c2 refused 100")),
             start="elect S1; put S1 web/oak=10.0.0.1 ttl:5; settle",
             then="run 2 s; get S1 web/oak quorum; settle",
+            why="etcd does not notice a crash until the TTL has expired",
         ),
         Round(
-            "Section 3.2: etcd can be a message broker. Two workers wait for jobs at the key "
-            "`job`. The boss writes `job=mow`. Who mows?",
+            "Messaging: two workers watch the key `job`, and a client writes `job=mow`. Who is "
+            "notified?",
             (
                 Option("both workers", "told c1 and told c2"),
                 Option("one of them", "told c1 and not told c2 or told c2 and not told c1"),
@@ -144,11 +216,11 @@ on it. What comes of it? The run is played after your answer.
             ),
             start="elect S1; watch S1 job; watch S2 job",
             then="put S1 job=mow; settle",
+            why="a watch broadcasts each event, and does not divide work among watchers",
         ),
         Round(
-            "Section 3.3: etcd checks the health of the services. Oak's disk is full, and it "
-            "answers each customer with an error. Its program still refreshes the key. Is oak "
-            "listed after ten seconds?",
+            "Load balancing: Oak's disk is full, and it fails every request, but it keeps renewing "
+            "its key. Is it still listed after ten seconds?",
             (
                 Option("yes", "S1 applied web/oak=10.0.0.1"),
                 Option("no", "not S1 applied web/oak=10.0.0.1"),
@@ -157,229 +229,320 @@ on it. What comes of it? The run is played after your answer.
             start="elect S1; put S1 web/oak=10.0.0.1 ttl:5; settle",
             then="run 4 s; put S1 web/oak ttl:5 prev_exist:on refresh:on; run 4 s; "
             "put S1 web/oak ttl:5 prev_exist:on refresh:on; run 2 s; get S1 web/oak",
+            why="etcd sees the renewals, and never checks whether the service works",
         ),
         Round(
-            "Section 3.4: etcd notices the loss of a service, and notifies the others. A guard "
-            "watches oak's key, which lives for 5 s. Oak dies. What does the guard know two "
-            "seconds later?",
-            (
-                Option("that oak's key is gone", "told c2"),
-                Option("nothing yet", "c2 watching"),
-            ),
+            "Coordination: a monitor watches Oak's key, which has a TTL of 5 s. Oak crashes. What "
+            "has the monitor learned two seconds later?",
+            (Option("that the key is gone", "told c2"), Option("nothing yet", "c2 watching")),
             start="elect S1; put S1 web/oak=10.0.0.1 ttl:5; settle; watch S1 web/oak",
             then="run 2 s",
+            why="there is no event until the key expires",
         ),
         Round(
-            "Section 3.5: etcd gives the lock to one of the competitors. Oak has it, by a key "
-            "without a time to live. Oak dies, and ten seconds later elm asks for the lock. What "
-            "does elm get?",
-            (Option("the lock", "c2 done"), Option("error 105: the key exists", "c2 refused 105")),
+            "Locking: Oak holds a lock key without a TTL, and crashes. Ten seconds later, Elm "
+            "tries to create the key. What happens?",
+            (Option("Elm gets the lock", "c2 done"), Option("it fails", "c2 refused 105")),
             start="elect S1; put S1 lock=oak prev_exist:off; settle",
             then="run 10 s; put S1 lock=elm prev_exist:off; settle",
+            why="a key is not tied to its client's connection, so without a TTL it stays forever",
         ),
         Round(
-            "Section 3.6: etcd has a queue for each worker. Oak takes the job `mow` by deleting "
-            "its key. Oak dies before it has mown. Where is the job?",
+            "Work queue: Oak takes a job by deleting its key, and crashes before doing the work. "
+            "Where is the job ten seconds later?",
             (
-                Option("in the queue again", "S1 applied jobs/00000000000000000001=mow"),
-                Option("nowhere", "not S1 applied jobs/00000000000000000001=mow"),
+                Option("back in the queue", "S1 applied jobs/00000000000000000001=mow"),
+                Option("lost", "not S1 applied jobs/00000000000000000001=mow"),
             ),
             start="elect S1; post S1 jobs=mow; settle",
             then="delete S1 jobs/00000000000000000001; settle; run 10 s",
+            why="to etcd, this was an ordinary delete, and nothing will undo it",
         ),
         Round(
-            "Section 3.7: etcd elects a leader among your programs by Raft. Oak leads them: it "
-            "has written `boss=oak`. Now S1 dies, the leader of etcd, and S2 is elected. Who "
-            "leads your programs?",
+            "Leader election: Oak leads your application, because it created `boss=oak`. etcd's "
+            "own leader crashes, and S2 is elected. Who leads your application now?",
             (
-                Option("oak", "S2 applied boss=oak"),
-                Option("the program that asked S2", "not S2 applied boss=oak and S2 leads"),
+                Option("Oak", "S2 applied boss=oak"),
+                Option("a client that is connected to S2", "not S2 applied boss=oak and S2 leads"),
             ),
             start="elect S1; put S1 boss=oak prev_exist:off; settle",
             then="crash S1; elect S2; get S2 boss; settle",
+            why="your application's leader is just a key, which Raft's elections do not change",
         ),
     ),
 )
 
-# --- a lock with a number -------------------------------------------------------------------------
+# --- locks with fencing tokens --------------------------------------------------------------------
 
-LOST_ANSWER = "deliver S1>S2 append; run 3 ms; cut 1|23; elect S2; put S2 z=1; settle"
-"""The write is done, and the client hears nothing."""
-ELM_HAS_THE_LOCK = "run 15 s; put S1 lock=elm prev_exist:off ttl:60; settle"
-ELM_SAVES = "put S1 saved={index}:elm; settle"
 TTL_S = 10
+OTHER_LEASE = 99
+"""The lease of the other client in a v3 scenario."""
+STOLEN = "your program overwrote the lock while another client held it."
+RELEASED = "your program released a lock that belonged to another client."
+STILL_HELD = "your program did not release the lock."
 
 
-def later_holders_win(run: Run, result: object) -> str:
-    """No program writes over the prices of a later holder, or frees the lock of another one."""
-    if any(asked.ttl != TTL_S for _, asked in writes(run, "/lock") if asked.value == ME):
-        return "your lock needs `ttl=10`. If your program died, no other one would get it."
-    locks, holder = dict[str, int](), ""
-    latest, writer = 0, ""
-    for event in changes(run):
-        value, before = event.node.value or "", event.prev_node
+def acquisitions(run: Run, name: str) -> list[int]:
+    """The steps at which a client sent a write of the lock that succeeded, or may have."""
+    acknowledged = [write.record for write in writes(run, "lock") if write.value == name]
+    timed_out = [one for one, _ in v2_puts(run, "/lock", name) if one.outcome == "unknown"]
+    return sorted(record.asked_in for record in (*acknowledged, *timed_out))
+
+
+def saves_are_fenced(run: Run) -> str:
+    """The program saved under the lock, and never over the prices of a later holder."""
+    newest, writer = 0, ""
+    for save in writes(run, SAVED):
+        token, _, name = save.value.partition(":")
+        acquired = [step for step in acquisitions(run, name) if step < save.record.asked_in]
+        if not acquired:
+            return "your program saved without having acquired the lock under its name."
+        if acquired[-1] < newest:
+            how = f"with the token {token}" if token != "0" else "without a token"
+            return f"{writer} had saved newer prices, and your program overwrote them, {how}."
+        newest, writer = acquired[-1], name
+    return "" if writer in (ME, "elm") else "your program did not save its prices."
+
+
+def v3_lock_is_fenced(run: Run, result: object) -> str:
+    """The lock has a lease, is taken and released properly, and fences the program's save."""
+    for record in run.world.clients.values():
+        match record.request:
+            case V3Request(LeaseGrantRequest(ID=0, TTL=ttl)) if ttl != TTL_S:
+                return f"your lease has a TTL of {ttl} s; expected {TTL_S} s."
+    keys = run.world.member(1).v3.store.keys
+    history = [record.kv for record in keys.past(b"lock")][::-1]
+    if any(kv.value == ME.encode() and not kv.lease for kv in history):
+        return "your lock has no lease, so it would stay forever if your program crashed."
+    expiries = {one.event.revision for one in run.events(LeaseEnded)}
+    for before, after in pairwise(history):
+        if before.lease == OTHER_LEASE and after.mod_revision not in expiries:
+            return STOLEN if after.version else RELEASED
+    is_held = history and history[-1].value == ME.encode()
+    return saves_are_fenced(run) or (STILL_HELD if is_held else "")
+
+
+def takes_over(name: str, ttl: int) -> str:
+    """Another client acquires the v3 lock, and saves with its fencing token."""
+    return (
+        f"v3 lease S1 grant {ttl} id:{OTHER_LEASE}; "
+        f"v3 txn S1 if version(lock)=0 then put lock={name} lease:{OTHER_LEASE}; settle; "
+        f"put S1 {SAVED}={{revision}}:{name}; settle"
+    )
+
+
+PAUSE = f"settle; run 15 s; {takes_over('elm', 10)}"
+
+FENCED_UPDATE = ClientProgram(
+    name="fenced_update",
+    number=6,
+    title="A lock with a fencing token (v3)",
+    task="""
+Write `fenced_update(client, me)`, which acquires the lock, saves the prices, and releases the lock.
+The lock is the key `lock`, with `me` as its value, attached to a lease with a TTL of 10 s.
+
+    lease = client.v3_grant(10)
+    client.v3_txn("version(a)=0", f"put a=1 lease:{lease}")     True if the comparison held
+    client.revision                                 the revision in the last response
+    client.v3_revoke(lease)
+    client.sleep(3)                                 wait between attempts
+    client.save(me, token)                          write to the storage outside etcd
+
+`save` raises `Refused` if the storage has seen a higher token. In that case, a later holder has
+saved newer prices, so leave them alone. Using or revoking an expired lease also raises `Refused`.
+
+If the lock is taken, wait for it. Your program may be paused at any point, but no request fails.
+""",
+    hints=Hints(
+        question="Which number identifies your acquisition of the lock, even after you lose it?",
+        rule="etcd's notes on locks and leases: the revision serves as the fencing token. A lease "
+        "alone does not guarantee mutual exclusion.",
+        near="For each attempt, grant a new lease and try to create the key. The revision of the "
+        "successful transaction is your token. Release by revoking your own lease, which can never "
+        "remove someone else's lock.",
+    ),
+    weathers=(
+        Weather("No other clients", "elect S1; settle", setup="members S1"),
+        Weather(
+            "Oak holds the lock for 11 s",
+            f"elect S1; settle; {takes_over('oak', 11)}",
+            setup="members S1",
+        ),
+        Weather(
+            "Your program pauses for 15 s after acquiring the lock",
+            "elect S1; settle",
+            (("write 1", PAUSE),),
+            "members S1",
+        ),
+        Weather(
+            "Your program pauses for 15 s after its third request",
+            "elect S1; settle",
+            (("request 3", PAUSE),),
+            "members S1",
+        ),
+    ),
+    judge=v3_lock_is_fenced,
+)
+
+LOST_RESPONSE = "deliver S1>S2 append; run 3 ms; cut 1|23; elect S2; put S2 z=1; settle"
+"""The write commits, but its client times out."""
+ELM_TAKES_OVER = (
+    "settle; run 15 s; put S1 lock=elm prev_exist:off ttl:60; settle; "
+    "put S1 saved={index}:elm; settle"
+)
+
+
+def v2_lock_is_fenced(run: Run, result: object) -> str:
+    """The lock has a TTL, is taken and released properly, and fences the program's save."""
+    if any(request.ttl != TTL_S for _, request in v2_puts(run, "/lock", ME)):
+        return f"your lock needs `ttl={TTL_S}`, or it would stay forever if your program crashed."
+    holder = ""
+    for event in v2_changes(run):
         if event.node.key == "/lock":
-            if event.action != "expire" and event.is_removal and before and before.value == "elm":
-                return "elm had got the lock after you, and your program has freed it."
-            locks[value], holder = event.node.created_index, value
-        if event.node.key == f"/{SAVED}":
-            number, _, name = value.partition(":")
-            if not (own := locks.get(name, 0)):
-                return "your program saved the prices, and did not have the lock."
-            if own < latest:
-                how = f"with the number {number}" if int(number) else "without a number"
-                return f"{writer} had saved newer prices. Your program wrote over them, {how}."
-            latest, writer = own, name
-    if holder == ME:
-        return "your program has not given the lock back."
-    return "" if writer in (ME, "elm") else "your program has saved nothing."
+            if holder not in ("", ME) and event.node.value == ME:
+                return STOLEN
+            if holder == "elm" and event.is_removal and event.action != "expire":
+                return RELEASED
+            holder = "" if event.is_removal else event.node.value or ""
+    return saves_are_fenced(run) or (STILL_HELD if holder == ME else "")
 
 
 UPDATE_PRICES = ClientProgram(
     name="update_prices",
-    title="A lock with a number",
+    title="A lock with a fencing token (v2)",
+    optional=True,
     task="""
-Write `update_prices(client, me)`. It gets the lock, saves the prices, and gives the lock back. The
-storage is no part of etcd:
-
-    client.save(me, number)     raises `Refused` if a higher number was there before
-
-The lock is the key `lock`, with your name as its value, and it lives for 10 s:
+Write `update_prices(client, me)`, which acquires the lock, saves the prices, and releases the lock.
+The lock is the v2 key `lock`, with `me` as its value and a TTL of 10 s. Nobody renews it.
 
     client.put("lock", me, prev_exist=False, ttl=10)
-    client.get("lock")                              None if there is no such key
-    client.watch("lock", since=7, timeout_s=10)     its first change from index 7 on
-    client.delete("lock", prev_value="x")           only if it has this value
+    client.get("lock")                              None if the key does not exist
+    client.watch("lock", since=7, timeout_s=10)     the first change at or after index 7
+    client.delete("lock", prev_value="x")           only if the key has this value
+    client.sleep(1)
+    client.save(me, token)                          write to the storage outside etcd
 
-`put` and `get` return an answer with `value` and `modified_index`. All of them may raise `Refused`,
-if etcd says no, or `NoAnswer`. After `NoAnswer`, you don't know whether it was done.
+`put` and `get` return an object with `value` and `modified_index`. A request raises `Refused` if
+its condition fails, and `NoAnswer` if it times out, in which case it may have taken effect.
 
-If another program has the lock, wait for it. If another one got it after you and has saved, its
-prices are newer: then leave them as they are. No program refreshes its lock here.
+If the lock is taken, wait for it. `save` raises `Refused` if the storage has seen a higher token.
+In that case, a later holder has saved newer prices, so leave them alone.
 """,
     hints=Hints(
-        question="What does etcd tell you about your lock that it will tell no later holder? And "
-        "whose lock may be in the key when you give it back?",
-        rule="Kleppmann, How to do distributed locking: each holder gets a number that is higher "
-        "than all before, and sends it with each write. In etcd this is the index at which the "
-        "lock was created.",
-        near="Try to create the key until it succeeds. After a refusal, read it: if your own name "
-        "is there, an answer got lost, and the lock is yours. Save with its index, and take a "
-        "refusal for an answer. Delete the key only if it still has your name.",
+        question="Which number identifies your lock? And whose lock might you be releasing?",
+        rule="Kleppmann, How to do distributed locking: each holder sends an increasing token with "
+        "every write. In v2, that is the index at which the lock was created.",
+        near="Retry until you have created the key, and save with that write's index. After a "
+        "timeout, the key may already have your name. Delete it only if it still does.",
     ),
     weathers=(
-        Weather("No fault", "elect S1; settle"),
+        Weather("No faults", "elect S1; settle"),
         Weather(
-            "Oak has the lock, and frees it while you read the refusal",
+            "Oak holds the lock, and releases it right after your first request",
             "elect S1; put S1 lock=oak ttl:60; settle",
-            (("request 1", f"settle; {ELM_SAVES.replace('elm', 'oak')}; delete S1 lock; settle"),),
+            (("request 1", "settle; put S1 saved={index}:oak; settle; delete S1 lock; settle"),),
         ),
         Weather(
-            "You get the lock, and the member is cut off before it can tell you",
+            "You acquire the lock, but the response is lost",
             "elect S1; settle",
-            (("write 1", LOST_ANSWER),),
+            (("write 1", LOST_RESPONSE),),
         ),
         Weather(
-            "Your program stands still for 15 s after it got the lock",
+            "Your program pauses for 15 s after acquiring the lock",
             "elect S1; settle",
-            (("write 1", f"settle; {ELM_HAS_THE_LOCK}; {ELM_SAVES}"),),
+            (("write 1", ELM_TAKES_OVER),),
         ),
         Weather(
-            "Your program stands still for 15 s after its second request",
+            "Your program pauses for 15 s after its second request",
             "elect S1; settle",
-            (("request 2", f"settle; {ELM_HAS_THE_LOCK}; {ELM_SAVES}"),),
+            (("request 2", ELM_TAKES_OVER),),
         ),
     ),
-    judge=later_holders_win,
+    judge=v2_lock_is_fenced,
     our_code=("learnetcd.recipes.lock:locked",),
 )
 
-# --- a worker at a queue --------------------------------------------------------------------------
+# --- a work queue ---------------------------------------------------------------------------------
 
 QUEUE = "elect S1; post S1 jobs=mow; post S1 jobs=cook; post S1 jobs=wash; settle"
 FIRST = "00000000000000000001"
-CLAIM_BY_ELM = f"put S1 claims/{FIRST}=elm prev_exist:off ttl:10; settle"
-NOTE_BY_ELM = f"put S1 jobs/{FIRST}=done:elm; settle"
+ELM_CLAIMS = f"put S1 claims/{FIRST}=elm prev_exist:off ttl:10; settle"
+ELM_FINISHES = f"put S1 jobs/{FIRST}=done:elm; settle"
 
 
 def each_job_is_done_once(run: Run, result: object) -> str:
-    """Each job has one note, and the program knows which ones are its own."""
-    names, notes, claims = dict[str, str](), dict[str, str](), set[str]()
-    for event in changes(run):
-        directory, _, place = event.node.key.rpartition("/")
+    """Each job is marked as done once, and the program knows which ones it completed."""
+    names, finished_by, claimed = dict[str, str](), dict[str, str](), set[str]()
+    for event in v2_changes(run):
+        directory, _, job_id = event.node.key.rpartition("/")
         value = event.node.value or ""
         if directory == "/claims" and value == ME:
-            claims.add(place)
+            if event.prev_node is not None and event.prev_node.value != ME:
+                return "your program overwrote another worker's claim."
+            if event.node.expires_ns is None:
+                return "your claim has no TTL, so it would block the job if your program crashed."
+            claimed.add(job_id)
         if directory != "/jobs":
             continue
-        job = names.setdefault(place, value)
+        job = names.setdefault(job_id, value)
         if event.is_removal:
-            return (
-                f"your program took {job} out of the queue. If it died now, no other would do it."
-            )
+            return f"your program deleted the job {job}, which a crash would then have lost."
         if value.startswith("done:"):
-            if place in notes:
-                return f"{notes[place]} had done {job}. Your program wrote its note over that."
-            notes[place] = value.removeprefix("done:")
-            if notes[place] == ME and place not in claims:
-                return f"your program has done {job} without a claim."
-    if undone := [job for place, job in names.items() if place not in notes]:
-        return f"nobody has done {' and '.join(undone)}."
-    mine = sorted(names[place] for place, who in notes.items() if who == ME)
-    if not isinstance(result, list) or sorted(result) != mine:
-        return f"your program has done {', '.join(mine) or 'nothing'}, and returned {result!r}."
+            if job_id in finished_by:
+                return f"{finished_by[job_id]} had finished {job}, and your program overwrote that."
+            finished_by[job_id] = value.removeprefix("done:")
+            if finished_by[job_id] == ME and job_id not in claimed:
+                return f"your program did the job {job} without claiming it."
+    if unfinished := [job for job_id, job in names.items() if job_id not in finished_by]:
+        return f"nobody finished {' and '.join(unfinished)}."
+    mine = sorted(names[job_id] for job_id, worker in finished_by.items() if worker == ME)
+    if not isinstance(result, list) or sorted(result, key=str) != mine:
+        return f"your program finished {', '.join(mine) or 'nothing'}, but returned {result!r}."
     return ""
 
 
 DO_JOBS = ClientProgram(
     name="do_jobs",
-    title="A worker that loses no job",
+    title="A worker that loses no job (v2)",
+    optional=True,
     task="""
-Write `do_jobs(client, me)`. It works until all jobs in the directory `jobs` are done, and returns
-those that it has done itself, as a list: `["mow", "cook"]`. Other workers do the same.
+Write `do_jobs(client, me)`, which works until every job in the v2 directory `jobs` is done. Return
+the jobs that count as yours, such as `["mow", "cook"]`. Other workers run at the same time.
 
-    client.list("jobs")                 its keys: key, value, modified_index
+1. **Claim** the job `/jobs/0041` by creating the key `/claims/0041`, with the value `me` and a TTL
+   of 10 s. If you can't claim any job, try again a second later.
+2. **Do** the job, with `client.sleep(3)`.
+3. **Mark** it as done by replacing its value with `done:` and your name, as in `done:elm`. The
+   first worker to do this gets the credit.
+
+These calls raise `Refused` if a condition fails, and `NoAnswer` if they time out:
+
+    client.list("jobs")                  the keys, each with key, value and modified_index
     client.put("x", "1", prev_exist=False, ttl=10)
-    client.put("x", "2", prev_index=7)  only if x was last changed at index 7
-    client.get("x")                     None if there is no such key
-    client.sleep(1)                     one second
-
-For each job there are three steps:
-
-1. **Claim** it. The job `jobs/0041` is claimed by the key `claims/0041`, with your name, for 10 s.
-2. **Do** it: `client.sleep(3)`.
-3. **Note** it. Write `done:` and your name into the job, such as `done:elm`.
-
-The requests may raise `Refused` or `NoAnswer`. If you can claim no job, look again a second later.
+    client.put("x", "2", prev_index=7)   only if x was last modified at index 7
+    client.get("x")                      None if the key does not exist
 """,
     hints=Hints(
-        question="A worker has claimed a job, and is dead. Who does it? And if that worker was "
-        "only slow, which of the two notes counts?",
-        rule="A claim ends by itself, so that no job is lost with its worker. Therefore two "
-        "workers may do the same job. Only a write with a condition decides which of them has "
-        "done it (chapter 10).",
-        near="List the jobs again and again, until each has a note. If a claim is refused, come "
-        "back later. Write the note only if the job has not changed since you listed it. If that "
-        "write gets no answer, read whose note is there.",
+        question="If a worker's claim expires while it is still working, whose result counts?",
+        rule="Claims expire so that no job is lost, which means that two workers can do the same "
+        "job. A compare-and-swap decides between them (chapter 10).",
+        near="Keep listing the jobs until all are done. Mark a job only if it has not changed "
+        "since you listed it. If that write times out, read the job to see whose name it has.",
     ),
     weathers=(
-        Weather("No fault", QUEUE),
+        Weather("No faults", QUEUE),
         Weather(
-            "Elm does the first job while you read the list",
+            "Elm finishes the first job right after your first request",
             QUEUE,
-            (("request 1", f"settle; {CLAIM_BY_ELM}; {NOTE_BY_ELM}"),),
+            (("request 1", f"settle; {ELM_CLAIMS}; {ELM_FINISHES}"),),
         ),
-        Weather("Elm has claimed the first job, and is dead", f"{QUEUE}; {CLAIM_BY_ELM}"),
+        Weather("Elm claimed the first job, and crashed", f"{QUEUE}; {ELM_CLAIMS}"),
         Weather(
-            "Your program stands still for 15 s after its first claim",
+            "Your program pauses for 15 s after its first claim",
             QUEUE,
-            (("write 1", f"settle; run 15 s; {CLAIM_BY_ELM}; {NOTE_BY_ELM}"),),
+            (("write 1", f"settle; run 15 s; {ELM_CLAIMS}; {ELM_FINISHES}"),),
         ),
-        Weather(
-            "The member is cut off that takes your first note",
-            QUEUE,
-            (("write 2", LOST_ANSWER),),
-        ),
+        Weather("The response to your second write is lost", QUEUE, (("write 2", LOST_RESPONSE),)),
     ),
     judge=each_job_is_done_once,
     our_code=("learnetcd.recipes.queue:claimed", "learnetcd.recipes.queue:Claimed.done"),
@@ -389,87 +552,86 @@ The requests may raise `Refused` or `NoAnswer`. If you can claim no job, look ag
 
 NEVER_AGAIN = Quiz(
     name="never_again",
-    question="Oak must never again write over the prices of elm. Which change is enough?",
+    question="Which change would guarantee that Oak never overwrites Elm's prices?",
     options=(
         Right(
-            "None of the others.",
-            "A longer time makes it rarer. A look before the write leaves a gap between the look "
-            "and the write. Whatever oak checks, it can stand still right after it.",
+            "Neither of the other two.",
+            why="whatever the TTL, and whatever Oak checks, it can pause just before its write",
         ),
         Wrong(
-            "The lock lives for a minute.",
+            "Give the lease a TTL of one minute.",
             belief="M13",
             refuted_by="frozen-holder",
-            because="Oak has the lock for two seconds here, and stands still for three. With a "
-            "minute it takes a pause of a minute, and until then nobody can replace a dead oak.",
+            because="The pause only has to outlast the TTL. A longer TTL makes that rarer, and "
+            "makes failover slower.",
         ),
         Wrong(
-            "Right before each write, oak asks etcd whether it still has the lock.",
+            "Have Oak check that it still holds the lock right before each write.",
             belief="M37",
             refuted_by="looked-before",
-            because="Oak asks, and the answer is right: it has the lock. Then it stands still.",
+            because="Oak checks, finds that it holds the lock, and then pauses.",
         ),
     ),
 )
 
 DEAD_IN_THE_LIST = Quiz(
     name="dead_in_the_list",
-    question="Oak's address has a time to live of one second. Oak dies. A minute later, a program "
-    "asks S3 for the address, by a plain read. S3 was cut off before. What does it get?",
+    question="Oak's address is attached to a two-second lease. S3 is partitioned from the other "
+    "members, and then Oak crashes. A minute later, a client sends a serializable read for the "
+    "address to S3. What does it get?",
     options=(
         Right(
             "Oak's address.",
-            "The leader decides that a key is over, and S3 does not hear the leader. It will list "
-            "oak until the cable is repaired.",
+            why="S3 deletes the key only when it applies the revocation, which can't reach it",
         ),
         Wrong(
-            "Error 100: all members have the same keys.",
+            "Nothing, because all members have the same keys.",
             belief="M1",
             refuted_by="dead-service",
-            because="S1 and S2 have removed the key. S3 can't know that, and answers all the same.",
+            because="S1 and S2 have deleted the key, but S3 still returns it.",
         ),
         Wrong(
-            "Error 100: S3 has a clock, and removes the key itself.",
+            "Nothing, because S3's own clock shows that the lease has expired.",
             belief="M32",
             refuted_by="dead-service",
-            because="If each member went by its own clock, their stores would differ.",
+            because="Followers don't time leases. If they did, their stores would diverge.",
         ),
     ),
 )
 
 HOW_OFTEN = Quiz(
     name="how_often",
-    question="A worker sends a letter to a customer, and then notes that the job is done. How many "
-    "letters can the customer get?",
+    question="A worker claims a job, sends an email to a customer, and then marks the job as done. "
+    "How many emails can the customer receive?",
     options=(
         Right(
             "One or more.",
-            "A worker that dies between the letter and the note leaves a job that looks undone. "
-            "If it wrote the note first, the customer might get no letter at all.",
+            why="a worker can stall after sending the email, and another then repeats the job, so "
+            "this is at-least-once processing",
         ),
         Wrong(
-            "Exactly one: only one worker can claim the job.",
+            "Exactly one, because only one worker can claim the job.",
             belief="M38",
             refuted_by="done-by-two",
-            because="The claim of oak ends while it works. So elm does the same job.",
+            because="Oak's claim expires while it is working, so Elm does the same job.",
         ),
         Wrong(
-            "Exactly one: only one worker can write the note.",
+            "Exactly one, because only one worker can mark the job as done.",
             belief="M38",
             refuted_by="done-by-two",
-            because="Oak's note is refused. But by then it has done its work.",
+            because="Oak's mark is rejected, but by then it has already done the work.",
         ),
     ),
 )
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Share work between programs that may stand still, and say what etcd can't know.",
-    exercises=(LATE_WRITE, UPDATE_PRICES, SEVEN_STATEMENTS, DO_JOBS),
+    summary="Use leases and fencing tokens to coordinate processes that can pause or crash.",
+    exercises=(LATE_WRITE, UPDATE_PRICES, SEVEN_STATEMENTS, DO_JOBS, LEASE_OUTCOMES, FENCED_UPDATE),
     quizzes=(NEVER_AGAIN, DEAD_IN_THE_LIST, HOW_OFTEN),
     statements=(
-        Statement("A lock does not stop the program that had it before.", "frozen-holder"),
-        Statement("A number that travels with the write does.", "old-number"),
-        Statement("A key that is there does not prove that its program is.", "dead-service"),
+        Statement("A key's presence does not prove that its owner is alive.", "dead-service"),
+        Statement("A lock alone does not stop a former holder from writing.", "frozen-holder"),
+        Statement("A fencing token lets the resource reject a former holder.", "old-number"),
     ),
 )

@@ -1,17 +1,17 @@
-"""Carry out order 7, and look for the receipt in the transaction itself.
+"""Execute order 7 exactly once, reading the receipt only after a failure.
 
-This one needs no read of the receipt: its transaction fails if the order is done. But then it can't
-tell that from another client's change, and so it must look at last.
+This saves a read in the common case. A failed transaction can mean either that the order is done or
+that another client got in first, and the receipt tells the two apart.
 """
 
 from learnetcd_lessons.checks.clients import Client, NoAnswer
 
 
 def promote(client: Client, me: str) -> None:
-    """Try, until the receipt is there."""
+    """Retry until the receipt exists."""
     try:
         found = client.v3_get("promotions")
-        assert found is not None, "the counter is always there"
+        assert found is not None, "the counter always exists"
         was, count = found.mod_revision, int(found.value) + 1
         done = client.v3_txn(
             f"version(order/7)=0 and mod(promotions)={was}",

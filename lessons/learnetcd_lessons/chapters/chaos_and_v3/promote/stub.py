@@ -1,8 +1,8 @@
-"""Carry out order 7: make `me` the primary, once."""
+"""Execute order 7 exactly once."""
 
 from learnetcd_lessons.checks.clients import Client, NoAnswer  # noqa: F401  # you will need them
 
 
 def promote(client: Client, me: str) -> None:
-    """Write `me` to the key `primary`, and add one to the key `promotions`."""
+    """Set `primary` to `me`, and add one to `promotions`."""
     raise NotImplementedError

@@ -1,4 +1,4 @@
-"""As etcd does it: the list and the token make one number, and only the numbers are compared."""
+"""etcd's approach: hash the member list and the token into one ID, and compare only the IDs."""
 
 from hashlib import sha1
 
@@ -6,11 +6,11 @@ from learnetcd_lessons.checks.configurations import Configuration
 
 
 def cluster_id(host: Configuration) -> str:
-    """The same for all hosts of one cluster."""
+    """Return an ID that is the same for all hosts of one cluster."""
     return sha1(" ".join([*sorted(host.members), host.token]).encode()).hexdigest()
 
 
 def works(host: Configuration, hosts: list[Configuration]) -> bool:
-    """Whether this host gets into a cluster that takes writes; `hosts` are all that start."""
+    """Whether `host` ends up in a cluster that accepts writes, given all running hosts."""
     ids = [cluster_id(one) for one in hosts]
     return ids.count(cluster_id(host)) >= len(host.members) // 2 + 1

@@ -1,10 +1,10 @@
-"""Which hosts get into a cluster that works."""
+"""Which hosts end up in a working cluster."""
 
 from learnetcd_lessons.checks.configurations import Configuration
 
 
 def works(host: Configuration, hosts: list[Configuration]) -> bool:
-    """Whether this host gets into a cluster that takes writes; `hosts` are all that start."""
+    """Whether `host` ends up in a cluster that accepts writes, given all running hosts."""
     same = [
         one for one in hosts if set(one.members) == set(host.members) and one.token == host.token
     ]

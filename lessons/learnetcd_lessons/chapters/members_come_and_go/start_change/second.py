@@ -1,6 +1,6 @@
-"""Name the three reasons for a refusal, one by one.
+"""Allow one membership change at a time, with a name for each reason to reject one.
 
-This is longer, and each line can be read aloud. The shorter form has the last two reasons in one
+This is longer, but easier to read. The first solution folds the last two reasons into a single
 comparison.
 """
 
@@ -8,7 +8,7 @@ from learnetcd.session.student_code import ChangingLeader
 
 
 def start_change(leader: ChangingLeader) -> bool:
-    """Refuse for any of the reasons."""
+    """Reject the change if any of the three reasons applies."""
     one_is_under_way = leader.last_change > leader.applied_index
     must_leave_first = leader.is_joint and not leader.leaves_joint
     nothing_to_leave = leader.leaves_joint and not leader.is_joint

@@ -1,7 +1,7 @@
-"""A worker at a queue, which reads at the end what it has done.
+"""A worker that finds out at the end which jobs it finished.
 
-So an answer that got lost does no harm: the notes say it all. The first way knows at each moment
-which jobs are its own.
+Lost responses then need no special handling, because the jobs themselves record the outcome. The
+first solution, in contrast, knows its result at every step.
 """
 
 from contextlib import suppress
@@ -10,7 +10,7 @@ from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def do_jobs(client: Client, me: str) -> list[str]:
-    """Do what has no note, until there is no such job; then read the notes."""
+    """Work until every job is marked as done, and then read the marks."""
     jobs = client.list("jobs")
     names = {job.key: job.value for job in jobs}
     while undone := [job for job in jobs if not job.value.startswith("done:")]:

@@ -1,10 +1,10 @@
-"""A worker at a queue."""
+"""A worker for a queue."""
 
 from learnetcd_lessons.checks.clients import Client, Found, NoAnswer, Refused
 
 
 def do_jobs(client: Client, me: str) -> list[str]:
-    """List the jobs again and again: a worker that has claimed one may be dead."""
+    """Keep listing the jobs, because a worker that has claimed one may have crashed."""
     mine: list[str] = []
     while undone := [job for job in client.list("jobs") if not job.value.startswith("done:")]:
         for job in undone:
@@ -17,20 +17,20 @@ def do_jobs(client: Client, me: str) -> list[str]:
 
 
 def claim(client: Client, job: Found, me: str) -> bool:
-    """Whether the job is ours, for ten seconds."""
+    """Try to claim a job for ten seconds."""
     try:
         client.put(job.key.replace("jobs", "claims"), me, prev_exist=False, ttl=10)
     except (Refused, NoAnswer):
-        return False  # should it be ours after all, it ends by itself
+        return False  # if the claim did succeed, it will expire
     return True
 
 
 def note(client: Client, job: Found, me: str) -> bool:
-    """Whether the job counts as done by us."""
+    """Try to mark a job as done, and return whether this worker gets the credit."""
     try:
         client.put(job.key, f"done:{me}", prev_index=job.modified_index)
     except Refused:
-        return False  # it took too long, and another worker has done the job
+        return False  # another worker finished the job first
     except NoAnswer:
         found = client.get(job.key)
         return found is not None and found.value == f"done:{me}"

@@ -1,22 +1,22 @@
-"""A program that saves the prices under a lock, without a watch.
+"""Save the prices under a v2 lock, polling instead of watching.
 
-It asks again every second, which is simpler, and takes a little longer. After a lost answer it
-waits until its own lock has ended. The first way finds its name in the key, and goes on at once.
+This is simpler, but slower. After a lost response, it waits for its own lock to expire, whereas the
+first solution finds its name in the key and continues at once.
 """
 
 from learnetcd_lessons.checks.clients import Client, NoAnswer, Refused
 
 
 def update_prices(client: Client, me: str) -> None:
-    """Try each step until it is over."""
-    number = 0
-    while not number:
+    """Retry once a second until the lock is acquired."""
+    token = 0
+    while not token:
         try:
-            number = client.put("lock", me, prev_exist=False, ttl=10).modified_index
+            token = client.put("lock", me, prev_exist=False, ttl=10).modified_index
         except (Refused, NoAnswer):
             client.sleep(1)
     try:
-        client.save(me, number)
-        client.delete("lock", prev_index=number)
+        client.save(me, token)
+        client.delete("lock", prev_index=token)
     except (Refused, NoAnswer):
         pass

@@ -1,4 +1,4 @@
-# gets: me became the primary, and promotions stayed at 1
+# gets: me became the primary, but promotions went from 1 to 1.
 def promote(client, me):
     """Forget that another client may come between the read and the write."""
     found = client.v3_get("promotions")

@@ -1,6 +1,6 @@
-# gets: It got lost: the order was not carried out
+# gets: The request is lost: your program never made the promotion.
 def promote(client, me):
-    """Take no answer for a yes."""
+    """Treat a timeout as success."""
     found = client.v3_get("promotions")
     try:
         while not client.v3_txn(

@@ -1,6 +1,6 @@
-# gets: another order came next: the order was carried out 2 times
+# gets: another order follows: your program made the promotion 2 times.
 def promote(client, me):
-    """Take the name of the primary for a receipt."""
+    """Use the primary's name as the receipt."""
     while client.v3_get("primary").value != me:
         try:
             found = client.v3_get("promotions")

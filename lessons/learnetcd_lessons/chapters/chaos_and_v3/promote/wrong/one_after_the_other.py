@@ -1,4 +1,4 @@
-# gets: No fault: me became the primary, and promotions stayed at 0
+# gets: No faults: me became the primary, but promotions went from 0 to 0.
 def promote(client, me):
     """As in v2: one request for each key."""
     promotions = client.v3_get("promotions")

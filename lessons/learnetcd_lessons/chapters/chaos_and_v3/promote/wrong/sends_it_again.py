@@ -1,6 +1,6 @@
-# gets: got lost: the order was carried out 2 times
+# gets: The response is lost: your program made the promotion 2 times.
 def promote(client, me):
-    """Read and write until there is an answer."""
+    """Read and write until there is a response."""
     while True:
         try:
             found = client.v3_get("promotions")

@@ -1,4 +1,4 @@
-# gets: only etcd-0-8 is started
+# gets: only etcd-0-8 is running
 def works(host, hosts):
     wanted = set(host.members), host.token
     same = [one for one in hosts if (set(one.members), one.token) == wanted]

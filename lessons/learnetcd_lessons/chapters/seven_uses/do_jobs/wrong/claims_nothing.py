@@ -1,4 +1,4 @@
-# gets: your program has done mow without a claim.
+# gets: your program did the job mow without claiming it.
 
 
 def claim(client, job, me):

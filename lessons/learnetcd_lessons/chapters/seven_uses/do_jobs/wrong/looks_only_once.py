@@ -1,4 +1,4 @@
-# gets: Elm has claimed the first job, and is dead: nobody has done mow.
+# gets: Elm claimed the first job, and crashed: nobody finished mow.
 
 
 def do_jobs(client, me):

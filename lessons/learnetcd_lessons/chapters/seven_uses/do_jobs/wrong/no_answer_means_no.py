@@ -1,4 +1,4 @@
-# gets: your program has done cook, mow, wash, and returned ['cook', 'wash'].
+# gets: your program finished cook, mow, wash, but returned ['cook', 'wash'].
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

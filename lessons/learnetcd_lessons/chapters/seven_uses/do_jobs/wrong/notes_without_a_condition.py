@@ -1,4 +1,4 @@
-# gets: elm had done mow. Your program wrote its note over that.
+# gets: elm had finished mow, and your program overwrote that.
 
 
 def note(client, job, me):

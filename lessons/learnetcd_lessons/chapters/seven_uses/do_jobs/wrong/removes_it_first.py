@@ -1,4 +1,4 @@
-# gets: your program took mow out of the queue.
+# gets: your program deleted the job mow
 def do_jobs(client, me):
     mine = []
     for job in client.list("jobs"):

@@ -1,4 +1,4 @@
-# gets: its second request: elm had got the lock after you, and your program has freed it.
+# gets: its second request: your program released a lock that belonged to another client.
 from learnetcd_lessons.checks.clients import Refused
 
 

@@ -1,4 +1,4 @@
-# gets: frees it while you read the refusal: your program ended with Refused: 105
+# gets: right after your first request: your program ended with
 def update_prices(client, me):
     number = client.put("lock", me, prev_exist=False, ttl=10).modified_index
     client.save(me, number)

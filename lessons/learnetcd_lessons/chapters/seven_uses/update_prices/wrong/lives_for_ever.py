@@ -1,4 +1,4 @@
-# gets: No fault: your lock needs `ttl=10`.
+# gets: your lock needs `ttl=10`
 
 
 def update_prices(client, me):

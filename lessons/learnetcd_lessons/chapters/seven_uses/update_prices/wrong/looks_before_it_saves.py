@@ -1,4 +1,4 @@
-# gets: its second request: elm had saved newer prices. Your program wrote over them, without
+# gets: after its second request: elm had saved newer prices
 
 
 def update_prices(client, me):

@@ -1,8 +1,9 @@
-# gets: elm had saved newer prices. Your program wrote over them, with the number 3.
+# gets: your program overwrote them, with the token 3.
 
 
 def update_prices(client, me):
     lock(client, me)
     found = client.get("lock")
     client.save(me, found.modified_index)
-    client.delete("lock")
+    with suppress(Refused):
+        client.delete("lock", prev_value=me)

@@ -1,4 +1,4 @@
-# gets: your program waits for a change of lock that never comes.
+# gets: that never comes
 from learnetcd_lessons.checks.clients import NoAnswer, Refused
 
 

@@ -1,4 +1,4 @@
-# gets: after it got the lock: elm had saved newer prices. Your program wrote over them, without
+# gets: after acquiring the lock: elm had saved newer prices
 
 
 def update_prices(client, me):
