@@ -1,3 +1,3 @@
-# gets: let it begin
+# gets: yours allowed it
 def start_change(leader):
     return leader.last_change <= leader.applied_index

@@ -1,4 +1,4 @@
-# gets: it can't know yet what the leader before it committed
+# gets: it has not committed an entry in term 2 yet
 def serve_read(leader):
     followers = {*leader.answered} & {*leader.voters}
     return len(followers) > len(leader.voters) // 2

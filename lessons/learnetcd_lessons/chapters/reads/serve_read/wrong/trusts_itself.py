@@ -1,3 +1,3 @@
-# gets: no quorum has answered since the question
+# gets: a quorum has not confirmed that it is still the leader
 def serve_read(leader):
     return leader.commit_term == leader.current_term
