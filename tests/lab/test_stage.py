@@ -1,6 +1,5 @@
 """The stage in a real browser: its sizes, what it shows, and what a user can do on it."""
 
-import json
 from pathlib import Path
 
 import pytest
@@ -8,11 +7,8 @@ from playwright.sync_api import Page, expect
 from tests.widgets.readme_picture import PICTURE
 
 from learnetcd.cli import main
-from learnetcd.session.controller.start_here import START_HERE
 from learnetcd.session.session import Session
 from learnetcd.session.stage import Stage
-from learnetcd.widgets.stage_page import stage_page
-from learnetcd.widgets.stage_script import script_of
 from learnetcd_book.chapter_page import work_here
 from learnetcd_lessons.content.chapter import exercise_by_id
 from tests.lab.conftest import ASKED, WRONG
@@ -38,32 +34,6 @@ CONTRAST = """([one, other]) => {
   };
   return Math.max(luminance(one) / luminance(other), luminance(other) / luminance(one));
 }"""
-
-OVERLAPS = """async json => {
-  const script = JSON.parse(json);
-  const found = [], round = (node) => node.matches(".disc");
-  for (let number = 0; number < script.beats.length; number++) {
-    stage.show({ ...script, number });
-    const size = (at) => script.beats[at]?.after.members.length;
-    if (size(number) !== size(number - 1)) for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame);
-    const area = document.querySelector(".picture").getBoundingClientRect();
-    const parts = ".disc, .crown, .vote rect, .client rect, .message:not(.dot) rect, .slot rect, .empty rect, .count";
-    const boxes = [...document.querySelectorAll(parts)].map((node) => [node, node.getBoundingClientRect()]);
-    const report = (...nodes) => found.push(`${script.title} ${number}: ${nodes.map((one) => one.parentNode.textContent)}`);
-    boxes.forEach(([node, box], index) => {
-      if (box.left < area.left || box.right > area.right || box.top < area.top || box.bottom > area.bottom) report(node);
-      for (const [other, next] of boxes.slice(index + 1)) {
-        if (node.closest(".member") && node.closest(".member") === other.closest(".member")) continue;
-        // A disc is its center and a radius.
-        const [a, b] = [[node, box], [other, next]].map(([one, { x, y, width, height }]) =>
-          ({ x: x + width / 2, y: y + height / 2, w: round(one) ? 0 : width / 2, h: round(one) ? 0 : height / 2, r: round(one) ? width / 2 : 0 }));
-        const [dx, dy] = [Math.abs(a.x - b.x) - a.w - b.w, Math.abs(a.y - b.y) - a.h - b.h];
-        if (a.r + b.r ? Math.hypot(Math.max(0, dx), Math.max(0, dy)) < a.r + b.r - 1 : dx < -1 && dy < -1) report(node, other);
-      }
-    });
-  }
-  return found;
-}"""  # noqa: E501  # JavaScript
 
 
 @pytest.fixture
@@ -327,28 +297,3 @@ def test_an_animated_image_plays_the_election_and_stands_still_for_reduced_motio
     page.emulate_media(reduced_motion="reduce")
     expect(page.locator(".film")).to_be_hidden()
     expect(page.locator(".still").get_by_text("leader", exact=True)).to_be_visible()
-
-
-def runs() -> list[Session]:
-    """The starter scenes, and a write in clusters of one to seven members."""
-    sessions = [scene(name) for name in START_HERE]
-    for members in range(1, 8):
-        session = Session.open(members=members, seed=7)
-        for line in ("elect S1", "put S1 x=1", "settle"):
-            session.act(line)
-        session.seek(0)
-        sessions.append(session)
-    return sessions
-
-
-def test_nothing_overlaps_in_the_starter_scenes_or_with_any_number_of_members(still: Page):
-    scripts = [script_of(Stage(run)) for run in runs()]
-    still.set_content(stage_page(scene("split")))
-    still.evaluate("stage.element.classList.remove('fills')")
-    found = []
-    for width in (736, 390):
-        still.set_viewport_size({"width": width, "height": 1000})
-        for script in scripts:
-            found += [f"{width}: {one}" for one in still.evaluate(OVERLAPS, json.dumps(script))]
-    assert found == []
-    assert WRONG == []

@@ -258,6 +258,8 @@ def _election(event: TraceEvent, who: Subject, span: Span) -> tuple[str, str] | 
             decision = span.causes[0].decision
             timed_out = isinstance(decision, decisions.FireTimer | decisions.Campaign)
             start = f"{who} times out, votes for itself" if timed_out else f"{who} votes for itself"
+            if isinstance(decision, decisions.Campaign) and _is_early(who.members[0], span.before):
+                start = f"{who} is forced to time out"
             caption, label = f"{start} and requests votes for term {term}.", f"term {term}"
         case elections.VoteGranted(candidate=candidate, pre_vote=True):
             caption = f"{who} would vote for {member_name(candidate)}."
@@ -285,6 +287,12 @@ def _election(event: TraceEvent, who: Subject, span: Span) -> tuple[str, str] | 
         case _:
             return None
     return caption, label
+
+
+def _is_early(member: int, world: World) -> bool:
+    """Whether another member's election timer would have run out first."""
+    timers = {one.id: one.timer_ms for one in frame_of(world).members if one.timer_ms is not None}
+    return member in timers and timers[member] > min(timers.values())
 
 
 def _vote_denied(event: elections.VoteRefused, who: Subject, span: Span) -> str:

@@ -25,10 +25,11 @@ from typing import TYPE_CHECKING, BinaryIO
 
 from learnetcd.errors import UserError
 from learnetcd.extras import how_to_add
+from learnetcd.session.session import Session
 from learnetcd.verification.bench.figure import Figure, measure, missed
 
 if TYPE_CHECKING:
-    from playwright.sync_api import Browser
+    from playwright.sync_api import Browser, Page
 
 SCENE = "scenes/first-leader.html"
 ALIVE = "details.alive"
@@ -37,6 +38,16 @@ TIMEOUT_S = 300
 MOST_SECONDS_TO_SEE = 2
 MOST_SECONDS_TO_RUN = 15
 MOST_MB = 60
+SLOWDOWN, LEAST_FRAMES = 4, 30
+STEP_THROUGH = """async () => {
+  const [next, picture] = [".next", ".picture"].map((part) => document.querySelector(part));
+  let frames = 0;
+  for (let beat = 0; beat < 14; beat++) {
+    next.click();
+    for (; picture.ariaBusy === "true"; frames++) await new Promise(requestAnimationFrame);
+  }
+  return frames;
+}"""
 ASKS_NOBODY = ("--disable-quic", "--disable-background-networking", "--disable-component-update")
 """Chromium flags that stop it from contacting anything but the site's server."""
 
@@ -49,7 +60,11 @@ def run(args: Namespace) -> int:
     with chromium() as browser:
         print("Measuring; this takes half a minute.\n")
         return measure(
-            [("The folder", partial(size, site)), ("A page", partial(page, browser, site))]
+            [
+                ("The folder", partial(size, site)),
+                ("A page", partial(page, browser, site)),
+                ("The stage", partial(stage, browser, site)),
+            ]
         )
 
 
@@ -99,6 +114,50 @@ def page(browser: Browser, site: Path, path: str = SCENE, visits: int = 2) -> It
             yield figure("... Python responds", began, sent, MOST_SECONDS_TO_RUN)
             tab.close()
     student.close()
+
+
+def stage(browser: Browser, site: Path) -> Figure:
+    """Animate a shared run of seven members."""
+    tab = browser.new_page(viewport={"width": 1366, "height": 768})
+    tab.set_default_timeout(1000 * TIMEOUT_S)
+    with served(site) as (address, _):
+        tab.goto(f"{address}/run.html#{busy_run().share_code()}@0")
+        tab.locator(ALIVE).wait_for()
+        found = frame_rate(tab)
+    tab.close()
+    return found
+
+
+def busy_run() -> Session:
+    """An election and three writes in the largest cluster."""
+    session = Session.open(members=7, seed=7)
+    for command in ("elect S1", "put S1 x=1", "settle", "put S1 y=2", "put S1 z=3", "settle"):
+        session.act(command)
+    return session
+
+
+def frame_rate(tab: Page) -> Figure:
+    """Step a page's stage through its run, and measure the main thread's CPU time per frame.
+
+    Unlike the time between frames, this does not depend on the machine's other load.
+    """
+    devtools = tab.context.new_cdp_session(tab)
+    devtools.send("Performance.enable", {"timeDomain": "threadTicks"})
+
+    def cpu_ms() -> float:
+        metrics = devtools.send("Performance.getMetrics")["metrics"]
+        return 1000 * float(next(one["value"] for one in metrics if one["name"] == "TaskDuration"))
+
+    began = cpu_ms()
+    frames = tab.evaluate(STEP_THROUGH)
+    frame_ms = (cpu_ms() - began) / frames
+    rate = 1000 / (SLOWDOWN * frame_ms)
+    return Figure(
+        f"Seven members, on a CPU {SLOWDOWN} times slower",
+        f"{rate:.0f} frames/s",
+        f"{frame_ms:.1f} ms of the main thread per frame, over {frames:,} frames",
+        missed=missed(rate, LEAST_FRAMES, f"{LEAST_FRAMES} frames/s"),
+    )
 
 
 def figure(name: str, began: float, sent: list[int], most: float) -> Figure:

@@ -19,8 +19,9 @@ const METER = 82;
  * @param {number} height
  * @param {number[]} ids The members.
  * @param {string[]} layers
+ * @param {number} longestEntry The length of the longest text on a tile.
  */
-export function layOut(width, height, ids, layers) {
+export function layOut(width, height, ids, layers, longestEntry) {
   const hasLogs = layers.includes("logs");
   const hasPanel = hasLogs || layers.includes("votes");
   const isNarrow = width < NARROW && height > 0.8 * width;
@@ -37,10 +38,14 @@ export function layOut(width, height, ids, layers) {
   const panel = isNarrow
     ? { left: MARGIN, top: cluster.height, width: width - 2 * MARGIN }
     : { left: cluster.width + 4, top: hasLogs ? MARGIN : 0, width: side - MARGIN - 4 };
-  const columns = Math.max(2, Math.min(5, Math.floor((panel.width - 32) / 76)));
+  // Long entries get fewer and wider columns. A tall tile can also break its text into two lines.
+  const wanted = Math.max(76, row >= 44 ? Math.min(longestEntry * 8 + 14, 116) : longestEntry * 8 + 28);
+  const fewest = longestEntry > 12 ? 2 : 3;
+  const fitting = Math.min(5, Math.floor((panel.width - 32) / wanted));
+  const columns = Math.max(fitting, Math.min(fewest, Math.floor((panel.width - 32) / 76)), 2);
 
   const isCrowded = ids.length > 5 || (ids.length > 3 && cluster.width < 460) || cluster.height < 300;
-  const radius = isCrowded ? 37 : 45;
+  const radius = ids.length > 5 && cluster.width < 420 ? 28 : isCrowded ? 37 : 45;
   const centers = ring(ids.length, cluster.width, cluster.height, radius + 20);
   const corner = { x: isNarrow ? 60 : 72, y: 40, width: isNarrow ? 108 : 124, height: 62 };
   const isTaken = centers.some(({ x, y }) => touches(corner, { x, y: y - 6 }, radius + 16));

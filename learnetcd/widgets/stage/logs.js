@@ -2,7 +2,7 @@
 // and one with a check mark is committed. A new tile flies in from its member.
 
 import { find, frameOf, LAND_MS, progress } from "./schedule.js";
-import { between, cross, fitted, mix, place, rectangle, shape, text } from "./shapes.js";
+import { abridged, between, CHARACTER, cross, fitted, mix, place, rectangle, shape, text } from "./shapes.js";
 
 const STATES = { memory: "in memory", disk: "on disk", committed: "committed" };
 
@@ -91,7 +91,10 @@ function tile({ beat, button }, id, entry, box, scale, opacity) {
     ...button(`entry ${id} ${entry.index}`, label),
   };
   // The band that shows the term is at the bottom of a tall tile, and at the left of a flat one.
-  const hasTwoLines = height >= 38;
+  // A tall tile with a long entry, such as `create Pod web-x7`, needs both of its lines for the text.
+  const broken =
+    height >= 38 && entry.text.length * CHARACTER > width - 6 && entry.text.match(/^(.+) (\S+)$/);
+  const hasTwoLines = height >= 38 && !broken;
   const band = hasTwoLines
     ? { x: 0, y: height / 2 - 10, width: width - 4, height: 16 }
     : { x: 10 - width / 2, y: 0, width: 16, height: height - 4 };
@@ -100,7 +103,9 @@ function tile({ beat, button }, id, entry, box, scale, opacity) {
   return shape("g", attributes, [
     shape("title", {}, label),
     rectangle(width, height, 6, "face"),
-    text(hasTwoLines ? 0 : 8, hasTwoLines ? -8 : 0, fitted(entry.text, room), "code"),
+    ...(broken
+      ? [text(8, -7, fitted(broken[1], room), "code"), text(8, 9, fitted(broken[2], room), "code")]
+      : [text(hasTwoLines ? 0 : 8, hasTwoLines ? -8 : 0, abridged(entry.text, room), "code")]),
     shape("g", { class: `band band-${entry.term % 4}`, transform: place(band) }, [
       rectangle(band.width, band.height, 4),
       text(0, 0, hasTwoLines ? `term ${entry.term}` : String(entry.term)),

@@ -3,7 +3,19 @@
 
 import { CLIENT } from "./layout.js";
 import { CHANGE_MS, find, frameOf, nameOf, progress } from "./schedule.js";
-import { between, cross, fitted, line, mix, place, rectangle, shape, text, toward } from "./shapes.js";
+import {
+  abridged,
+  between,
+  cross,
+  fitted,
+  line,
+  mix,
+  place,
+  rectangle,
+  shape,
+  text,
+  toward,
+} from "./shapes.js";
 
 const CROWN = "M-16,0L-20,-19L-9,-10L0,-23L9,-10L20,-19L16,0Z";
 
@@ -29,6 +41,7 @@ function disc(moment, member) {
   const isElecting = frameOf(moment, member.voted_for).meters.some(
     (meter) => meter.kind === "votes" && meter.owner === member.voted_for,
   );
+  const isTiny = radius < 30; // it has no room for the name of the role
   const vote = `voted for ${nameOf(beat.after, member.voted_for)}`;
   const label = `${member.name}, ${role}, term ${member.term}${voted ? `, ${vote}` : ""}`;
   const attributes = {
@@ -42,9 +55,9 @@ function disc(moment, member) {
     shape("circle", { class: "halo", r: radius + 13 }),
     timer(moment, member),
     shape("circle", { class: "disc", r: radius }),
-    text(0, -spacing, fitted(member.name, radius * 1.1), "name"),
-    text(0, 3, role === "pre-candidate" ? "pre-vote" : role, "role"),
-    text(0, spacing + 3, `term ${member.term}`, "term"),
+    text(0, isTiny ? -8 : -spacing, fitted(member.name, radius * 1.1), "name"),
+    !isTiny && text(0, 3, role === "pre-candidate" ? "pre-vote" : role, "role"),
+    text(0, isTiny ? 9 : spacing + 3, `term ${member.term}`, "term"),
     member.up &&
       member.role === "leader" &&
       shape("path", {
@@ -58,7 +71,7 @@ function disc(moment, member) {
         cross({ x: 0, y: 0 }, 5),
       ]),
     voted && isElecting
-      ? tag(fitted(vote, 112), radius + 8, "vote")
+      ? tag(fitted(isTiny ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
       : member.timer_ms !== null && tag(`${member.timer_ms} ms`, radius + 8, "milliseconds"),
   ]);
 }
@@ -168,7 +181,7 @@ export function client(moment) {
       latest && shape("title", {}, `${latest.request}: ${status}`),
       rectangle(width, height, 10),
       text(0, rows[0], "client", "strong"),
-      latest && text(0, rows[1], fitted(latest.request, width - 4), "code"),
+      latest && text(0, rows[1], abridged(latest.request, width - 2), "code"),
       latest && text(0, rows[2], fitted(status, width), "status"),
     ]),
   ];

@@ -4,11 +4,11 @@ import { CLIENT, overlap, touches } from "./layout.js";
 import { arrow } from "./members.js";
 import { nameOf, progress } from "./schedule.js";
 import {
+  abridged,
   between,
   CHARACTER,
   cross,
   distance,
-  fitted,
   place,
   rectangle,
   shape,
@@ -17,8 +17,8 @@ import {
 } from "./shapes.js";
 
 const DOT = 12;
-/** The gap that the arrows of two messages need. */
-const ARROWS = 24;
+/** The room that an arrowhead needs, in any direction. */
+const ARROW = 16;
 /** How many places along a link are tried. */
 const ALONG = 13;
 
@@ -52,7 +52,7 @@ export function messages(moment) {
 /** @type {(message: Message) => string} */
 function labelOf({ kind, label, held }) {
   const words = { ballot: `${label}: yes`, "crossed-ballot": `${label}: no` }[kind] ?? label;
-  return fitted(held ? `‖ ${words}`.trim() : words, 96);
+  return abridged(held ? `‖ ${words}`.trim() : words, 112);
 }
 
 /** @type {(message: Message) => {width: number, height: number}} */
@@ -63,10 +63,7 @@ function sizeOf(message) {
 
 /** @type {(moment: Moment, message: Message, box: Box, opacity: number, isLost: boolean) => Shape} */
 function token({ beat, layout, button }, message, box, opacity, isLost) {
-  const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
-  const length = distance(sender, receiver) || 1;
-  const heading = { x: (receiver.x - sender.x) / length, y: (receiver.y - sender.y) / length };
-  const edge = Math.min(box.width / 2 / Math.abs(heading.x), box.height / 2 / Math.abs(heading.y));
+  const { heading, edge } = bearing(message, box, layout);
   const origin = { x: 0, y: 0 };
   const route = `from ${nameOf(beat.after, message.sender)} to ${nameOf(beat.after, message.receiver)}`;
   const isPeer = message.sender !== CLIENT && message.receiver !== CLIENT;
@@ -84,6 +81,22 @@ function token({ beat, layout, button }, message, box, opacity, isLost) {
     box.height > DOT && text(0, 0, labelOf(message)),
     isLost && cross(origin, 14),
   ]);
+}
+
+/** The direction of a message, and the distance from its center to its edge in that direction.
+ * @type {(message: Message, size: {width: number, height: number}, layout: Layout) => {heading: Point, edge: number}} */
+function bearing(message, { width, height }, layout) {
+  const [sender, receiver] = [layout.at(message.sender), layout.at(message.receiver)];
+  const length = distance(sender, receiver) || 1;
+  const heading = { x: (receiver.x - sender.x) / length, y: (receiver.y - sender.y) / length };
+  return { heading, edge: Math.min(width / 2 / Math.abs(heading.x), height / 2 / Math.abs(heading.y)) };
+}
+
+/** The place of a message's arrowhead. @type {(message: Message, box: Box, layout: Layout) => Box} */
+function headOf(message, box, layout) {
+  const { heading, edge } = bearing(message, box, layout);
+  const reach = edge + 9;
+  return { x: box.x + heading.x * reach, y: box.y + heading.y * reach, width: ARROW, height: ARROW };
 }
 
 /** @type {WeakMap<Frame, {layout: Layout, places: Map<string, Box>}>} */
@@ -111,7 +124,7 @@ function restingPlaces(frame, layout) {
       const { x, y } = layout.at(id);
       return [
         { x, y: y - layout.radius - 10, width: 40, height: 22 },
-        { x, y: y + layout.radius + 8, width: 98, height: 22 },
+        { x, y: y + layout.radius + 8, width: layout.radius < 30 ? 56 : 98, height: 22 },
       ];
     }),
   ];
@@ -135,17 +148,17 @@ function restingPlaces(frame, layout) {
       points
         .slice(0, count)
         .map((point) => ({ ...point, ...size }))
-        .find((box) => isFree(box, gap));
+        .find((box) => isFree(box, gap) && isFree(headOf(message, box, layout), 0));
     // Heartbeats that travel the same way share one dot.
     const way = labelOf(message) ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };
     const box = dots.get(way) ??
-      search(sizeOf(message), ARROWS, ALONG) ??
-      search(sizeOf(message), 3) ??
-      search(dot, 3) ?? { ...points[0], ...dot };
+      search(sizeOf(message), 8, ALONG) ??
+      search(sizeOf(message), 2) ??
+      search(dot, 2) ?? { ...points[0], ...dot };
     dots.set(way, box);
     places.set(message.id, box);
-    taken.push(box);
+    taken.push(box, headOf(message, box, layout));
   }
   known.set(frame, { layout, places });
   return places;

@@ -84,7 +84,9 @@ function draw(moment, meter, top, room) {
     );
   const counted = [...meter.yes, ...meter.no].every((id) => landed(id) === 1) ? meter : (before ?? meter);
   const owner = meter.owner && meter.kind === "votes" ? `${nameOf(beat.after, meter.owner)} has ` : "";
-  const words = owner + counted.text;
+  const whole = owner + counted.text;
+  // A long entry's name gives way to the count.
+  const words = whole.length * 8 > width && !owner ? (whole.match(/\d+ of \d+.*$/)?.[0] ?? whole) : whole;
   const entry = find(beat.after, meter.owner)?.log.find((tile) => tile.index === meter.index);
   const subject = owner
     ? `Votes for ${nameOf(beat.after, meter.owner)}`

@@ -23,6 +23,8 @@ export class Picture {
   choices = [];
   /** The longest election timeout that has been seen in this run. */
   longestTimeout = 1;
+  /** The length of the longest entry that has been seen in this run. */
+  longestEntry = 0;
   /** @type {Omit<Moment, "button" | "layout" | "longestTimeout"> | undefined} */
   #shown;
   /** @type {{key: string, layout: Layout} | undefined} */
@@ -88,8 +90,12 @@ export class Picture {
       timer && timer_ms ? timer_ms / timer : 0,
     );
     this.longestTimeout = Math.max(this.longestTimeout, ...timeouts);
-    const key = JSON.stringify([width, height, ids, this.layers]);
-    if (this.#laidOut?.key !== key) this.#laidOut = { key, layout: layOut(width, height, ids, this.layers) };
+    const lengths = after.members.flatMap(({ log }) => log.map(({ text }) => text.length));
+    this.longestEntry = Math.max(this.longestEntry, ...lengths);
+    const key = JSON.stringify([width, height, ids, this.layers, this.longestEntry]);
+    if (this.#laidOut?.key !== key) {
+      this.#laidOut = { key, layout: layOut(width, height, ids, this.layers, this.longestEntry) };
+    }
     const { layout } = this.#laidOut;
     /** @type {Moment} */
     const moment = {

@@ -44,6 +44,13 @@ export function fitted(words, width) {
   return characters.length <= most ? words : `${characters.slice(0, most - 1).join("")}…`;
 }
 
+/** A request that is too long loses its middle word first: `create Pod web-x7` becomes `create web-x7`.
+ * @type {(request: string, width: number) => string} */
+export function abridged(request, width) {
+  const fits = request.length * CHARACTER <= width;
+  return fitted(fits ? request : request.replace(/^(\S+) \S+ (\S+)$/, "$1 $2"), width);
+}
+
 /** @type {(from: number, to: number, part: number) => number} */
 export const mix = (from, to, part) => from + (to - from) * part;
 
@@ -62,6 +69,8 @@ export const toward = (from, to, length) => between(from, to, length / (distance
  * @param {Shape[]} shapes
  */
 export function patch(parent, shapes) {
+  if (isSame(drawn.get(parent)?.shapes, shapes)) return;
+  drawn.set(parent, { key: "", attributes: {}, ...drawn.get(parent), shapes });
   const keys = shapes.map((one, index) => `${one.tag} ${one.attributes.key ?? index}`);
   /** @type {Map<string, Element>} */
   const kept = new Map();
@@ -79,14 +88,30 @@ export function patch(parent, shapes) {
       if (attributes[name] === undefined) element.removeAttribute(name);
       else element.setAttribute(name, String(attributes[name]));
     }
-    drawn.set(element, { key: keys[index], attributes });
+    const shown = typeof children === "string" ? undefined : drawn.get(element)?.shapes;
+    drawn.set(element, { key: keys[index], attributes, shapes: shown });
     if (typeof children !== "string") patch(element, children);
     else if (element.textContent !== children) element.textContent = children;
     if (parent.children[index] !== element) parent.insertBefore(element, parent.children[index] ?? null);
   });
 }
 
-/** @type {WeakMap<Element, {key: string, attributes: Shape["attributes"]}>} */
+/** Comparing values is much faster than visiting elements, and most shapes are the same as in the last frame.
+ * @type {(old: Shape["children"] | undefined, shapes: Shape["children"]) => boolean} */
+function isSame(old, shapes) {
+  if (typeof old !== "object" || typeof shapes !== "object") return old === shapes;
+  return (
+    old.length === shapes.length &&
+    shapes.every(({ tag, attributes, children }, index) => {
+      const other = old[index];
+      for (const name in attributes) if (attributes[name] !== other.attributes[name]) return false;
+      for (const name in other.attributes) if (!(name in attributes)) return false;
+      return tag === other.tag && isSame(other.children, children);
+    })
+  );
+}
+
+/** @type {WeakMap<Element, {key: string, attributes: Shape["attributes"], shapes?: Shape[]}>} */
 const drawn = new WeakMap();
 
 /**

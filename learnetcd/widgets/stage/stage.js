@@ -112,7 +112,7 @@ export class Stage {
     this.#hint.textContent = script.interactive ? "Click a member, a link or a message" : "";
     this.element.style.setProperty("--members", String(beat.after.members.length));
     this.element.classList.toggle("asks", script.question?.verdict === "" || Boolean(script.choices));
-    if (old?.title !== script.title) this.#picture.longestTimeout = 1;
+    if (old?.title !== script.title) Object.assign(this.#picture, { longestTimeout: 1, longestEntry: 0 });
     this.#picture.layers = script.layers;
     this.#picture.isInteractive = Boolean(script.interactive);
     this.#picture.choices = script.choices ?? [];

@@ -1,0 +1,43 @@
+// Draws frames on the page's `stage`, and reports shapes that overlap or leave the picture, and text that
+// leaves its shape.
+async (json) => {
+  const SHAPES = `.disc, .crown, .vote rect, .client rect, .message:not(.dot) :is(rect, .arrow), .slot rect,
+    .empty rect, .count`;
+  const TEXTS = ".tile > text, .message text, .client text, .tag.vote text, .yes text";
+  const found = [];
+  const measure = (selector) => [...document.querySelectorAll(selector)].map((node) => [node, node.getBoundingClientRect()]);
+  const isInside = (box, outer, slack) =>
+    box.left >= outer.left - slack && box.right <= outer.right + slack && box.top >= outer.top - slack && box.bottom <= outer.bottom + slack;
+  // A disc is a point with a radius.
+  const outline = (node, { x, y, width, height }) => {
+    const r = node.matches(".disc") ? width / 2 : 0;
+    return { x: x + width / 2, y: y + height / 2, w: r ? 0 : width / 2, h: r ? 0 : height / 2, r };
+  };
+  let members = 0;
+  for (const { title, layers, frame } of JSON.parse(json)) {
+    const beat = { first: 0, last: 0, caption: "", why: "", before: frame, ready: frame, after: frame, flights: [] };
+    stage.show({ title, layers, stops: [{ step: 0, label: "" }], number: 0, first: 0, beats: [beat] });
+    // On a phone the height depends on the number of members, and the picture must notice that.
+    if (frame.members.length !== members) for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame);
+    members = frame.members.length;
+    const report = (...nodes) =>
+      found.push(`${title}, step ${frame.step}: ${nodes.map((one) => `${one.tagName} ${one.parentNode.textContent}`)}`);
+    const [[, area]] = measure(".picture");
+    const shapes = measure(SHAPES).map(([node, box]) => {
+      if (!isInside(box, area, 0)) report(node);
+      return { node, owner: node.closest(".member, .message"), ...outline(node, box) };
+    });
+    shapes.forEach((a, index) => {
+      for (const b of shapes.slice(index + 1)) {
+        if (a.owner && a.owner === b.owner) continue;
+        const [dx, dy] = [Math.abs(a.x - b.x) - a.w - b.w, Math.abs(a.y - b.y) - a.h - b.h];
+        const touch = a.r + b.r ? Math.hypot(Math.max(0, dx), Math.max(0, dy)) < a.r + b.r - 1 : dx < -1 && dy < -1;
+        if (touch) report(a.node, b.node);
+      }
+    });
+    for (const [node, box] of measure(TEXTS)) {
+      if (box.width && !isInside(box, node.parentNode.querySelector("rect").getBoundingClientRect(), 2)) report(node);
+    }
+  }
+  return found;
+}

@@ -1,0 +1,76 @@
+"""Nothing on the stage overlaps, in any scene or lecture that is shipped."""
+
+import json
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+
+from playwright.sync_api import Page
+
+from learnetcd.session.session import Session
+from learnetcd.session.stage import Stage
+from learnetcd.simulator.language import library
+from learnetcd.widgets.stage_page import stage_page
+from learnetcd.widgets.stage_script import script_of
+from learnetcd_lectures.catalogue import lecture_names
+from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.terminal.pages import played
+from tests.lab.conftest import WRONG
+from tests.lectures.giving import rehearsed
+
+OVERLAPS = (Path(__file__).parent / "overlaps.js").read_text(encoding="utf-8")
+WIDTHS = (736, 390)
+"""A column of the book, and a phone."""
+MAX_BEATS = 60
+
+
+def runs() -> Iterator[Session]:
+    yield from (played(library.load_scene(name)) for name in library.scene_names())
+    yield from (played(one.scene(name)) for one in chapters() for name in one.scene_names())
+    yield from (run for name in lecture_names() for run in rehearsed(name).runs)
+    for members in range(1, 8):
+        session = Session.open(members=members, seed=7)
+        for line in ("elect S1", "put S1 x=1", "settle"):
+            session.act(line)
+        session.seek(0)
+        yield session
+
+
+def geometry(frame: dict[str, Any]) -> object:
+    """What decides the places and sizes in a frame. Most frames of a course are alike in this."""
+    electing = {meter["owner"] for meter in frame["meters"] if meter["kind"] == "votes"}
+    labeled = [message for message in frame["messages"] if message["label"]]
+    return (
+        [(one["role"] == "leader", one["voted_for"] in electing) for one in frame["members"]],
+        [link["a_to_b"] and link["b_to_a"] for link in frame["links"]],
+        [(one["sender"], one["receiver"], len(one["label"])) for one in labeled],
+        [(meter["slots"], len(meter["text"]) // 4) for meter in frame["meters"]],
+        max((len(tile["text"]) for one in frame["members"] for tile in one["log"]), default=0) // 3,
+    )  # fmt: skip
+
+
+def distinct_frames(scripts: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
+    found: dict[str, dict[str, Any]] = {}
+    for script in scripts:
+        for frame in (beat["after"] for beat in script["beats"]):
+            shown = {"title": script["title"], "layers": script["layers"], "frame": frame}
+            found.setdefault(repr((script["layers"], geometry(frame))), shown)
+    return sorted(found.values(), key=lambda one: len(one["frame"]["members"]))
+
+
+def overlaps(page: Page, frames: list[dict[str, Any]]) -> list[str]:
+    page.emulate_media(reduced_motion="reduce")
+    page.set_content(stage_page(Session.open()))
+    page.evaluate("stage.element.classList.remove('fills')")
+    found = []
+    for width in WIDTHS:
+        page.set_viewport_size({"width": width, "height": 1000})
+        page.wait_for_function(f"stage.element.matches('.narrow') === {width} < 600")
+        found += [f"{width}: {one}" for one in page.evaluate(OVERLAPS, json.dumps(frames))]
+    return found
+
+
+def test_nothing_overlaps_in_any_shipped_run_or_with_any_number_of_members(page: Page):
+    frames = distinct_frames(script_of(Stage(run), MAX_BEATS) for run in runs())
+    assert overlaps(page, frames) == []
+    assert WRONG == []
