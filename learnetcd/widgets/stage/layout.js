@@ -58,12 +58,15 @@ export function layOut(width, height, ids, layers, longestEntry) {
     ids,
     hasLogs,
     hasPanel,
-    hasClient: layers.includes("client"),
     cluster,
     radius,
     /** The radius of a member with its timer. */
     reach: radius + 12,
     client,
+    /** A client among the members is drawn only once it has a request. @type {(frame: Frame) => boolean} */
+    showsClient: (frame) => layers.includes("client") && (client === corner || frame.clients.length > 0),
+    /** With this many members, labels are shorter and unused links are fainter. */
+    isLarge: ids.length > 5,
     /** The center of a member or of the client. @type {(id: number) => Point} */
     at: (id) => points.get(id) ?? client,
     logs: { ...panel, top: panel.top + HEADER, row, columns, column: (panel.width - 32) / columns },

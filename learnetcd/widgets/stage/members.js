@@ -71,7 +71,7 @@ function disc(moment, member) {
         cross({ x: 0, y: 0 }, 5),
       ]),
     voted && isElecting
-      ? tag(fitted(isTiny ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
+      ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
       : member.timer_ms !== null && tag(`${member.timer_ms} ms`, radius + 8, "milliseconds"),
   ]);
 }
@@ -129,7 +129,8 @@ export function links(moment) {
     const isCut = !a_to_b || !b_to_a;
     const isIdle = !find(frame, a)?.up || !find(frame, b)?.up;
     const label = `link between ${nameOf(frame, a)} and ${nameOf(frame, b)}${isCut ? ", cut" : ""}`;
-    const look = `link${isCut ? " cut" : ""}${isIdle ? " idle" : ""}`;
+    const isFaint = layout.isLarge && !isCut && [a, b].every((id) => find(frame, id)?.role === "follower");
+    const look = `link${isCut ? " cut" : ""}${isIdle ? " idle" : ""}${isFaint ? " faint" : ""}`;
     const parts = isCut
       ? [line(from, toward(middle, from, 16)), line(to, toward(middle, to, 16)), cross(middle, 6)]
       : [line(from, to)];

@@ -41,7 +41,7 @@ export function messages(moment) {
     // A lost message stops, is crossed out, and fades.
     const stop = fate === "lost" ? from + (until - from) / 2 : until;
     const part = progress(time, from, stop - from);
-    const size = (part < 0.5 ? origin : after.get(message.id)) ?? sizeOf(message);
+    const size = (part < 0.5 ? origin : after.get(message.id)) ?? sizeOf(message, layout);
     const opacity = fate === "lost" ? 1 - progress(time, (stop + until) / 2, (until - stop) / 2) : 1;
     const box = { ...size, ...between(source, goal, part) };
     return [token(moment, message, box, opacity, fate === "lost" && time >= stop)];
@@ -49,15 +49,16 @@ export function messages(moment) {
   return [...resting, ...flying];
 }
 
-/** @type {(message: Message) => string} */
-function labelOf({ kind, label, held }) {
-  const words = { ballot: `${label}: yes`, "crossed-ballot": `${label}: no` }[kind] ?? label;
+/** @type {(message: Message, layout: Layout) => string} */
+function labelOf({ kind, label, held }, { isLarge }) {
+  const [yes, no] = isLarge ? ["✓", "✕"] : [": yes", ": no"];
+  const words = label + ({ ballot: yes, "crossed-ballot": no }[kind] ?? "");
   return abridged(held ? `‖ ${words}`.trim() : words, 112);
 }
 
-/** @type {(message: Message) => {width: number, height: number}} */
-function sizeOf(message) {
-  const { length } = labelOf(message);
+/** @type {(message: Message, layout: Layout) => {width: number, height: number}} */
+function sizeOf(message, layout) {
+  const { length } = labelOf(message, layout);
   return length ? { width: Math.max(32, length * CHARACTER + 16), height: 28 } : { width: DOT, height: DOT };
 }
 
@@ -78,7 +79,7 @@ function token({ beat, layout, button }, message, box, opacity, isLost) {
     shape("circle", { class: "grip", r: 16 }),
     arrow(toward(origin, heading, edge + 4), toward(origin, heading, 1000)),
     rectangle(box.width, box.height, message.kind === "entry" ? 5 : box.height / 2),
-    box.height > DOT && text(0, 0, labelOf(message)),
+    box.height > DOT && text(0, 0, labelOf(message, layout)),
     isLost && cross(origin, 14),
   ]);
 }
@@ -115,7 +116,7 @@ function restingPlaces(frame, layout) {
   /** @type {Box[]} */
   const taken = [];
   const fixed = [
-    ...(layout.hasClient ? [layout.client] : []),
+    ...(layout.showsClient(frame) ? [layout.client] : []),
     ...frame.links
       .filter((link) => !link.a_to_b || !link.b_to_a)
       .map(({ a, b }) => ({ ...between(layout.at(a), layout.at(b), 0.5), width: 16, height: 16 })),
@@ -124,7 +125,7 @@ function restingPlaces(frame, layout) {
       const { x, y } = layout.at(id);
       return [
         { x, y: y - layout.radius - 10, width: 40, height: 22 },
-        { x, y: y + layout.radius + 8, width: layout.radius < 30 ? 56 : 98, height: 22 },
+        { x, y: y + layout.radius + 8, width: layout.isLarge ? 56 : 98, height: 22 },
       ];
     }),
   ];
@@ -141,7 +142,9 @@ function restingPlaces(frame, layout) {
     );
   /** @type {Map<string, Box>} */
   const dots = new Map();
-  for (const message of frame.messages.toSorted((one, other) => sizeOf(other).height - sizeOf(one).height)) {
+  for (const message of frame.messages.toSorted(
+    (one, other) => sizeOf(other, layout).height - sizeOf(one, layout).height,
+  )) {
     const points = candidates(layout.at(message.sender), layout.at(message.receiver), message.position);
     /** @type {(size: {width: number, height: number}, gap: number, count?: number) => Box | undefined} */
     const search = (size, gap, count) =>
@@ -150,11 +153,11 @@ function restingPlaces(frame, layout) {
         .map((point) => ({ ...point, ...size }))
         .find((box) => isFree(box, gap) && isFree(headOf(message, box, layout), 0));
     // Heartbeats that travel the same way share one dot.
-    const way = labelOf(message) ? message.id : `${message.sender} ${message.receiver}`;
+    const way = labelOf(message, layout) ? message.id : `${message.sender} ${message.receiver}`;
     const dot = { width: DOT, height: DOT };
     const box = dots.get(way) ??
-      search(sizeOf(message), 8, ALONG) ??
-      search(sizeOf(message), 2) ??
+      search(sizeOf(message, layout), 8, ALONG) ??
+      search(sizeOf(message, layout), 2) ??
       search(dot, 2) ?? { ...points[0], ...dot };
     dots.set(way, box);
     places.set(message.id, box);

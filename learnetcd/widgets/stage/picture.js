@@ -110,7 +110,7 @@ export class Picture {
     const parts = [
       sides(moment),
       links(moment),
-      layout.hasClient ? client(moment) : [],
+      layout.showsClient(after) ? client(moment) : [],
       messages(moment),
       members(moment),
       layout.hasLogs ? logs(moment) : [],
