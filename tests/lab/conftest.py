@@ -36,6 +36,7 @@ CELLS = (
     "live = LiveCluster(3, folder=FOLDER, seed=1)\nlive",
     "import urllib.request\n"
     'urllib.request.urlopen(live.urls[0] + "/v2/keys/msg", b"value=hello").status',
+    'from learnetcd_lessons.jupyter.cells import Lesson\nLesson(3).predict("next_leader")',
 )
 
 

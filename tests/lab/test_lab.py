@@ -51,8 +51,16 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
     page.add_init_script(SLOW_COMPUTER)
     page.goto(lab)
     page.wait_for_function(IDLE)
+    run_cell(page, 4)
+    questions = page.locator(".predicts")
+    questions.get_by_role("button", name="S2, follower").click()
+    expect(questions.locator(".feedback.right")).to_be_visible()
+    photograph(page, "prediction in a notebook")
+    questions.get_by_role("button", name="Next question").click()
+    expect(questions.locator(".question")).to_contain_text("2 of")
+
     run_cell(page, 0)
-    stage = page.locator(".le-stage").first
+    stage = page.locator(".le-stage:not(.predicts)").first
     stage.get_by_role("button", name="Next", exact=True).click()
     expect(stage.get_by_role("button", name="S2, candidate, term 1")).to_be_visible()
     photograph(page, "stage in a notebook")

@@ -4,7 +4,6 @@ from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
-from tests.widgets.readme_picture import PICTURE
 
 from learnetcd.cli import main
 from learnetcd.session.session import Session
@@ -15,6 +14,7 @@ from tests.lab.conftest import ASKED, WRONG
 from tests.lab.pages import write_pages
 from tests.lab.stage_page import StagePage
 from tests.lab.test_lab import photograph
+from tests.widgets.readme_picture import PICTURE
 
 SMALLEST_TEXT = """root => {
   const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT), sizes = [];
@@ -199,7 +199,7 @@ def test_a_prediction_is_answered_on_the_picture(still: Page):
     expect(question).to_be_visible()
     expect(shown.stage.locator(".labels")).not_to_contain_text("S2")
     shown.press("S2, follower, term 0")
-    expect(question).to_contain_text("Right")
+    expect(question).to_contain_text("Correct")
 
 
 def test_a_lessons_question_hides_the_run_until_a_member_is_picked(still: Page, tmp_path: Path):

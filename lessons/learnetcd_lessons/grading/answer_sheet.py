@@ -35,6 +35,7 @@ from learnetcd.simulator.language.scene_runner import SceneRunner, begin
 from learnetcd.simulator.world import World
 from learnetcd_lessons.checks.exercise import Option, Predict, Quiz, Right, Round, Wrong
 from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.grading.outlook import outlook
 from learnetcd_lessons.grading.state_table import drawn
 
 Shown = TypeVar("Shown")
@@ -116,7 +117,7 @@ def predict_sheet(exercise: Predict) -> str:
 
 def before(one: Round) -> list[str]:
     """Describe the cluster at the time of the question, and the commands that follow."""
-    return [*picture(begun(one).world), f"Then: {one.then}"]
+    return [*picture(begun(one).world), outlook(scene_of(one))]
 
 
 def picture(world: World) -> list[str]:

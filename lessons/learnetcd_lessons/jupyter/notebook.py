@@ -37,7 +37,8 @@ from learnetcd_lessons.checks.exercise import (
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.grading import answer_sheet, folder
-from learnetcd_lessons.jupyter import cells, prediction
+from learnetcd_lessons.grading.outlook import outlook
+from learnetcd_lessons.jupyter import cells
 from learnetcd_lessons.terminal import messages, pages
 from learnetcd_lessons.terminal.output import Output, outputs
 
@@ -188,7 +189,7 @@ def static_questions(exercise: Predict) -> Iterator[dict[str, list[str]]]:
     for number, one in enumerate(exercise.rounds, 1):
         world = answer_sheet.begun(one).world
         state = "\n".join(answer_sheet.picture(world))
-        svg = stage_still.still(frame_of(world), prediction.outlook(one))
+        svg = stage_still.still(frame_of(world), outlook(answer_sheet.scene_of(one)))
         yield {"image/svg+xml": lines_of(svg), "text/plain": lines_of(state)}
         options = pages.options_text(tuple(option.text for option in one.options))
         yield question(f"{number}. {one.question}\n\n{options}")

@@ -41,6 +41,7 @@ from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import QUIZ, Chapter
 from learnetcd_lessons.grading import answer_sheet, explanations, folder
 from learnetcd_lessons.grading.judging import RECORDING, judge_run
+from learnetcd_lessons.grading.outlook import outlook
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import part_text, title_with_note
 from learnetcd_tui.guide import Answered, Guide, Page
@@ -252,7 +253,7 @@ def round_page(title: str, id_: str, number: int, one: Round, notebook: Notebook
         return explanations.reply(one, given[0], right)
 
     texts = tuple(option.text for option in options)
-    text = f"{one.question}\n\nThen: {one.then}\n\n{options_text(texts)}"
+    text = f"{one.question}\n\n{outlook(answer_sheet.scene_of(one))}\n\n{options_text(texts)}"
     return Page(
         title, text, opens=partial(opened, answer_sheet.scene_of(one)), looks=looks, asks=asks
     )
