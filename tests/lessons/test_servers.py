@@ -107,7 +107,7 @@ def test_curl_and_certs_take_only_what_an_exercise_needs(text: str, complaint: s
 
 def test_curl_shows_the_metrics_of_a_slow_disk_and_reads_only_from_running_servers():
     text = (
-        "curl -s http://127.0.0.1:2379/metrics | grep 'wal_fsync.*le=\"(0.032|.Inf)\"'\n"
+        "curl -s 127.0.0.1:2379/metrics | grep 'wal_fsync.*le=\"(0.032|.Inf)\"'\n"
         "stop m1\n"
         "curl http://127.0.0.1:2379/metrics"
     )

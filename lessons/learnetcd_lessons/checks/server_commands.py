@@ -138,7 +138,8 @@ def words_of(line: str) -> list[str]:
 def checked_curl(arguments: Sequence[str]) -> list[str]:
     """Return a `curl` command without its harmless flags, or raise `UserError`."""
     match [word for word in arguments if word not in ("-s", "-E")]:
-        case [url] | [url, "|", "grep", _] as words if url.startswith("http://"):
+        case [url] | [url, "|", "grep", _] as words if not url.startswith("-"):
+            words[0] = url if "://" in url else f"http://{url}"
             try:
                 re.compile(words[-1])
             except re.error as error:

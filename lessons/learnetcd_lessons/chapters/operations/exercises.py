@@ -66,12 +66,12 @@ SLOW_DISK = Commands(
     number=2,
     title="Find the slow disk",
     task="""
-The members m1, m2 and m3 serve clients on ports 2379, 2381 and 2383 of 127.0.0.1. One of them has a
-failing disk. Find it, and take it out of the cluster so that its machine can be replaced.
+The members m1, m2 and m3 serve clients on ports 2379, 2381 and 2383 of 127.0.0.1. One of them has
+a failing disk. Find it, and take it out of the cluster so that its machine can be replaced.
 
 Work in two rounds. First write commands that only look, and read their output in the check's
-feedback. Then add the repair. `etcdctl` uses the v3 API and talks to m1, and `$m1`, `$m2` and `$m3`
-stand for the members' IDs.
+feedback. Then add the repair. Each check starts from the same incident. `etcdctl` uses the v3 API
+and talks to m1, and `$m1`, `$m2` and `$m3` stand for the members' IDs.
 """,
     hints=Hints(
         question="Does a member's /metrics page say anything about the disks of the others?",
