@@ -52,9 +52,9 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
         question="Does the request name a resourceVersion? If so, has this object's key been "
         "written since that revision?",
         rule="Kubernetes API concepts, Updates to existing resources: an update is rejected with "
-        "409 Conflict if its resourceVersion differs from that of the stored object.",
+        "409 Conflict if its resourceVersion differs from the stored object's.",
         near="An update replaces every field, and a patch only those that it names. A write to "
-        "another key, or one that changes nothing, leaves the mod revision as it was.",
+        "another key, or an unchanged value, leaves the mod revision as it was.",
     ),
     rounds=(
         Round(
@@ -141,7 +141,7 @@ The stub lists the methods of `api`.
         question="When a request fails, which of the things that you read earlier can you still "
         "rely on?",
         rule="Kubernetes API conventions, Concurrency control and consistency: after a conflict, "
-        "the client must get the object again, apply its changes afresh, and try again.",
+        "the client must get the object again, apply its changes to it, and try again.",
         near="Put everything inside one loop: read the ReplicaSet, list the Pods, create or delete "
         "the difference, and update the status. Return after the update, and start over after any "
         "of the three errors.",
