@@ -81,11 +81,6 @@ def add_look_options(parser: ArgumentParser) -> None:
         action="store_true",
         help=("show each step immediately, without animation"),
     )
-    parser.add_argument(
-        "--no-animation",
-        action="store_true",
-        help=("show each step immediately, without animation"),
-    )
 
 
 def add_kubernetes_options(parser: ArgumentParser) -> None:
