@@ -1,8 +1,8 @@
 """Compare the three read modes by reading the same key from the same state with each.
 
     Three ways to get x from S1 at this moment
-    - local: 1, after 0 ms. It is old: c3 had put x=2 before. Costs nothing.
-    - quorum: no answer within 10 s. Costs 2 messages, 1 log entry, 1 disk write.
+    - local: 1, after 0 ms, which is stale: misses c3's put x=2. Cost: nothing.
+    - quorum: no response within 10 s. Cost: 2 messages, 1 log entry, 1 disk write.
     ...
 
 Each mode is tried on a fork of the cluster, so the run itself is unaffected. A message or disk

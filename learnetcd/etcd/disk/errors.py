@@ -1,9 +1,10 @@
 """Disk errors: the reasons why a member cannot start, or must stop.
 
-    DATA/member/wal/0000000000000000-0000000000000000.wal, byte 296: the checksum of a record is
-    wrong. Its member can't vouch for what it acknowledged, so it must not start.
+    DATA/member/wal/0000000000000000-0000000000000000.wal, byte 296: record checksum mismatch
 
-There are four, and each requires the operator's attention: the data cannot be trusted
+A member with such a WAL may have lost entries that it acknowledged, so it must not start.
+
+There are four errors, and each needs the operator's attention: the data cannot be trusted
 (`DataRefused`), only the v2 keys can be trusted (`V3Lost`), another process is using the data
 (`Locked`), or a write failed (`DiskFailed`). All are `UserError`s, which are reported as a short
 message without a traceback.

@@ -2,14 +2,14 @@
 
     learnetcd demo lock --naive --fault paused
 
-    a       | has the lock, fence 12
-    a       | is paused, in the middle of its work
-    b       | has the lock, fence 15
+    a       | acquires the lock with fencing token 12
+    a       | is paused in the middle of its work
+    b       | acquires the lock with fencing token 15
     b       | writes
-    a       | goes on
+    a       | resumes
     a       | writes
     BROKEN: each program gets its turn, and none writes after a later lock holder.
-    b (fence 15), then a (fence 12).
+    b (token 15), then a (token 12).
 
 A demo runs several programs, each with its own connection to the cluster. Three of the faults
 affect a program, and the fourth kills the cluster's leader.

@@ -2,9 +2,9 @@
 
     print(rehearse("lock", "paused", naive=True))
 
-     0.0 s  a       has the lock, fence 1
+     0.0 s  a       acquires the lock with fencing token 1
      0.5 s  a       is paused in the middle of its work, without knowing it
-     4.0 s  b       has the lock, fence 3
+     4.0 s  b       acquires the lock with fencing token 3
      ...
     BROKEN: each program gets its turn, and none writes after a later lock holder. ...
 

@@ -1,7 +1,7 @@
 """Leadership: logs a line whenever this member finds a new leader or loses its leader.
 
-    m3 | 2026-11-22 18:52:09.001 I | elected a leader (leader: 227ea1e695d5f4e5, term: 2)
-    m1 | 2026-11-22 18:53:40.270 I | lost the leader (leader: 227ea1e695d5f4e5, term: 3)
+    m3 | 2026-11-22 18:52:09.001 I | elected leader (leader: 227ea1e695d5f4e5, term: 2)
+    m1 | 2026-11-22 18:53:40.270 I | lost leader (leader: 227ea1e695d5f4e5, term: 3)
 
 This is the first thing that an operator wants to know. It reflects only one member's view: a
 partitioned member may still believe in a leader that the others have replaced.
