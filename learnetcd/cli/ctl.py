@@ -7,26 +7,26 @@ import os
 import sys
 from collections.abc import Sequence
 
-from learnetcd.ctl.failures import CommandEnded, complain
+from learnetcd.ctl.failures import CommandEnded, print_error
 from learnetcd.text import bytes_to_text
 
 
 def run(words: Sequence[str]) -> int:
     """Run the words after `learnetcd ctl`, and return the exit code."""
     if os.environ.get("ETCDCTL_API") == "3":
-        from learnetcd.ctl.v3.line import carry_out
+        from learnetcd.ctl.v3.line import execute
     else:
-        from learnetcd.ctl.line import carry_out
-    speak_utf_8()
+        from learnetcd.ctl.line import execute
+    use_utf_8()
     try:
-        carry_out([in_utf_8(word) for word in words])
+        execute([in_utf_8(word) for word in words])
     except CommandEnded as end:
-        complain(end.text)
+        print_error(end.text)
         return end.exit_code
     return 0
 
 
-def speak_utf_8() -> None:
+def use_utf_8() -> None:
     """Write values as their original bytes, whatever the encoding of the terminal is."""
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, io.TextIOWrapper):

@@ -32,10 +32,10 @@ def main(words: Sequence[str] | None = None) -> int:
     """Run a command line, and return its exit code."""
     streams.make_usable()
     try:
-        exit_code = carry_out(sys.argv[1:] if words is None else list(words))
+        exit_code = execute(sys.argv[1:] if words is None else list(words))
         sys.stdout.flush()  # here, where a closed pipe still raises an error
     except UserError as error:
-        return complain(str(error), exit_code=2)
+        return print_error(str(error), exit_code=2)
     except KeyboardInterrupt:
         # If Ctrl+C arrives inside `exec`, which builds dataclasses and codecs, Python treats it as
         # unhandled and exits by signal. Calling `exec` again clears that state.
@@ -46,19 +46,19 @@ def main(words: Sequence[str] | None = None) -> int:
         return 141
     except OSError as error:
         if error.filename is not None:
-            return complain(f"{error.filename}: {error.strerror}.", exit_code=2)
+            return print_error(f"{error.filename}: {error.strerror}.", exit_code=2)
         if error.errno in streams.FULL:
             streams.leave_broken_output()
-            return complain(f"Cannot write the output: {error.strerror}.", exit_code=2)
-        return admit_a_mistake(error)
+            return print_error(f"Cannot write the output: {error.strerror}.", exit_code=2)
+        return report_internal_error(error)
     except Exception as error:  # the last place before a traceback
-        return admit_a_mistake(error)
+        return report_internal_error(error)
     finally:
         streams.leave_lost_screen()
     return exit_code
 
 
-def carry_out(words: list[str]) -> int:
+def execute(words: list[str]) -> int:
     """Parse the arguments, then import and call the function of the command."""
     if words[:1] not in (["serve"], ["ctl"]):  # like etcd and etcdctl, these expand nothing
         words = [with_home_expanded(word) for word in words]
@@ -112,23 +112,23 @@ def work_of(name: str) -> Callable[..., int]:
     return function
 
 
-def complain(sentence: str, exit_code: int) -> int:
+def print_error(sentence: str, exit_code: int) -> int:
     """Print an error on stderr."""
     print(f"learnetcd: {printable_lines(sentence)}", file=sys.stderr)
     return exit_code
 
 
-def admit_a_mistake(error: Exception) -> int:
+def report_internal_error(error: Exception) -> int:
     """Report an unexpected exception as a bug, unless a resource or package is missing."""
     if os.environ.get(SHOW_TRACEBACKS):
         raise error
-    if lack := what_ran_out(error) or what_to_install(error):
-        return complain(lack, exit_code=2)
+    if shortage := what_ran_out(error) or what_to_install(error):
+        return print_error(shortage, exit_code=2)
     sentence = (
         f"internal error: {type(error).__name__}: {error}. This is a bug in learnetcd. Set "
         f"{SHOW_TRACEBACKS}=1 to see the traceback, and please report it."
     )
-    return complain(sentence, exit_code=70)
+    return print_error(sentence, exit_code=70)
 
 
 def what_to_install(error: Exception) -> str:

@@ -44,11 +44,11 @@ def run(args: Namespace) -> int:
         return 0
     print(found.sentence)
     if found.setup is not None:
-        print(f"\n{way_to_see(path, found)}")
+        print(f"\n{replay_command(path, found)}")
     return 1
 
 
-def way_to_see(path: Path, found: Divergence) -> str:
+def replay_command(path: Path, found: Divergence) -> str:
     """Write the recording, and return a command that opens it just before the divergence."""
     recording = found.recording()
     assert recording is not None, "the run is there"

@@ -24,9 +24,9 @@ from learnetcd.server import journal
 from learnetcd.server.bootstrap.discovery import ClusterIsFull
 from learnetcd.server.data_directory import is_proxy_wanted
 from learnetcd.server.failures import first_cause
-from learnetcd.server.notify import tell_systemd_ready
+from learnetcd.server.notify import notify_systemd_ready
 from learnetcd.server.observe.recording import Recorder, Start, Write
-from learnetcd.server.observe.trace_stream import Words
+from learnetcd.server.observe.trace_stream import Formatters
 from learnetcd.server.options.configuration import read_settings
 from learnetcd.server.options.help import help_text
 from learnetcd.server.options.setting_sources import WrongUsage
@@ -78,7 +78,7 @@ def parts_of(settings: Settings) -> Overrides:
 
 def on_start(server: Server) -> None:
     """Notify systemd that the server is accepting clients."""
-    tell_systemd_ready()
+    notify_systemd_ready()
 
 
 def serve_until_stopped(
@@ -99,8 +99,8 @@ def serve_until_stopped(
         journal.error(str(error))
         return 1
     except Exception as error:
-        if lack := what_ran_out(error):
-            journal.error(lack)
+        if shortage := what_ran_out(error):
+            journal.error(shortage)
             return 1
         if parts.names:
             journal.error(
@@ -132,7 +132,9 @@ def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
     try:
         if settings.record:
             return serve_and_record(settings)
-        return serve_until_ended(settings, started=on_start, words=words_of(settings), parts=parts)
+        return serve_until_ended(
+            settings, started=on_start, formatters=formatters_of(settings), parts=parts
+        )
     except ClusterIsFull as full:
         if settings.discovery_fallback == "exit":
             raise
@@ -140,7 +142,7 @@ def serve_member_or_proxy(settings: Settings, parts: Overrides) -> int:
         return proxy.serve_until_ended(settings)
 
 
-def words_of(settings: Settings) -> Words | None:
+def formatters_of(settings: Settings) -> Formatters | None:
     """Return the text formatters for the trace stream, if it is enabled."""
     if not settings.trace_stream:
         return None
@@ -148,7 +150,7 @@ def words_of(settings: Settings) -> Words | None:
     from learnetcd.session.real.member_status import status_of
     from learnetcd.simulator.sentences import event_sentence
 
-    return Words(event_sentence, status_of)
+    return Formatters(event_sentence, status_of)
 
 
 def serve_and_record(settings: Settings) -> int:
@@ -174,7 +176,7 @@ def serve_and_record(settings: Settings) -> int:
         )
 
     recorder = Recorder(settings.record, recorder_of)
-    words = words_of(settings)
-    ended_by = serve_until_ended(settings, on_start, recorder.begin, words=words)
+    formatters = formatters_of(settings)
+    ended_by = serve_until_ended(settings, on_start, recorder.begin, formatters=formatters)
     recorder.end()  # not after a failure: then the last input is the interesting one
     return ended_by

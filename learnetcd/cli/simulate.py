@@ -44,12 +44,12 @@ def run_simulate(args: Namespace) -> int:
     if args.refresh:
         return refresh_quotes(args.scene)
     if args.record is not None:
-        refuse_to_write_over(Path(args.record))
+        check_not_exists(Path(args.record))
     written = load_scene(args.scene)
     scene = replace(written, setup=varied(written.setup, args.members, args.profile, args.seed))
     is_as_written = scene.setup == written.setup
     announce(scene)
-    teller = Teller(narrate=args.narrate)
+    teller = RunPrinter(narrate=args.narrate)
     with working(teller.progress):
         result = (play if is_as_written else improvise)(scene, teller.watch)
     if args.record is not None:
@@ -62,29 +62,29 @@ def run_simulate(args: Namespace) -> int:
 def run_replay(args: Namespace) -> int:
     """`learnetcd replay`: replay a recording until it ends or the run diverges from it."""
     recording = opened(args.recording)
-    runner, teller = SceneRunner(recording.setup), Teller(narrate=args.narrate)
+    runner, teller = SceneRunner(recording.setup), RunPrinter(narrate=args.narrate)
     print(f"{recording.title or 'A recording'}: {about(recording.setup)}", flush=True)
     difference, length = "", len(recording.decisions)
     progress, began = ProgressLine(), monotonic()
-    tell_votes(recording, runner.world)
+    print_votes(recording, runner.world)
     try:
         for world in recording.worlds(runner.world, runner.decide):
             if args.narrate:
-                teller.tell_moments(runner)
+                teller.print_events(runner)
             elif world.step % 1_000 == 0:
                 progress.show(monotonic() - began, f"step {world.step:,} of {length:,}")
             runner.moments = []
-            tell_votes(recording, world)
+            print_votes(recording, world)
     except UserError as different:
         difference = str(different)
     progress.end()
-    trouble = recording.ends_early(difference, runner.world.step)
+    error = recording.ends_early(difference, runner.world.step)
     print("\nat the end:")
-    teller.tell_changes(runner, everything=True)
-    if trouble:
-        print(f"\n{trouble}")
+    teller.print_changes(runner, everything=True)
+    if error:
+        print(f"\n{error}")
     print(f"\n{runner.world.step:,} steps, {runner.world.now:,} ms. {verdict(runner)}")
-    return 0 if trouble in ("", BREAKS_OFF) else 1
+    return 0 if error in ("", BREAKS_OFF) else 1
 
 
 # --- the scene ------------------------------------------------------------------------------------
@@ -139,7 +139,7 @@ def with_members(setup: Setup, count: int) -> Setup:
     )
 
 
-def refuse_to_write_over(path: Path) -> None:
+def check_not_exists(path: Path) -> None:
     """Refuse to overwrite a file: it may be an earlier recording."""
     if path.is_file():
         raise UserError(f"{path} already exists. Choose another name, or remove it first.")
@@ -174,7 +174,7 @@ def about(setup: Setup) -> str:
     return f"{names}{learners}, profile {setup.profile}, seed {setup.seed}"
 
 
-class Teller:
+class RunPrinter:
     """Prints a run while it is played."""
 
     def __init__(self, narrate: bool) -> None:
@@ -187,7 +187,7 @@ class Teller:
         """Describe how far a long command has come."""
         return f"Simulating, now at {self.runner.world.now if self.runner else 0:,} ms"
 
-    def watch(self, runner: SceneRunner, line: Line | None, trouble: str) -> None:
+    def watch(self, runner: SceneRunner, line: Line | None, error: str) -> None:
         """Print the initial state, a note or a command."""
         self.runner = runner
         draw("")
@@ -199,19 +199,19 @@ class Teller:
         else:
             # The sentences that follow have their own timestamps, none earlier than the command's.
             print(f"{runner.began if self.narrate else runner.world.now:>6} ms  {line.text}")
-        if trouble:
-            print(f"{MARGIN}not possible here: {printable(trouble)}")
+        if error:
+            print(f"{MARGIN}not possible here: {printable(error)}")
         if self.narrate and line is not None:
-            self.tell_moments(runner)
-        self.tell_changes(runner, everything=line is None)
+            self.print_events(runner)
+        self.print_changes(runner, everything=line is None)
 
-    def tell_moments(self, runner: SceneRunner) -> None:
+    def print_events(self, runner: SceneRunner) -> None:
         """Print all events, one sentence per line."""
         for moment in runner.moments:
             for sentence in moment.sentences:
                 print(f"{moment.now:>6} ms  | {sentence}")
 
-    def tell_changes(self, runner: SceneRunner, everything: bool) -> None:
+    def print_changes(self, runner: SceneRunner, everything: bool) -> None:
         """Print what has changed: members, clients, broken invariants."""
         lines = [(line.split(" ")[0], line) for line in state_lines(runner.world)]
         records = [client_line(record) for record in runner.world.clients.values()]
@@ -225,7 +225,7 @@ class Teller:
             self._shown[name] = line
 
 
-def tell_votes(recording: Recording, world: World) -> None:
+def print_votes(recording: Recording, world: World) -> None:
     """Print what a class was asked at this step, and what it answered."""
     for vote in recording.class_votes:
         for step, sentence in vote.told():
@@ -233,7 +233,7 @@ def tell_votes(recording: Recording, world: World) -> None:
                 print(f"{world.now:>6} ms  ? {printable(sentence)}")
 
 
-def conclude(result: Result, teller: Teller, is_as_written: bool) -> int:
+def conclude(result: Result, teller: RunPrinter, is_as_written: bool) -> int:
     """Print the result and return the exit code."""
     assert teller.runner is not None, "a scene is watched from its start"
     print(f"\n{verdict(teller.runner)}")

@@ -34,7 +34,7 @@ from learnetcd.client.answer import (
     change_from,
 )
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.server.http.client import NoAnswer, NotAsked, NotBelieved
+from learnetcd.server.http.client import HandshakeFailed, NoResponse, NotConnected
 
 Answer = TypeVar("Answer")
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
@@ -55,8 +55,8 @@ class Body(Protocol):
 class Transport(Protocol):
     """Delivers requests to members, over either sockets or a simulated network.
 
-    All transport failures raise `NoAnswer`, or its subclass `NotAsked` if the member never received
-    the request. Header names are lowercase.
+    All transport failures raise `NoResponse`, or its subclass `NotConnected` if the member never
+    received the request. Header names are lowercase.
     """
 
     async def request(
@@ -134,7 +134,7 @@ class Members:
                     trouble: ClientError = error
                     if isinstance(error, Unknown) and not may_repeat:
                         raise
-                    is_hopeless = isinstance(error.__cause__ or error, NotBelieved | NotAnEtcd)
+                    is_hopeless = isinstance(error.__cause__ or error, HandshakeFailed | NotAnEtcd)
                     may_become_better |= not is_hopeless
             if trio.current_time() >= give_up_at or not may_become_better:
                 raise trouble
@@ -155,9 +155,9 @@ async def answer_of(url: str, ask_at: Callable[[str], Awaitable[Answer]]) -> Ans
     """Send a request to one member, converting transport failures to `ClientError`."""
     try:
         return await ask_at(url)
-    except NotAsked as error:
+    except NotConnected as error:
         raise NobodyAnswered(f"{url}: {error}") from error
-    except NoAnswer as error:
+    except NoResponse as error:
         raise Unknown(f"{url}: {error}") from error
 
 

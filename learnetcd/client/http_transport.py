@@ -22,10 +22,10 @@ from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.server.http.client import (
     PORTS,
     ClientConnection,
+    HandshakeFailed,
     HttpClient,
-    NoAnswer,
-    NotAsked,
-    NotBelieved,
+    NoResponse,
+    NotConnected,
     StreamedBody,
 )
 
@@ -66,23 +66,23 @@ class HttpTransport(HttpClient):
 
 @asynccontextmanager
 async def explained(url: str) -> AsyncIterator[None]:
-    """Convert a failure caused by the wrong scheme to a `NotBelieved` that explains it."""
+    """Convert a failure caused by the wrong scheme to a `HandshakeFailed` that explains it."""
     scheme, _, address = url.partition("://")
     began = trio.current_time()
     try:
         yield
-    except NotBelieved as error:
+    except HandshakeFailed as error:
         if scheme == "https" and was_closed(error.__cause__):
-            raise NotBelieved(
+            raise HandshakeFailed(
                 f"{error}. If the member does not use TLS, try http://{address}"
             ) from error
         raise
-    except NotAsked:
+    except NotConnected:
         raise
-    except NoAnswer as error:
+    except NoResponse as error:
         is_quick = trio.current_time() < began + PROBE_S
         if scheme == "http" and is_quick and await speaks_tls(url):
-            raise NotBelieved(f"the member requires TLS: use https://{address}") from error
+            raise HandshakeFailed(f"the member requires TLS: use https://{address}") from error
         raise
 
 

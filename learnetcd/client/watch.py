@@ -30,7 +30,7 @@ import trio
 
 from learnetcd.client.answer import Change
 from learnetcd.client.failover import Members, etcd_index, understood
-from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.http.client import NoResponse
 
 ASK_ANEW_S = 10.0
 """How long to wait for an event from one member before trying the next."""
@@ -76,5 +76,5 @@ class Watch:
             return None
         said = b"".join(pieces)
         if head.status == 200 and not said.strip() and etcd_index(head):
-            raise NoAnswer("the member is shutting down, and closed the watch without an event")
+            raise NoResponse("the member is shutting down, and closed the watch without an event")
         return understood(url, type(head)(head.status, head.headers, said))

@@ -24,9 +24,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.credentials import asked_for
+from learnetcd.ctl.credentials import prompt_password
 from learnetcd.ctl.exchange import Request
-from learnetcd.ctl.failures import CommandEnded, NotAnEtcd, Trouble, plainly
+from learnetcd.ctl.failures import CommandEnded, NotAnEtcd, RequestError, plainly
 
 AUTH = "/v2/auth"
 USERS, ROLES, ENABLE = f"{AUTH}/users", f"{AUTH}/roles", f"{AUTH}/enable"
@@ -39,36 +39,36 @@ Said = Mapping[str, Any]  # Any: it is JSON
 
 def user_list(call: Call) -> None:
     """Print the names of all users."""
-    for user in ask(call, "GET", USERS).get("users") or []:
+    for user in send_request(call, "GET", USERS).get("users") or []:
         print(user["user"])
 
 
 def user_get(call: Call) -> None:
     """Print the roles of a user."""
     (name,) = call.arguments
-    said = ask(call, "GET", f"{USERS}/{name}")
-    roles = "".join(f" {role['role']}" for role in said.get("roles") or [])
-    print(f"User: {said['user']}\nRoles: {roles}")
+    message = send_request(call, "GET", f"{USERS}/{name}")
+    roles = "".join(f" {role['role']}" for role in message.get("roles") or [])
+    print(f"User: {message['user']}\nRoles: {roles}")
 
 
 def user_add(call: Call) -> None:
     """Create a user from `alice:secret`, or from `alice` after prompting for the password."""
     name, colon, password = call.arguments[0].partition(":")
-    change_user(call, name, password=password if colon else asked_for("New password: "))
+    change_user(call, name, password=password if colon else prompt_password("New password: "))
     print(f"User {name} created")
 
 
 def user_passwd(call: Call) -> None:
     """Change the password of a user."""
     (name,) = call.arguments
-    change_user(call, name, password=asked_for("New password: "))
+    change_user(call, name, password=prompt_password("New password: "))
     print("Password updated")
 
 
 def user_remove(call: Call) -> None:
     """Remove a user."""
     (name,) = call.arguments
-    ask(call, "DELETE", f"{USERS}/{name}")
+    send_request(call, "DELETE", f"{USERS}/{name}")
     print(f"User {name} removed")
 
 
@@ -94,7 +94,7 @@ def change_roles(call: Call, verb: str) -> None:
 
 def change_user(call: Call, name: str, **change: object) -> None:
     """Send a request that updates a user."""
-    ask(call, "PUT", f"{USERS}/{name}", {"user": name, **change})
+    send_request(call, "PUT", f"{USERS}/{name}", {"user": name, **change})
 
 
 # --- roles --------------------------------------------------------------------------------------
@@ -102,16 +102,16 @@ def change_user(call: Call, name: str, **change: object) -> None:
 
 def role_list(call: Call) -> None:
     """Print the names of all roles."""
-    for role in ask(call, "GET", ROLES).get("roles") or []:
+    for role in send_request(call, "GET", ROLES).get("roles") or []:
         print(role["role"])
 
 
 def role_get(call: Call) -> None:
     """Print the permissions of a role."""
     (name,) = call.arguments
-    said = ask(call, "GET", f"{ROLES}/{name}")
-    patterns = said["permissions"]["kv"]
-    print(f"Role: {said['role']}")
+    message = send_request(call, "GET", f"{ROLES}/{name}")
+    patterns = message["permissions"]["kv"]
+    print(f"Role: {message['role']}")
     for title, kind in (("KV Read:", "read"), ("KV Write:", "write")):
         print(title, *(f"\t{pattern}" for pattern in patterns[kind] or []), sep="\n")
 
@@ -120,10 +120,10 @@ def role_add(call: Call) -> None:
     """Create a role without permissions."""
     (name,) = call.arguments
     try:
-        ask(call, "GET", f"{ROLES}/{name}")
+        send_request(call, "GET", f"{ROLES}/{name}")
     except CommandEnded:
         nothing: dict[str, dict[str, list[str]]] = {"kv": {"read": [], "write": []}}
-        ask(call, "PUT", f"{ROLES}/{name}", {"role": name, "permissions": nothing})
+        send_request(call, "PUT", f"{ROLES}/{name}", {"role": name, "permissions": nothing})
         print(f"Role {name} created")
         return
     raise plainly(f"Role {name} already exists")
@@ -132,7 +132,7 @@ def role_add(call: Call) -> None:
 def role_remove(call: Call) -> None:
     """Remove a role."""
     (name,) = call.arguments
-    ask(call, "DELETE", f"{ROLES}/{name}")
+    send_request(call, "DELETE", f"{ROLES}/{name}")
     print(f"Role {name} removed")
 
 
@@ -160,7 +160,7 @@ def change_patterns(call: Call, verb: str) -> None:
         kind: [pattern] if call.is_on(kind) or call.is_on("readwrite") else []
         for kind in ("read", "write")
     }
-    ask(call, "PUT", f"{ROLES}/{name}", {"role": name, verb: {"kv": patterns}})
+    send_request(call, "PUT", f"{ROLES}/{name}", {"role": name, verb: {"kv": patterns}})
     print(f"Role {name} updated")
 
 
@@ -175,13 +175,13 @@ def canonical(pattern: str) -> str:
 
 def auth_enable(call: Call) -> None:
     """Switch authentication on."""
-    ask(call, "PUT", ENABLE)
+    send_request(call, "PUT", ENABLE)
     print("Authentication Enabled")
 
 
 def auth_disable(call: Call) -> None:
     """Switch authentication off."""
-    ask(call, "DELETE", ENABLE)
+    send_request(call, "DELETE", ENABLE)
     print("Authentication Disabled")
 
 
@@ -195,21 +195,21 @@ def only_argument(call: Call, otherwise: str) -> str:
     return call.arguments[0]
 
 
-def ask(call: Call, method: str, path: str, said: Said | None = None) -> Said:
+def send_request(call: Call, method: str, path: str, message: Said | None = None) -> Said:
     """Send a request and parse the response, ending the command if it is rejected."""
     body = None
-    if said is not None:
-        body = json.dumps(said, ensure_ascii=False, separators=(",", ":"))
+    if message is not None:
+        body = json.dumps(message, ensure_ascii=False, separators=(",", ":"))
     request = Request(
         method, path, body=body, content_type="application/json", is_secret=body is not None
     )
     try:
-        answer = call.client.ask(request)
-        told: Said = json.loads(answer.body or "{}")
-        if answer.status not in (200, 201):
-            raise plainly(told["message"])
-        return told
-    except Trouble as trouble:
-        raise plainly(trouble) from None
+        response = call.client.send_request(request)
+        text: Said = json.loads(response.body or "{}")
+        if response.status not in (200, 201):
+            raise plainly(text["message"])
+        return text
+    except RequestError as error:
+        raise plainly(error) from None
     except (ValueError, LookupError, TypeError):
         raise plainly(NotAnEtcd()) from None

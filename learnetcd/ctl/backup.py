@@ -63,15 +63,15 @@ def backup(call: Call) -> None:
     target = Directory(call.text("backup-dir") or ".", call.text("backup-wal-dir"))
     files = RealFiles()
     try:
-        refuse_what_is_used(files, target)
+        require_empty_target(files, target)
         for folder in (source.snap, source.wal):
             if not files.exists(folder):
                 raise UserError(f"open {folder}: no such file or directory")
         write(files, target, *read(files, source))
-    except OSError as trouble:
-        raise failed(f"{trouble.filename or target.root}: {trouble.strerror}") from None
-    except UserError as trouble:
-        raise failed(str(trouble)) from None
+    except OSError as error:
+        raise failed(f"{error.filename or target.root}: {error.strerror}") from None
+    except UserError as error:
+        raise failed(str(error)) from None
 
 
 def read(files: Files, source: Directory) -> tuple[Stored, bytes]:
@@ -105,7 +105,7 @@ def when_committed(files: Files, source: Directory, *, with_v3: bool) -> Recover
     return found
 
 
-def refuse_what_is_used(files: Files, target: Directory) -> None:
+def require_empty_target(files: Files, target: Directory) -> None:
     """Reject a target directory that already contains data."""
     if files.exists(target.snap) and (names := files.names(target.snap)):
         listed = " ".join(map(json.dumps, sorted(names)))

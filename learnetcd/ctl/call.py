@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from learnetcd.ctl import keys
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.exchange import Request
-from learnetcd.ctl.failures import Trouble, error, usage_error
+from learnetcd.ctl.failures import RequestError, error, usage_error
 from learnetcd.ctl.flags import Value
 from learnetcd.ctl.settings import Settings
 from learnetcd.text import bytes_to_text
@@ -69,9 +69,9 @@ class Call:
             raise usage_error("value required")
         return value
 
-    def ask(self, request: Request) -> keys.Result:
+    def send_request(self, request: Request) -> keys.Result:
         """Send a request to the keys API, ending the command if it fails."""
         try:
-            return keys.ask(self.client, request)
-        except Trouble as trouble:
-            raise error(trouble) from None
+            return keys.send_request(self.client, request)
+        except RequestError as failure:
+            raise error(failure) from None

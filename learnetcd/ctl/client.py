@@ -33,16 +33,16 @@ from dataclasses import replace
 from learnetcd.ctl import endpoints
 from learnetcd.ctl.credentials import authorization
 from learnetcd.ctl.endpoints import BadUrl, Endpoint
-from learnetcd.ctl.exchange import BegunAnswer, HttpAnswer, Request, begun
+from learnetcd.ctl.exchange import Request, Response, StreamedResponse, begun
 from learnetcd.ctl.failures import (
     NO_CONNECTION,
     REFUSED,
+    AllEndpointsFailed,
     CommandEnded,
     DeadlineExceeded,
-    NobodyAnswered,
-    Trouble,
-    complain,
+    RequestError,
     error,
+    print_error,
 )
 from learnetcd.ctl.settings import Settings
 
@@ -59,73 +59,73 @@ class EndpointClient:
         """Use the endpoints in `settings`, without sending a request yet."""
         self.settings = settings
         self.endpoints = settings.endpoints
-        self.on_answer: Callable[[Request, HttpAnswer], None] = lambda request, answer: None
+        self.on_answer: Callable[[Request, Response], None] = lambda request, answer: None
         """Called for each response."""
         self.headers: dict[str, str] = {}
         """Headers for each request."""
         self._first = 0
 
-    def ask(self, request: Request) -> HttpAnswer:
-        """Try endpoints until one responds; raise `Trouble` if none does in time."""
+    def send_request(self, request: Request) -> Response:
+        """Try endpoints until one responds; raise `RequestError` if none does in time."""
         deadline = self._deadline(request)
-        troubles: list[Trouble] = []
+        errors: list[RequestError] = []
         for number in self._turns():
             endpoint = self.endpoints[number]
             self._show(request, endpoint)
             self._first = (number + 1) % len(self.endpoints)  # unless this one responds
             try:
-                answer = self._ask_at(endpoint, request, deadline)
+                response = self._send_to(endpoint, request, deadline)
             except DeadlineExceeded:
                 raise
-            except Trouble as trouble:
-                if trouble.was_asked and creates_or_deletes(request):
+            except RequestError as error:
+                if error.was_asked and creates_or_deletes(request):
                     raise
-                troubles.append(trouble)
-                if trouble.was_asked and not (request.method == "GET" or request.is_repeatable):
+                errors.append(error)
+                if error.was_asked and not (request.method == "GET" or request.is_repeatable):
                     break
             else:
                 self._first = number
-                self.on_answer(request, answer)
-                return answer
-        raise NobodyAnswered(troubles)
+                self.on_answer(request, response)
+                return response
+        raise AllEndpointsFailed(errors)
 
     def _deadline(self, request: Request) -> float | None:
         if request.waits and not request.limit_s:
             return None
         return time.monotonic() + (request.limit_s or self.settings.total_timeout)
 
-    def _ask_at(self, endpoint: Endpoint, request: Request, deadline: float | None) -> HttpAnswer:
-        """Send a request to one endpoint; raise `Trouble` if there is no usable response."""
-        with self._begun(endpoint, request, deadline) as begun_answer:
-            answer = begun_answer.whole()
-        if answer.status >= 500:
-            raise no_use(answer)
-        return answer
+    def _send_to(self, endpoint: Endpoint, request: Request, deadline: float | None) -> Response:
+        """Send a request to one endpoint; raise `RequestError` if there is no usable response."""
+        with self._begun(endpoint, request, deadline) as streamed_response:
+            response = streamed_response.whole()
+        if response.status >= 500:
+            raise no_use(response)
+        return response
 
     def pieces(self, request: Request) -> Iterator[bytes]:
         """Send a streaming request to the first endpoint that accepts it, and yield the body.
 
-        Raises `Trouble` if no endpoint accepts the request or the connection breaks.
+        Raises `RequestError` if no endpoint accepts the request or the connection breaks.
         """
         deadline = self._deadline(replace(request, waits=True))
-        troubles: list[Trouble] = []
+        errors: list[RequestError] = []
         for number in self._turns():
             endpoint = self.endpoints[number]
             self._show(request, endpoint)
             try:
-                with self._begun(endpoint, request, deadline) as answer:
+                with self._begun(endpoint, request, deadline) as response:
                     self._first = number
-                    yield from answer.pieces
+                    yield from response.pieces
                     return
-            except Trouble as trouble:
-                if trouble.was_asked:
+            except RequestError as error:
+                if error.was_asked:
                     raise
-                troubles.append(trouble)
-        raise NobodyAnswered(troubles)
+                errors.append(error)
+        raise AllEndpointsFailed(errors)
 
     def _begun(
         self, endpoint: Endpoint, request: Request, deadline: float | None
-    ) -> AbstractContextManager[BegunAnswer]:
+    ) -> AbstractContextManager[StreamedResponse]:
         chosen = self.settings
         return begun(
             endpoint,
@@ -139,9 +139,9 @@ class EndpointClient:
 
     def _show(self, request: Request, endpoint: Endpoint) -> None:
         if self.settings.debug:
-            say(f"cURL Command: {request.curl(endpoint)}")
+            print_debug(f"cURL Command: {request.curl(endpoint)}")
         elif self.settings.curl:
-            say(request.shell_line(endpoint, self.settings.in_curl))
+            print_debug(request.shell_line(endpoint, self.settings.in_curl))
 
     def _turns(self) -> list[int]:
         """Return the endpoint indexes in the order to try, starting with the preferred one."""
@@ -160,15 +160,15 @@ class EndpointClient:
             self.show_endpoints()
             return
         if self.settings.debug:
-            say(f"start to sync cluster using endpoints({self._listed(',')})")
+            print_debug(f"start to sync cluster using endpoints({self._listed(',')})")
         try:
-            self._use(published(self.ask(Request("GET", MEMBERS))))
-        except Trouble as trouble:
+            self._use(published(self.send_request(Request("GET", MEMBERS))))
+        except RequestError as failure:
             # If the endpoint is not an etcd, the command itself will report it.
-            if trouble.is_connection_error:
-                raise error(trouble, NO_CONNECTION) from None
+            if failure.is_connection_error:
+                raise error(failure, NO_CONNECTION) from None
         if self.settings.debug:
-            say(f"got endpoints({self._listed(',')}) after sync")
+            print_debug(f"got endpoints({self._listed(',')}) after sync")
         self.show_endpoints()
 
     def _use(self, urls: list[str]) -> None:
@@ -183,14 +183,14 @@ class EndpointClient:
             return  # keep preferring the endpoint that responded
         try:
             self.endpoints = tuple(endpoints.parse(url) for url in sorted(urls))
-        except BadUrl as trouble:
-            raise Trouble(str(trouble)) from None
+        except BadUrl as error:
+            raise RequestError(str(error)) from None
         self._first = 0
 
     def show_endpoints(self) -> None:
         """Print the endpoints, with `--debug`."""
         if self.settings.debug:
-            say(f"Cluster-Endpoints: {self._listed(', ')}")
+            print_debug(f"Cluster-Endpoints: {self._listed(', ')}")
 
     def _listed(self, separator: str) -> str:
         return separator.join(map(str, self.endpoints))
@@ -206,29 +206,29 @@ def creates_or_deletes(request: Request) -> bool:
     return request.path.startswith(KEYS) and (is_create or request.method == "DELETE")
 
 
-def no_use(answer: HttpAnswer) -> Trouble:
+def no_use(response: Response) -> RequestError:
     """Return the error for a 5xx response."""
-    if answer.status in NO_LEADER:
+    if response.status in NO_LEADER:
         what = "has no leader"
     else:
-        what = f"returns server error [{http.client.responses.get(answer.status, '')}]"
-    trouble = Trouble(f"client: etcd member {answer.endpoint} {what}")
-    trouble.was_asked = True
-    trouble.body = answer.body
-    return trouble
+        what = f"returns server error [{http.client.responses.get(response.status, '')}]"
+    error = RequestError(f"client: etcd member {response.endpoint} {what}")
+    error.was_asked = True
+    error.body = response.body
+    return error
 
 
-def published(answer: HttpAnswer) -> list[str]:
+def published(response: Response) -> list[str]:
     """Read the client URLs from the list of members."""
-    if answer.status != 200:
-        raise Trouble(f"unexpected status code {answer.status}")
+    if response.status != 200:
+        raise RequestError(f"unexpected status code {response.status}")
     try:
-        members = json.loads(answer.body)["members"] or []
+        members = json.loads(response.body)["members"] or []
         return [url for member in members for url in member.get("clientURLs") or []]
     except (ValueError, LookupError, TypeError, AttributeError):
-        raise Trouble("the response is not a member list") from None
+        raise RequestError("the response is not a member list") from None
 
 
-def say(line: str) -> None:
+def print_debug(line: str) -> None:
     """Print a line on stderr, where scripts don't read it."""
-    complain(f"{line}\n")
+    print_error(f"{line}\n")

@@ -21,8 +21,8 @@ from typing import TypeAlias
 from learnetcd.ctl import keys
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
-from learnetcd.ctl.failures import BAD_USAGE, CommandEnded, Trouble
-from learnetcd.ctl.flags import Flag, Misused, Value, parse
+from learnetcd.ctl.failures import BAD_USAGE, CommandEnded, RequestError
+from learnetcd.ctl.flags import Flag, UsageError, Value, parse
 from learnetcd.ctl.settings import GLOBAL_FLAGS, settings
 from learnetcd.ctl.verbs import GROUPS, find, verbs_of
 
@@ -81,8 +81,8 @@ def candidates(line: str, before: Mapping[str, Value]) -> list[str]:
     """Return the candidates for the last word. `before` holds the shell's global flags."""
     *words, last = line.split(" ")
     try:
-        said, words = parse(GLOBAL_FLAGS, [word for word in words if word])
-    except Misused:
+        message, words = parse(GLOBAL_FLAGS, [word for word in words if word])
+    except UsageError:
         return []
     if last.startswith("-"):
         return [flag for flag in flags_after(words) if flag.startswith(last)]
@@ -95,7 +95,7 @@ def candidates(line: str, before: Mapping[str, Value]) -> list[str]:
         names = [verb.name.rpartition(" ")[2] for verb in verbs_of(words[0])]
         return sorted(name for name in names if name.startswith(last))
     verb = find(words[0])
-    return keys_at({**before, **said}, last) if verb and "key" in verb.arguments else []
+    return keys_at({**before, **message}, last) if verb and "key" in verb.arguments else []
 
 
 def flags_after(words: Sequence[str]) -> list[str]:
@@ -106,15 +106,15 @@ def flags_after(words: Sequence[str]) -> list[str]:
     return sorted(dashed)
 
 
-def keys_at(said: Mapping[str, Value], start: str) -> list[str]:
+def keys_at(message: Mapping[str, Value], start: str) -> list[str]:
     """Return the keys in one directory that begin with `start`; directories end in a slash."""
     slash = "" if start.startswith("/") else "/"
     directory = f"{slash}{start}".rpartition("/")[0] or "/"
     in_time = {"timeout": TIMEOUT_S, "total-timeout": TIMEOUT_S, "curl": False}
     try:
-        client = EndpointClient(settings({**said, **in_time}, os.environ))
-        found = keys.ask(client, keys.get(directory, sort=True)).node
-    except (Trouble, CommandEnded):
+        client = EndpointClient(settings({**message, **in_time}, os.environ))
+        found = keys.send_request(client, keys.get(directory, sort=True)).node
+    except (RequestError, CommandEnded):
         return []
     written = (
         f"{node.key.removeprefix(slash)}{'/' if node.is_dir else ''}" for node in found.nodes or ()

@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from learnetcd.ctl.failures import CommandEnded, Trouble, plainly
+from learnetcd.ctl.failures import CommandEnded, RequestError, plainly
 from learnetcd.errors import UserError
 from learnetcd.text import text_to_bytes
 
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from argparse import Namespace
 
 
-def asked_for(prompt: str) -> str:
+def prompt_password(prompt: str) -> str:
     """Ask for a password at the terminal, or read the next line of stdin."""
     if sys.stdin.isatty():
         return getpass.getpass(prompt)
@@ -46,7 +46,7 @@ def authorization(username: str) -> dict[str, str]:
     if not username:
         return {}
     if ":" not in username:
-        username = f"{username}:{asked_for('Password: ')}"
+        username = f"{username}:{prompt_password('Password: ')}"
     encoded = base64.b64encode(text_to_bytes(username)).decode()
     return {"Authorization": f"Basic {encoded}"}
 
@@ -114,22 +114,22 @@ def is_missing(file: str) -> bool:
         return True
 
 
-def tls_trouble(broken: Exception) -> Trouble | None:
+def tls_error_text(broken: Exception) -> RequestError | None:
     """Translate a TLS error into Go's approximate wording; return None for other errors."""
     import ssl
 
     match broken:
         case ssl.SSLCertVerificationError(verify_code=18 | 19 | 20 | 21):
-            return Trouble("x509: certificate signed by unknown authority")
+            return RequestError("x509: certificate signed by unknown authority")
         case ssl.SSLCertVerificationError(verify_message=str(why)):
-            return Trouble(f"x509: {why.rstrip('.')}")
+            return RequestError(f"x509: {why.rstrip('.')}")
         case ssl.SSLError(reason="WRONG_VERSION_NUMBER" | "HTTP_REQUEST" | "RECORD_LAYER_FAILURE"):
-            return Trouble("http: server gave HTTP response to HTTPS client")
+            return RequestError("http: server gave HTTP response to HTTPS client")
         case ssl.SSLEOFError() | ssl.SSLZeroReturnError():
-            return Trouble("EOF")
+            return RequestError("EOF")
         case ssl.SSLError(reason=str(reason)):
             alert = in_words(reason.partition("_ALERT_")[2] or reason)
-            return Trouble(f"remote error: tls: {GO_SAYS.get(alert, alert)}")
+            return RequestError(f"remote error: tls: {GO_SAYS.get(alert, alert)}")
     return None
 
 
@@ -175,7 +175,7 @@ def variables(typed: Mapping[str, str], environ: Mapping[str, str]) -> dict[str,
     except CommandEnded as ended:
         raise UserError(f"{ended.text.strip()}.") from None
     if username and ":" not in username:
-        known[variable_of("username")] = f"{username}:{asked_for('Password: ')}"
+        known[variable_of("username")] = f"{username}:{prompt_password('Password: ')}"
     return known
 
 

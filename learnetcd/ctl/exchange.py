@@ -24,9 +24,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from types import MappingProxyType
 
-from learnetcd.ctl.credentials import Certificates, tls_trouble
+from learnetcd.ctl.credentials import Certificates, tls_error_text
 from learnetcd.ctl.endpoints import Endpoint
-from learnetcd.ctl.failures import DeadlineExceeded, NotReached, Trouble
+from learnetcd.ctl.failures import DeadlineExceeded, NotReached, RequestError
 from learnetcd.ctl.flags import quoted
 from learnetcd.etcd.api import curl
 from learnetcd.etcd.api.curl import FORM, encoded, escaped
@@ -89,7 +89,7 @@ class Request:
 
 
 @dataclass(frozen=True, slots=True)
-class HttpAnswer:
+class Response:
     """A member's response."""
 
     status: int
@@ -100,12 +100,12 @@ class HttpAnswer:
     """The endpoint that responded."""
 
 
-Answer = HttpAnswer
+Answer = Response
 """The former name, kept for backward compatibility."""
 
 
 @dataclass(frozen=True, slots=True)
-class BegunAnswer:
+class StreamedResponse:
     """A response whose body is still arriving. For a watch, the body may never end."""
 
     status: int
@@ -113,9 +113,9 @@ class BegunAnswer:
     pieces: Iterator[bytes]
     endpoint: Endpoint
 
-    def whole(self) -> HttpAnswer:
+    def whole(self) -> Response:
         """Read the body to its end."""
-        return HttpAnswer(self.status, self.headers, b"".join(self.pieces), self.endpoint)
+        return Response(self.status, self.headers, b"".join(self.pieces), self.endpoint)
 
 
 # --- one connection -----------------------------------------------------------------------------
@@ -128,8 +128,8 @@ def exchange(
     deadline: float | None,
     headers: Mapping[str, str] = NO_MORE,
     certificates: Certificates = NO_CERTIFICATES,
-) -> HttpAnswer:
-    """Send a request to one endpoint; raise `Trouble` if there is no response in time."""
+) -> Response:
+    """Send a request to one endpoint; raise `RequestError` if there is no response in time."""
     with begun(endpoint, request, timeout, deadline, headers, certificates) as answer:
         return answer.whole()
 
@@ -143,12 +143,12 @@ def begun(
     headers: Mapping[str, str] = NO_MORE,
     certificates: Certificates = NO_CERTIFICATES,
     connect_timeout: float = 0,
-) -> Iterator[BegunAnswer]:
+) -> Iterator[StreamedResponse]:
     """Send a request, and yield the response as soon as its headers have arrived."""
     if endpoint.scheme not in ("http", "https"):
-        raise Trouble(f"unsupported protocol scheme {quoted(endpoint.scheme)}")
+        raise RequestError(f"unsupported protocol scheme {quoted(endpoint.scheme)}")
     if not endpoint.host:
-        raise Trouble("http: no Host in request URL")
+        raise RequestError("http: no Host in request URL")
     limit = earliest(0 if request.waits else timeout, deadline)
     connect_limit = earliest(connect_timeout, limit)
     connection = http.client.HTTPConnection(*endpoint.address)
@@ -169,14 +169,16 @@ def begun(
         # A response that is left open is closed by its finalizer, which would discard a Ctrl+C.
         with connection.getresponse() as response:
             found = {name.lower(): value for name, value in response.getheaders()}
-            yield BegunAnswer(response.status, found, pieces(response, sock, deadline), endpoint)
+            yield StreamedResponse(
+                response.status, found, pieces(response, sock, deadline), endpoint
+            )
     except (OSError, http.client.HTTPException) as broken:
         is_late = isinstance(broken, TimeoutError)
         if is_late and deadline is not None and time.monotonic() >= deadline:
             raise DeadlineExceeded from None
-        trouble = what_broke(endpoint, broken)
-        trouble.was_asked = is_connected
-        raise trouble from None
+        error = describe_failure(endpoint, broken)
+        error.was_asked = is_connected
+        raise error from None
     finally:
         connection.close()
 
@@ -245,20 +247,20 @@ def left(limit: float | None) -> float | None:
     return seconds
 
 
-def what_broke(endpoint: Endpoint, broken: Exception) -> Trouble:
+def describe_failure(endpoint: Endpoint, broken: Exception) -> RequestError:
     """Translate a connection failure into Go's wording."""
-    if endpoint.scheme == "https" and (trouble := tls_trouble(broken)):
-        return trouble
+    if endpoint.scheme == "https" and (error := tls_error_text(broken)):
+        return error
     host, port = endpoint.address
     match broken:
         case TimeoutError():
-            return Trouble(f"client: endpoint {endpoint} exceeded header timeout")
+            return RequestError(f"client: endpoint {endpoint} exceeded header timeout")
         case http.client.RemoteDisconnected():
-            return Trouble("EOF")
+            return RequestError("EOF")
         case http.client.IncompleteRead():
-            return Trouble("unexpected EOF")
+            return RequestError("unexpected EOF")
         case http.client.BadStatusLine():
-            return Trouble(f"malformed HTTP response {quoted(str(broken).strip())}")
+            return RequestError(f"malformed HTTP response {quoted(str(broken).strip())}")
         case OSError(strerror=str(reason)):
             return NotReached(f"read tcp {host}:{port}: {reason.lower()}")
-    return Trouble(f"malformed HTTP response: {broken}")
+    return RequestError(f"malformed HTTP response: {broken}")

@@ -30,9 +30,9 @@ from http import HTTPStatus
 from learnetcd.ctl import keys
 from learnetcd.ctl.accounts import AUTH
 from learnetcd.ctl.client import KEYS, MEMBERS, EndpointClient
-from learnetcd.ctl.exchange import HttpAnswer, Request
-from learnetcd.ctl.failures import CommandEnded, Trouble, complain
-from learnetcd.ctl.keys import EtcdRefused, Result
+from learnetcd.ctl.exchange import Request, Response
+from learnetcd.ctl.failures import CommandEnded, RequestError, print_error
+from learnetcd.ctl.keys import Result, StoreError
 from learnetcd.ctl.members import Member, list_members, member_of, read
 from learnetcd.text import printable
 
@@ -47,74 +47,74 @@ def explained(client: EndpointClient, work: Callable[[], None]) -> None:
     try:
         work()
     except CommandEnded as end:
-        complain(end.text)
+        print_error(end.text)
         exit_code = end.exit_code
     if not heard:
-        complain("There is nothing to explain, because no endpoint responded over HTTP/1.1.\n")
+        print_error("There is nothing to explain, because no endpoint responded over HTTP/1.1.\n")
     for line in explanation(heard, client):
-        complain(f"{line}\n")
+        print_error(f"{line}\n")
     if exit_code:
         raise CommandEnded(exit_code)
 
 
-def listen(client: EndpointClient) -> list[tuple[Request, HttpAnswer]]:
+def listen(client: EndpointClient) -> list[tuple[Request, Response]]:
     """Record all subsequent responses, and request a trace with each."""
-    heard: list[tuple[Request, HttpAnswer]] = []
-    client.on_answer = lambda request, answer: heard.append((request, answer))
+    heard: list[tuple[Request, Response]] = []
+    client.on_answer = lambda request, response: heard.append((request, response))
     client.headers = client.headers | ASKING
     return heard
 
 
-def explanation(heard: list[tuple[Request, HttpAnswer]], client: EndpointClient) -> Iterator[str]:
+def explanation(heard: list[tuple[Request, Response]], client: EndpointClient) -> Iterator[str]:
     """Yield the explanation: a numbered line for each request, followed by its outcome."""
-    client.on_answer = lambda request, answer: None
+    client.on_answer = lambda request, response: None
     client.headers = {name: text for name, text in client.headers.items() if name not in ASKING}
-    for number, (request, answer) in enumerate(heard, 1):
-        yield f"{number}. Request to {answer.endpoint}: {request.method} {request.target()}."
-        for sentence in sentences(request, answer, client):
+    for number, (request, response) in enumerate(heard, 1):
+        yield f"{number}. Request to {response.endpoint}: {request.method} {request.target()}."
+        for sentence in sentences(request, response, client):
             yield f"   {sentence}"
 
 
-def sentences(request: Request, answer: HttpAnswer, client: EndpointClient) -> Iterator[str]:
+def sentences(request: Request, response: Response, client: EndpointClient) -> Iterator[str]:
     """Explain one request."""
-    trace = trace_of(answer)
+    trace = trace_of(response)
     yield from trace
     if request.path.startswith("/v3/"):
         from learnetcd.ctl.v3 import explain  # here: few commands need it
 
-        yield from explain.sentences(request, answer, is_traced=bool(trace))
+        yield from explain.sentences(request, response, is_traced=bool(trace))
         return
     if not request.path.startswith(KEYS):
-        yield from of_no_key(request, answer)
+        yield from of_no_key(request, response)
         return
     try:
-        result = keys.result_of(answer)
-    except EtcdRefused as refusal:
-        yield from of_a_refusal(request, refusal)
-    except Trouble as trouble:
-        yield f"Cannot parse the response: {trouble}"
+        result = keys.result_of(response)
+    except StoreError as refusal:
+        yield from of_a_rejection(request, refusal)
+    except RequestError as error:
+        yield f"Cannot parse the response: {error}"
     else:
         yield from (
-            of_a_read(request, answer)
+            of_a_read(request, response)
             if request.method == "GET"
-            else of_a_write(request, answer, result, client)
+            else of_a_write(request, response, result, client)
         )
 
 
-def trace_of(answer: HttpAnswer) -> list[str]:
+def trace_of(response: Response) -> list[str]:
     """Return the sentences of the member's trace, which are absent for a real etcd."""
     try:
-        events = json.loads(answer.headers.get("x-learnetcd-trace", "[]"))
-        said = [f"{event['sentence']}   [{event['citation']}]" for event in events]
+        events = json.loads(response.headers.get("x-learnetcd-trace", "[]"))
+        message = [f"{event['sentence']}   [{event['citation']}]" for event in events]
     except (ValueError, LookupError, TypeError):
         return []  # the header was not set by learnetcd
-    return [printable(sentence) for sentence in said]
+    return [printable(sentence) for sentence in message]
 
 
-def of_no_key(request: Request, answer: HttpAnswer) -> Iterator[str]:
+def of_no_key(request: Request, response: Response) -> Iterator[str]:
     """Explain a request about members, users or roles."""
-    if answer.status >= HTTPStatus.BAD_REQUEST:
-        yield f"The member rejected it ({answer.status}). Nothing changed."
+    if response.status >= HTTPStatus.BAD_REQUEST:
+        yield f"The member rejected it ({response.status}). Nothing changed."
         return
     match request.path.startswith(AUTH), request.method == "GET":
         case True, True:
@@ -129,7 +129,7 @@ def of_no_key(request: Request, answer: HttpAnswer) -> Iterator[str]:
             yield "A membership change goes through the Raft log, so all members agree on it."
 
 
-def of_a_refusal(request: Request, refusal: EtcdRefused) -> Iterator[str]:
+def of_a_rejection(request: Request, refusal: StoreError) -> Iterator[str]:
     """Explain a request that the store rejected."""
     if not refusal.index:
         yield "This member rejected the request itself, so it never reached the other members."
@@ -142,9 +142,9 @@ def of_a_refusal(request: Request, refusal: EtcdRefused) -> Iterator[str]:
     yield "No watchers were notified."
 
 
-def of_a_read(request: Request, answer: HttpAnswer) -> Iterator[str]:
+def of_a_read(request: Request, response: Response) -> Iterator[str]:
     """Explain a read or a watch."""
-    log, change = answer.headers.get("x-raft-index"), answer.headers.get("x-etcd-index")
+    log, change = response.headers.get("x-raft-index"), response.headers.get("x-etcd-index")
     if request.waits:
         yield f"The watch started at etcd index {change}, and then received the event."
     elif request.query.get("quorum") == "true":
@@ -159,12 +159,12 @@ def of_a_read(request: Request, answer: HttpAnswer) -> Iterator[str]:
 
 
 def of_a_write(
-    request: Request, answer: HttpAnswer, result: Result, client: EndpointClient
+    request: Request, response: Response, result: Result, client: EndpointClient
 ) -> Iterator[str]:
     """Explain a write."""
-    term, log = answer.headers.get("x-raft-term"), answer.headers.get("x-raft-index")
-    if "x-learnetcd-trace" not in answer.headers:
-        yield way_to_the_leader(answer, client, term)
+    term, log = response.headers.get("x-raft-term"), response.headers.get("x-raft-index")
+    if "x-learnetcd-trace" not in response.headers:
+        yield path_to_leader(response, client, term)
         yield f"The request became a Raft log entry, at index {log} or earlier. A majority"
         yield "has it on disk, so it survives the failure of any minority."
     node = result.node
@@ -179,13 +179,13 @@ def of_a_write(
     yield event_for_watchers(node, client)
 
 
-def way_to_the_leader(answer: HttpAnswer, client: EndpointClient, term: str | None) -> str:
+def path_to_leader(response: Response, client: EndpointClient, term: str | None) -> str:
     """Explain how the request got to the leader."""
     try:
         leader = leader_of(client)
-    except Trouble:
+    except RequestError:
         return f"There was a leader in term {term}, but no member reports a current one."
-    if str(answer.endpoint) in leader.client_urls:
+    if str(response.endpoint) in leader.client_urls:
         return f"This member is the leader of term {term}, so it appended the request to its log."
     name = leader.name or leader.id
     return f"This member forwarded the request to {name}, the leader of term {term}."
@@ -193,7 +193,7 @@ def way_to_the_leader(answer: HttpAnswer, client: EndpointClient, term: str | No
 
 def leader_of(client: EndpointClient) -> Member:
     """Fetch the current leader."""
-    found = member_of(read(client.ask(Request("GET", f"{MEMBERS}/leader")), 200))
+    found = member_of(read(client.send_request(Request("GET", f"{MEMBERS}/leader")), 200))
     known = {member.id: member for member in list_members(client)}
     return known.get(found.id, found)
 
@@ -203,8 +203,8 @@ def event_for_watchers(node: keys.Node, client: EndpointClient) -> str:
     request = keys.watch(node.key, wait_index=node.modified_index, recursive=True)
     try:
         # No wait: the event is in the history.
-        event = keys.result_of(client.ask(request.in_time()))
-    except Trouble:
+        event = keys.result_of(client.send_request(request.in_time()))
+    except RequestError:
         return "The event is no longer in the member's history."
     if event.node.modified_index != node.modified_index:
         return "No watchers were notified, because a refresh creates no event."

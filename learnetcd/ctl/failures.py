@@ -28,7 +28,7 @@ REFUSED = 4
 UNHEALTHY = 5
 
 
-def complain(text: str) -> None:
+def print_error(text: str) -> None:
     """Print to stderr. The text may come from another program.
 
     Differs: `ctl` escapes terminal control characters in error messages; etcdctl prints them raw.
@@ -52,7 +52,7 @@ Ended = CommandEnded
 """The former name, kept for backward compatibility."""
 
 
-class Trouble(Exception):
+class RequestError(Exception):
     """A failed request. The verb determines the exit code."""
 
     is_connection_error = False
@@ -68,13 +68,13 @@ class Trouble(Exception):
         return ""
 
 
-class NotReached(Trouble):
+class NotReached(RequestError):
     """The connection could not be established, or broke before the response arrived."""
 
     is_connection_error = True
 
 
-class DeadlineExceeded(Trouble):
+class DeadlineExceeded(RequestError):
     """`--total-timeout` has expired."""
 
     is_connection_error = True
@@ -84,17 +84,17 @@ class DeadlineExceeded(Trouble):
         super().__init__("context deadline exceeded")
 
 
-class NobodyAnswered(Trouble):
+class AllEndpointsFailed(RequestError):
     """Every endpoint failed, each with its own error."""
 
-    def __init__(self, troubles: Sequence[Trouble]) -> None:
+    def __init__(self, errors: Sequence[RequestError]) -> None:
         """Store the errors in request order."""
-        lines = [f"error #{number}: {trouble}\n" for number, trouble in enumerate(troubles)]
+        lines = [f"error #{number}: {error}\n" for number, error in enumerate(errors)]
         what = "client: etcd cluster is unavailable or misconfigured"
         super().__init__("; ".join([what, *lines]))
         self._lines = lines
-        self.troubles = troubles
-        self.is_connection_error = all(trouble.is_connection_error for trouble in troubles)
+        self.troubles = errors
+        self.is_connection_error = all(error.is_connection_error for error in errors)
 
     @property
     def detail(self) -> str:
@@ -102,7 +102,7 @@ class NobodyAnswered(Trouble):
         return "".join(self._lines)
 
 
-class NotAnEtcd(Trouble):
+class NotAnEtcd(RequestError):
     """The server that responded is not an etcd server."""
 
     def __init__(self) -> None:
@@ -113,11 +113,11 @@ class NotAnEtcd(Trouble):
         )
 
 
-def error(trouble: Trouble | str, exit_code: int = REFUSED) -> CommandEnded:
+def error(failure: RequestError | str, exit_code: int = REFUSED) -> CommandEnded:
     """Return an error as the key commands format it: `Error:`, two spaces and the message."""
-    text = f"Error:  {trouble}\n"
-    if isinstance(trouble, Trouble) and trouble.detail:
-        text += f"{trouble.detail}\n"
+    text = f"Error:  {failure}\n"
+    if isinstance(failure, RequestError) and failure.detail:
+        text += f"{failure.detail}\n"
     return CommandEnded(exit_code, text)
 
 
@@ -126,6 +126,6 @@ def usage_error(text: str) -> CommandEnded:
     return error(text, BAD_USAGE)
 
 
-def plainly(trouble: Trouble | str, exit_code: int = BAD_USAGE) -> CommandEnded:
+def plainly(error: RequestError | str, exit_code: int = BAD_USAGE) -> CommandEnded:
     """Return an error without a prefix, as `member` and some other commands format it."""
-    return CommandEnded(exit_code, f"{trouble}\n")
+    return CommandEnded(exit_code, f"{error}\n")

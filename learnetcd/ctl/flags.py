@@ -60,14 +60,14 @@ Value = bool | str | int | float
 """A duration is a number of seconds."""
 
 
-class Misused(Exception):
+class UsageError(Exception):
     """A flag is unknown, incomplete or invalid."""
 
 
 def parse(flags: Sequence[Flag], words: Sequence[str]) -> tuple[dict[str, Value], list[str]]:
     """Parse flags up to the first other word; return the flags and the remaining words."""
     by_name = {name: flag for flag in flags for name in flag.names}
-    said: dict[str, Value] = {}
+    message: dict[str, Value] = {}
     used: set[str] = set()
     rest = list(words)
     while rest and rest[0].startswith("-") and rest[0] != "-":
@@ -76,23 +76,23 @@ def parse(flags: Sequence[Flag], words: Sequence[str]) -> tuple[dict[str, Value]
             break
         name, equals, text = word.removeprefix("-").removeprefix("-").partition("=")
         if not name or name.startswith("-"):
-            raise Misused(f"bad flag syntax: {word}")
+            raise UsageError(f"bad flag syntax: {word}")
         if name not in by_name:
-            raise Misused(f"flag provided but not defined: -{name}")
+            raise UsageError(f"flag provided but not defined: -{name}")
         flag = by_name[name]
         if not equals and flag.kind is FlagKind.SWITCH:
             text = "true"
         elif not equals:
             if not rest:
-                raise Misused(f"flag needs an argument: -{name}")
+                raise UsageError(f"flag needs an argument: -{name}")
             text = rest.pop(0)
-        said[flag.name] = value_of(flag, name, text)
+        message[flag.name] = value_of(flag, name, text)
         used.add(name)
     for flag in flags:
         if used.issuperset(flag.names) and len(flag.names) > 1:
             both = " ".join(reversed(flag.names))
-            raise Misused(f"Cannot use two forms of the same flag: {both}")
-    return said, rest
+            raise UsageError(f"Cannot use two forms of the same flag: {both}")
+    return message, rest
 
 
 def in_order(flags: Sequence[Flag], words: Iterable[str]) -> list[str]:
@@ -134,7 +134,7 @@ _LARGEST = 2**63
 
 
 def value_of(flag: Flag, name: str, text: str) -> Value:
-    """Parse a flag's value; raise `Misused` if it is invalid."""
+    """Parse a flag's value; raise `UsageError` if it is invalid."""
     found: Value | None
     match flag.kind:
         case FlagKind.TEXT:
@@ -142,15 +142,17 @@ def value_of(flag: Flag, name: str, text: str) -> Value:
         case FlagKind.SWITCH:
             found = truth(text)
             if found is None:
-                raise Misused(f"invalid boolean value {quoted(text)} for -{name}: parse error")
+                raise UsageError(f"invalid boolean value {quoted(text)} for -{name}: parse error")
         case FlagKind.NUMBER:
             found = number(text)
             if found is not None and not -_LARGEST <= found < _LARGEST:
-                raise Misused(f"invalid value {quoted(text)} for flag -{name}: value out of range")
+                raise UsageError(
+                    f"invalid value {quoted(text)} for flag -{name}: value out of range"
+                )
         case FlagKind.DURATION:
             found = duration(text)
     if found is None:
-        raise Misused(f"invalid value {quoted(text)} for flag -{name}: parse error")
+        raise UsageError(f"invalid value {quoted(text)} for flag -{name}: parse error")
     return found
 
 

@@ -24,7 +24,7 @@ from learnetcd.ctl import endpoints
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.endpoints import BadUrl
 from learnetcd.ctl.exchange import Request, exchange
-from learnetcd.ctl.failures import UNHEALTHY, CommandEnded, Trouble, error
+from learnetcd.ctl.failures import UNHEALTHY, CommandEnded, RequestError, error
 from learnetcd.ctl.members import Member, list_members
 
 PAUSE_S = 10
@@ -34,9 +34,9 @@ def cluster_health(call: Call) -> None:
     """Check each member, once or repeatedly."""
     try:
         members = list_members(call.client)
-    except Trouble as trouble:
+    except RequestError as failure:
         print("cluster may be unhealthy: failed to list members")
-        raise error(trouble) from None
+        raise error(failure) from None
     try:
         while True:
             well = sum([is_healthy(call, member) for member in members])
@@ -68,10 +68,10 @@ def is_healthy(call: Call, member: Member) -> bool:
         return False
     for url in member.client_urls:
         try:
-            well = answers_well(call, url)
-        except Trouble as trouble:
+            well = check_health(call, url)
+        except RequestError as error:
             where = f"member {member.id} on {url}"
-            print(f'failed to check the health of {where}: Get "{url}/health": {trouble}')
+            print(f'failed to check the health of {where}: Get "{url}/health": {error}')
             continue
         how = "healthy" if well else "unhealthy"
         print(f"member {member.id} is {how}: got {how} result from {url}")
@@ -82,14 +82,14 @@ def is_healthy(call: Call, member: Member) -> bool:
     return False
 
 
-def answers_well(call: Call, url: str) -> bool:
-    """Whether the member at this URL is healthy; raise `Trouble` if it does not respond."""
+def check_health(call: Call, url: str) -> bool:
+    """Whether the member at this URL is healthy; raise `RequestError` if it does not respond."""
     try:
         deadline = time.monotonic() + call.settings.total_timeout
-        question, files = Request("GET", "/health"), call.settings.certificates
-        answer = exchange(endpoints.parse(url), question, 0, deadline, certificates=files)
-        return json.loads(answer.body)["health"] in ("true", True)
-    except BadUrl as trouble:
-        raise Trouble(str(trouble)) from None
+        request, files = Request("GET", "/health"), call.settings.certificates
+        response = exchange(endpoints.parse(url), request, 0, deadline, certificates=files)
+        return json.loads(response.body)["health"] in ("true", True)
+    except BadUrl as error:
+        raise RequestError(str(error)) from None
     except (ValueError, LookupError, TypeError):
-        raise Trouble("not an etcd response") from None
+        raise RequestError("not an etcd response") from None

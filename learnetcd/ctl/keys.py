@@ -20,8 +20,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from learnetcd.ctl.client import KEYS, EndpointClient
-from learnetcd.ctl.exchange import HttpAnswer, Request
-from learnetcd.ctl.failures import NotAnEtcd, Trouble
+from learnetcd.ctl.exchange import Request, Response
+from learnetcd.ctl.failures import NotAnEtcd, RequestError
 from learnetcd.etcd.api.curl import encoded
 
 
@@ -54,7 +54,7 @@ class Result:
     """The store's index at the time of the response."""
 
 
-class EtcdRefused(Trouble):
+class StoreError(RequestError):
     """The store rejected a request."""
 
     def __init__(self, code: int, message: str, cause: str, index: int) -> None:
@@ -155,40 +155,42 @@ def truth(chosen: bool) -> str:
 # --- responses ----------------------------------------------------------------------------------
 
 
-def ask(client: EndpointClient, request: Request) -> Result:
-    """Send a request and parse the response; raise `Trouble` if it fails or is rejected."""
-    return result_of(client.ask(request))
+def send_request(client: EndpointClient, request: Request) -> Result:
+    """Send a request and parse the response; raise `RequestError` if it fails or is rejected."""
+    return result_of(client.send_request(request))
 
 
-def result_of(answer: HttpAnswer) -> Result:
-    """Parse a response; raise `EtcdRefused` if the store rejected the request."""
+def result_of(response: Response) -> Result:
+    """Parse a response; raise `StoreError` if the store rejected the request."""
     try:
-        if not answer.body:
-            raise Trouble("client: response body is empty")
-        said = json.loads(answer.body.decode("utf-8", "replace"))
-        if answer.status >= 300:
-            raise EtcdRefused(said["errorCode"], said["message"], said["cause"], said["index"])
-        previous = said.get("prevNode")
+        if not response.body:
+            raise RequestError("client: response body is empty")
+        message = json.loads(response.body.decode("utf-8", "replace"))
+        if response.status >= 300:
+            raise StoreError(
+                message["errorCode"], message["message"], message["cause"], message["index"]
+            )
+        previous = message.get("prevNode")
         return Result(
-            said["action"],
-            node_of(said["node"]),
+            message["action"],
+            node_of(message["node"]),
             None if previous is None else node_of(previous),
-            int(answer.headers.get("x-etcd-index", "0")),
+            int(response.headers.get("x-etcd-index", "0")),
         )
     except (ValueError, LookupError, TypeError, AttributeError):
         raise NotAnEtcd from None
 
 
-def node_of(said: Mapping[str, Any]) -> Node:  # Any: it is JSON
+def node_of(message: Mapping[str, Any]) -> Node:  # Any: it is JSON
     """Convert the JSON of a node. Missing fields are empty."""
-    nodes = said.get("nodes")
+    nodes = message.get("nodes")
     return Node(
-        said.get("key", ""),
-        said.get("dir", False),
-        said.get("value", ""),
+        message.get("key", ""),
+        message.get("dir", False),
+        message.get("value", ""),
         None if nodes is None else tuple(node_of(node) for node in nodes),
-        said.get("createdIndex", 0),
-        said.get("modifiedIndex", 0),
-        said.get("expiration", ""),
-        said.get("ttl", 0),
+        message.get("createdIndex", 0),
+        message.get("modifiedIndex", 0),
+        message.get("expiration", ""),
+        message.get("ttl", 0),
     )

@@ -19,39 +19,39 @@ from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.explain import explained
 from learnetcd.ctl.failures import BAD_USAGE, NO_SUCH_VERB, CommandEnded
-from learnetcd.ctl.flags import Flag, Misused, Value, in_order, parse
+from learnetcd.ctl.flags import Flag, UsageError, Value, in_order, parse
 from learnetcd.ctl.settings import GLOBAL_FLAGS, settings
 from learnetcd.ctl.verbs import GROUPS, HELP, HINTS, VERSION, Verb, find
 
 
-def carry_out(words: Sequence[str], before: Mapping[str, Value] | None = None) -> None:
+def execute(words: Sequence[str], before: Mapping[str, Value] | None = None) -> None:
     """Run a command line, or raise `CommandEnded`. `before` holds the shell's global flags."""
     said_here, rest = read((*GLOBAL_FLAGS, HELP, VERSION), words, helps.of_the_program, ".")
-    said = {**(before or {}), **said_here}
-    if said.get("help"):
+    message = {**(before or {}), **said_here}
+    if message.get("help"):
         print(helps.of_the_program())
-    elif said.get("version"):
+    elif message.get("version"):
         print(helps.VERSION_TEXT)
     elif rest and rest[0] in GROUPS:
-        carry_out_of_group(rest[0], rest[1:], said)
+        execute_in_group(rest[0], rest[1:], message)
     elif rest and rest[0] not in ("help", "h"):
-        carry_out_verb(rest[0], rest[1:], said)
+        execute_verb(rest[0], rest[1:], message)
     else:
         print(help_about(rest[1:]))
 
 
-def carry_out_of_group(group: str, words: Sequence[str], said: dict[str, Value]) -> None:
+def execute_in_group(group: str, words: Sequence[str], message: dict[str, Value]) -> None:
     """Run a verb of a group, such as `member list`."""
     explain = partial(helps.of_a_group, group)
     flags, rest = read((HELP,), words, explain, ".")
     if flags.get("help") or not rest or rest[0] in ("help", "h"):
         print(explain())
     else:
-        carry_out_verb(rest[0], rest[1:], said, group)
+        execute_verb(rest[0], rest[1:], message, group)
 
 
-def carry_out_verb(
-    name: str, words: Sequence[str], said: dict[str, Value], group: str = ""
+def execute_verb(
+    name: str, words: Sequence[str], message: dict[str, Value], group: str = ""
 ) -> None:
     """Read the flags of a verb, and call it."""
     verb = find(f"{group} {name}".strip())
@@ -65,8 +65,8 @@ def carry_out_verb(
         return
     if verb.exactly not in (None, len(arguments)):
         raise CommandEnded(BAD_USAGE, f"{verb.otherwise}\n")
-    chosen = settings(said, os.environ)
-    call = Call(chosen, flags, arguments, EndpointClient(chosen), said)
+    chosen = settings(message, os.environ)
+    call = Call(chosen, flags, arguments, EndpointClient(chosen), message)
     if chosen.explain:
         explained(call.client, partial(work, verb, call))
     else:
@@ -99,7 +99,7 @@ def read(
     """Parse flags; if that fails, print the error and the help of the verb."""
     try:
         return parse(flags, words)
-    except Misused as misuse:
+    except UsageError as misuse:
         print(f"Incorrect Usage{sign} {misuse}\n")
         print(explain())
         flag = str(misuse).rpartition(" -")[2]

@@ -27,8 +27,8 @@ from learnetcd.ctl import endpoints
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import MEMBERS, EndpointClient
 from learnetcd.ctl.endpoints import BadUrl
-from learnetcd.ctl.exchange import HttpAnswer, Request
-from learnetcd.ctl.failures import NobodyAnswered, NotAnEtcd, Trouble, complain, plainly
+from learnetcd.ctl.exchange import Request, Response
+from learnetcd.ctl.failures import AllEndpointsFailed, NotAnEtcd, RequestError, plainly, print_error
 
 HELP_WITH_REMOVAL = (
     "https://github.com/etcd-io/etcd/blob/master/"
@@ -55,20 +55,20 @@ def member_list(call: Call) -> None:
     """List all members and mark the leader."""
     try:
         members = list_members(call.client)
-    except Trouble as trouble:
-        raise plainly(trouble) from None
+    except RequestError as error:
+        raise plainly(error) from None
     try:
-        leader = member_of(read(call.client.ask(Request("GET", f"{MEMBERS}/leader")), 200))
-    except Trouble as trouble:
-        raise plainly(f"Failed to get leader:  {trouble}") from None
+        leader = member_of(read(call.client.send_request(Request("GET", f"{MEMBERS}/leader")), 200))
+    except RequestError as error:
+        raise plainly(f"Failed to get leader:  {error}") from None
     for member in members:
         peers, clients = ",".join(member.peer_urls), ",".join(member.client_urls)
         if member.name:
             leads = "true" if member.id == leader.id else "false"
-            said = f": name={member.name} peerURLs={peers} clientURLs={clients} isLeader={leads}"
+            message = f": name={member.name} peerURLs={peers} clientURLs={clients} isLeader={leads}"
         else:
-            said = f"[unstarted]: peerURLs={peers}"
-        print(member.id + said)
+            message = f"[unstarted]: peerURLs={peers}"
+        print(member.id + message)
 
 
 def member_add(call: Call) -> None:
@@ -77,11 +77,11 @@ def member_add(call: Call) -> None:
     try:
         body = peer_urls([checked(url)])
         request = Request("POST", MEMBERS, body=body, content_type="application/json")
-        new = member_of(read(call.client.ask(request), 201, refused=(409,)))
+        new = member_of(read(call.client.send_request(request), 201, refused=(409,)))
         print(f"Added member named {name} with ID {new.id} to cluster")
         members = list_members(call.client)
-    except Trouble as trouble:
-        raise plainly(f"{trouble}{doubt(call, trouble)}") from None
+    except RequestError as error:
+        raise plainly(f"{error}{doubt(call, error)}") from None
     cluster = ",".join(
         f"{name if member.id == new.id else member.name}={url}"
         for member in members
@@ -96,11 +96,11 @@ def member_remove(call: Call) -> None:
     (wanted,) = call.arguments
     try:
         members = list_members(call.client)
-    except Trouble as trouble:
-        raise plainly(f"Error while verifying ID against known members: {trouble}") from None
+    except RequestError as error:
+        raise plainly(f"Error while verifying ID against known members: {error}") from None
     for member in members:
         if member.name == wanted:
-            complain(
+            print_error(
                 f"Found a member named {wanted}; if this is correct, please use its ID, eg:\n"
                 f"\tetcdctl member remove {member.id}\n"
                 f"For more details, read the documentation at {HELP_WITH_REMOVAL}\n\n"
@@ -108,10 +108,10 @@ def member_remove(call: Call) -> None:
     if wanted not in [member.id for member in members]:
         raise plainly(f"Couldn't find a member in the cluster with an ID of {wanted}.")
     try:
-        read(call.client.ask(Request("DELETE", f"{MEMBERS}/{wanted}")), 204, 410)
-    except Trouble as trouble:
-        said = f"Received an error trying to remove member {wanted}: {trouble}"
-        raise plainly(f"{said}{doubt(call, trouble)}") from None
+        read(call.client.send_request(Request("DELETE", f"{MEMBERS}/{wanted}")), 204, 410)
+    except RequestError as error:
+        message = f"Received an error trying to remove member {wanted}: {error}"
+        raise plainly(f"{message}{doubt(call, error)}") from None
     print(f"Removed member {wanted} from cluster")
 
 
@@ -122,24 +122,24 @@ def member_update(call: Call) -> None:
     path, kind = f"{MEMBERS}/{wanted}", "application/json"
     request = Request("PUT", path, body=body, content_type=kind, is_repeatable=True)
     try:
-        read(call.client.ask(request), 204, refused=(404, 409))
-    except Trouble as trouble:
-        raise plainly(trouble) from None
+        read(call.client.send_request(request), 204, refused=(404, 409))
+    except RequestError as error:
+        raise plainly(error) from None
     print(f"Updated member with ID {wanted} in cluster")
 
 
-def doubt(call: Call, trouble: Trouble) -> str:
+def doubt(call: Call, error: RequestError) -> str:
     """Return a correction to a "has no leader" error, or "" if the error may be accurate.
 
     Differs: a member sends the same response when it has no leader and when it rejects a change
     that would cost the cluster its quorum. etcdctl reports "has no leader" in both cases. `ctl`
     looks up the leader and tells you if there is one.
     """
-    if not (isinstance(trouble, NobodyAnswered) and any(one.body for one in trouble.troubles)):
+    if not (isinstance(error, AllEndpointsFailed) and any(one.body for one in error.troubles)):
         return ""
     try:
-        leader = member_of(read(call.client.ask(Request("GET", f"{MEMBERS}/leader")), 200))
-    except Trouble:
+        leader = member_of(read(call.client.send_request(Request("GET", f"{MEMBERS}/leader")), 200))
+    except RequestError:
         return ""
     return (
         f"However, {leader.name} is the leader. It may be rejecting the change because too few "
@@ -152,33 +152,33 @@ def doubt(call: Call, trouble: Trouble) -> str:
 
 def list_members(client: EndpointClient) -> list[Member]:
     """Read the list of members."""
-    said = read(client.ask(Request("GET", MEMBERS)), 200)
+    message = read(client.send_request(Request("GET", MEMBERS)), 200)
     try:
-        return [member_of(member) for member in said["members"] or []]
+        return [member_of(member) for member in message["members"] or []]
     except (LookupError, TypeError):
         raise NotAnEtcd from None
 
 
 def read(
-    answer: HttpAnswer, *expected: int, refused: Sequence[int] = ()
+    response: Response, *expected: int, refused: Sequence[int] = ()
 ) -> Mapping[str, Any]:  # Any: it is JSON
-    """Parse a response with an `expected` status; raise `Trouble` for any other."""
-    if answer.status not in (*expected, *refused):
-        raise Trouble(f"unexpected status code {answer.status}")
+    """Parse a response with an `expected` status; raise `RequestError` for any other."""
+    if response.status not in (*expected, *refused):
+        raise RequestError(f"unexpected status code {response.status}")
     try:
-        said: Mapping[str, Any] = json.loads(answer.body or "{}")
-        if answer.status in expected:
-            return said
-        raise Trouble(said["message"])
+        message: Mapping[str, Any] = json.loads(response.body or "{}")
+        if response.status in expected:
+            return message
+        raise RequestError(message["message"])
     except (ValueError, LookupError, TypeError):
         raise NotAnEtcd from None
 
 
-def member_of(said: Mapping[str, Any]) -> Member:
+def member_of(message: Mapping[str, Any]) -> Member:
     """Convert the JSON of a member."""
     try:
-        peers, clients = said.get("peerURLs") or (), said.get("clientURLs") or ()
-        return Member(said["id"], said.get("name", ""), tuple(peers), tuple(clients))
+        peers, clients = message.get("peerURLs") or (), message.get("clientURLs") or ()
+        return Member(message["id"], message.get("name", ""), tuple(peers), tuple(clients))
     except (LookupError, TypeError, AttributeError):
         raise NotAnEtcd from None
 
@@ -192,14 +192,14 @@ def checked(url: str) -> str:
     """Check a peer URL: scheme, host and port, and nothing else."""
     try:
         found = endpoints.parse(url)
-    except BadUrl as trouble:
-        raise Trouble(str(trouble)) from None
+    except BadUrl as error:
+        raise RequestError(str(error)) from None
     if not url.partition("://")[1]:
-        raise Trouble(f"URL scheme must be http, https, unix, or unixs: {url}")
+        raise RequestError(f"URL scheme must be http, https, unix, or unixs: {url}")
     if found.scheme not in ("http", "https", "unix", "unixs"):
-        raise Trouble(f"URL scheme must be http, https, unix, or unixs: {url}")
+        raise RequestError(f"URL scheme must be http, https, unix, or unixs: {url}")
     if found.port is None:
-        raise Trouble(f'URL address does not have the form "host:port": {url}')
+        raise RequestError(f'URL address does not have the form "host:port": {url}')
     if found.path:
-        raise Trouble(f"URL must not contain a path: {url}")
+        raise RequestError(f"URL must not contain a path: {url}")
     return url

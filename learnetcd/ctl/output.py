@@ -25,7 +25,7 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-from learnetcd.ctl.failures import complain
+from learnetcd.ctl.failures import print_error
 from learnetcd.ctl.keys import Node, Result
 
 
@@ -39,7 +39,7 @@ def show(result: Result, form: str) -> None:
         case "json":
             print(as_json(result))
         case _:
-            complain(f"Unsupported output format: {form}\n")
+            print_error(f"Unsupported output format: {form}\n")
 
 
 def simply(result: Result) -> str:

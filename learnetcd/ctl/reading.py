@@ -22,7 +22,7 @@ from learnetcd.ctl.failures import plainly
 def get(call: Call) -> None:
     """Show the value of a key."""
     key = call.key()
-    result = call.ask(keys.get(key, sort=call.is_on("sort"), quorum=call.is_on("quorum")))
+    result = call.send_request(keys.get(key, sort=call.is_on("sort"), quorum=call.is_on("quorum")))
     if result.node.is_dir:
         raise plainly(f"{result.node.key}: is a directory")
     output.show(result, call.form)
@@ -32,7 +32,7 @@ def ls(call: Call) -> None:
     """List a directory."""
     key = call.arguments[0] if call.arguments else "/"
     sort, quorum, recursive = (call.is_on(name) for name in ("sort", "quorum", "recursive"))
-    result = call.ask(keys.get(key, sort=sort, quorum=quorum, recursive=recursive))
+    result = call.send_request(keys.get(key, sort=sort, quorum=quorum, recursive=recursive))
     if call.form != "simple":
         output.show(result, call.form)
         return

@@ -148,8 +148,8 @@ def listed(text: str, token: str) -> list[ClusterMember]:
             )
         try:
             endpoints.parse(url)
-        except BadUrl as trouble:
-            raise UserError(f"--initial-cluster: {trouble}.") from None
+        except BadUrl as error:
+            raise UserError(f"--initial-cluster: {error}.") from None
         urls.setdefault(name, []).append(url)
     return [
         ClusterMember(identity.member_id(of_one, token), name, tuple(of_one))

@@ -125,7 +125,7 @@ class Settings:
         return self.certificates.in_curl() + (f" -u {shlex.quote(name)}" if name else "")
 
 
-def settings(said: Mapping[str, Value], environment: Mapping[str, str]) -> Settings:
+def settings(message: Mapping[str, Value], environment: Mapping[str, str]) -> Settings:
     """Combine the flags and the environment."""
     for name, variable in NOT_YET.items():
         if environment.get(variable):
@@ -137,33 +137,33 @@ def settings(said: Mapping[str, Value], environment: Mapping[str, str]) -> Setti
             f"ETCDCTL_API={environment['ETCDCTL_API']} is not supported. Set it to 2 or 3."
         )
     named = {
-        flag: str(said.get(flag, "")) or environment.get(variable, "")
+        flag: str(message.get(flag, "")) or environment.get(variable, "")
         for flag, variable in CREDENTIALS.items()
     }
     return Settings(
-        named_endpoints(said, environment),
-        str(said.get("output", "simple")),
-        not said.get("no-sync", False),
-        float(said.get("timeout", TIMEOUT_S)),
-        float(said.get("total-timeout", TOTAL_TIMEOUT_S)),
-        bool(said.get("debug", False)),
-        bool(said.get("explain", False)),
-        bool(said.get("curl", False)),
+        named_endpoints(message, environment),
+        str(message.get("output", "simple")),
+        not message.get("no-sync", False),
+        float(message.get("timeout", TIMEOUT_S)),
+        float(message.get("total-timeout", TOTAL_TIMEOUT_S)),
+        bool(message.get("debug", False)),
+        bool(message.get("explain", False)),
+        bool(message.get("curl", False)),
         named["username"],
         Certificates(named["ca-file"], named["cert-file"], named["key-file"]),
     )
 
 
 def named_endpoints(
-    said: Mapping[str, Value], environment: Mapping[str, str]
+    message: Mapping[str, Value], environment: Mapping[str, str]
 ) -> tuple[Endpoint, ...]:
     """Parse the given endpoints; `CommandEnded` if one is not a URL."""
     for flag, variable in WHERE_ENDPOINTS_ARE_NAMED:
-        if named := str(said.get(flag, "")) or environment.get(variable, ""):
+        if named := str(message.get(flag, "")) or environment.get(variable, ""):
             break
     else:
         named = endpoints.DEFAULT
     try:
         return tuple(endpoints.parse(text) for text in named.split(","))
-    except BadUrl as trouble:
-        raise plainly(str(trouble)) from None
+    except BadUrl as error:
+        raise plainly(str(error)) from None

@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING
 from learnetcd.ctl import completion
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.completion import FindCandidates
-from learnetcd.ctl.failures import CommandEnded, complain
+from learnetcd.ctl.failures import CommandEnded, print_error
 from learnetcd.errors import UserError
 from learnetcd.text import bytes_to_text
 
@@ -46,7 +46,7 @@ def shell(call: Call) -> None:
         before["username"] = bytes_to_text(base64.b64decode(header))
     from learnetcd.ctl import line  # a circular import, through the verb table
 
-    repeat(call, partial(line.carry_out, before=before))
+    repeat(call, partial(line.execute, before=before))
 
 
 def repeat(
@@ -56,25 +56,25 @@ def repeat(
     for line in typed(call, find) if sys.stdin.isatty() else sys.stdin:
         try:
             words = shlex.split(line, comments=True)
-        except ValueError as trouble:
-            complain(f"{trouble}.\n")
+        except ValueError as error:
+            print_error(f"{error}.\n")
             continue
         if words and words[0] in ENDS:
             return
         if words:
-            carry_out(words, work)
+            execute(words, work)
 
 
-def carry_out(words: list[str], work: Callable[[list[str]], None]) -> None:
+def execute(words: list[str], work: Callable[[list[str]], None]) -> None:
     """Run one line, and print its error if it fails."""
     try:
         if words[0] == "shell":
             raise UserError("You are already in the shell. Ctrl+D exits.")
         work(words)
     except CommandEnded as end:
-        complain(end.text)
-    except UserError as trouble:
-        complain(f"{trouble}\n")
+        print_error(end.text)
+    except UserError as error:
+        print_error(f"{error}\n")
     except KeyboardInterrupt:
         print(file=sys.stderr)
     sys.stdout.flush()

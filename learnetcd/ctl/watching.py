@@ -28,7 +28,14 @@ from threading import Thread
 
 from learnetcd.ctl import keys, output
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.failures import BAD_USAGE, CommandEnded, Trouble, complain, error, usage_error
+from learnetcd.ctl.failures import (
+    BAD_USAGE,
+    CommandEnded,
+    RequestError,
+    error,
+    print_error,
+    usage_error,
+)
 from learnetcd.text import text_to_bytes
 
 
@@ -54,14 +61,14 @@ def events(call: Call, key: str, after: int, recursive: bool) -> Iterator[keys.R
     wait_index = keys.unsigned(after + 1) if after else 0
     while True:
         try:
-            answer = call.client.ask(
+            response = call.client.send_request(
                 keys.watch(key, wait_index=wait_index, recursive=recursive),
             )
-            if not answer.body:
+            if not response.body:
                 continue  # a server that stops ends its watches without an event
-            event = keys.result_of(answer)
-        except Trouble as trouble:
-            raise error(trouble) from None
+            event = keys.result_of(response)
+        except RequestError as failure:
+            raise error(failure) from None
         yield event
         wait_index = event.node.modified_index + 1
 
@@ -75,7 +82,7 @@ def exec_watch(call: Call) -> None:
     try:
         for event in events(call, key, call.number("after-index"), call.is_on("recursive")):
             if event.node.is_dir:
-                complain(f"Ignored dir {event.node.key} change\n")
+                print_error(f"Ignored dir {event.node.key} change\n")
             else:
                 run(command, event)
     except KeyboardInterrupt:
@@ -104,7 +111,7 @@ def run(command: Sequence[str], event: keys.Result) -> None:
     words = [text_to_bytes(word) for word in command]
     try:
         process = subprocess.Popen(words, env={**os.environ, **variables})
-    except (OSError, IndexError, ValueError) as trouble:
-        reason = getattr(trouble, "strerror", None) or str(trouble)
+    except (OSError, IndexError, ValueError) as error:
+        reason = getattr(error, "strerror", None) or str(error)
         raise CommandEnded(BAD_USAGE, f"{' '.join(command)}: {reason}\n") from None
     Thread(target=process.wait, daemon=True).start()  # collects the exit code

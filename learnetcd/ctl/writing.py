@@ -78,18 +78,18 @@ def updatedir(call: Call) -> None:
 def write_directory(call: Call, *, prev_exist: bool | None) -> None:
     """Write a directory. The simple output shows nothing for it."""
     ttl = call.number("ttl")
-    result = call.ask(keys.put(call.key(), ttl=ttl, is_dir=True, prev_exist=prev_exist))
+    result = call.send_request(keys.put(call.key(), ttl=ttl, is_dir=True, prev_exist=prev_exist))
     if call.form != "simple":
         output.show(result, call.form)
 
 
 def write(call: Call, request: Request) -> None:
     """Write, and show the new node."""
-    output.show(call.ask(request), call.form)
+    output.show(call.send_request(request), call.form)
 
 
 def remove(call: Call, request: Request) -> None:
     """Remove, and show the old value. The simple output shows nothing for a directory."""
-    result = call.ask(request)
+    result = call.send_request(request)
     if not result.node.is_dir or call.form != "simple":
         output.show(result, call.form)

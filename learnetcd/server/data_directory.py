@@ -86,7 +86,7 @@ def open_data(files: Files, settings: Settings) -> Data:
     for repair in storage.repairs:
         journal.warn(repair)
     if settings.force_new_cluster:
-        return Data(storage, go_on_alone(storage, stored, settings))
+        return Data(storage, remove_other_members(storage, stored, settings))
     if is_backup(stored):
         storage.close()
         raise UserError(
@@ -112,7 +112,7 @@ def with_all_v3(stored: Stored) -> Stored:
     return Stored(stored.snapshot, committed, stored.entries + empty)
 
 
-def go_on_alone(storage: Storage, stored: Stored, settings: Settings) -> Stored:
+def remove_other_members(storage: Storage, stored: Stored, settings: Settings) -> Stored:
     """Append log entries that remove all other members."""
     member_id = storage.metadata.node_id
     urls = settings.initial_advertise_peer_urls

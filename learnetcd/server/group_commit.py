@@ -44,12 +44,12 @@ class GroupCommit:
         self._snapshots: list[int] = []
         """Local snapshots whose files are written. They are reported saved after the next sync."""
 
-    def ask(self, batch: int) -> None:
+    def request_sync(self, batch: int) -> None:
         """Request a sync of everything written up to this batch."""
         self._batch = batch
         self._is_wanted.set()
 
-    def ask_for_snapshot(self, index: int) -> None:
+    def request_snapshot_sync(self, index: int) -> None:
         """Request a sync of a local snapshot's WAL marker."""
         self._snapshots.append(index)
         self._is_wanted.set()

@@ -69,7 +69,7 @@ from learnetcd.server.gates import Gate, Gates
 from learnetcd.server.group_commit import GroupCommit
 from learnetcd.server.purging import DiskUse, keep_purging
 from learnetcd.server.tokens import Tokens
-from learnetcd.server.waiting_client import ON_QUESTION, Question, V3Watcher, WaitingClient
+from learnetcd.server.waiting_client import LOCAL_CLIENT_HOOK, LocalClient, V3Watcher, WaitingClient
 
 WALL_CLOCK_APART_MS = 100
 
@@ -171,9 +171,9 @@ class MemberDriver:
 
     def _go_on(self) -> None:
         if not self._is_carrying_out:
-            self._carry_out()
+            self._run_effects()
 
-    def _carry_out(self) -> None:
+    def _run_effects(self) -> None:
         """Perform the queued effects until the queue is empty or a held gate is reached."""
         self._is_carrying_out = True
         queue = self._queue
@@ -181,7 +181,7 @@ class MemberDriver:
             effect = queue.popleft()
             gate = effect if isinstance(effect, Gate) else self._do(effect)
             if gate is not None and gate.held:
-                gate.then(self._carry_out)
+                gate.then(self._run_effects)
                 return  # still marked as running, so that no later effect overtakes
         self._is_carrying_out = False
 
@@ -195,7 +195,7 @@ class MemberDriver:
                 self.storage.write(effect.entries, effect.hard_state)
                 return self.gates.written
             case SyncWal():
-                self._group_commit.ask(effect.batch)
+                self._group_commit.request_sync(effect.batch)
             case Apply():
                 self.gates.committed.then(partial(self._applier.apply, effect.through), effect)
             case NotifyWatcher():
@@ -228,7 +228,7 @@ class MemberDriver:
     async def _save_snapshot(self, effect: SaveSnapshot) -> None:
         await self.database.save_snapshot(effect.snapshot)
         if effect.own:
-            self._group_commit.ask_for_snapshot(effect.snapshot.index)
+            self._group_commit.request_snapshot_sync(effect.snapshot.index)
         self._snapshot_saved.release()
 
     def _reply(self, reply: Reply) -> None:
@@ -287,14 +287,14 @@ class MemberDriver:
             about = RequestSubmitted(self.at, request_id, request)
             self.gates.received.then(partial(self._let_through, request_id, request), about)
         else:
-            self._ask_member(request_id, request)
+            self._submit_to_member(request_id, request)
 
     def _let_through(self, request_id: int, request: Request) -> None:
         self._held_requests.discard(request_id)
         if request_id in self._clients:  # otherwise the client has disconnected
-            self._ask_member(request_id, request)
+            self._submit_to_member(request_id, request)
 
-    def _ask_member(self, request_id: int, request: Request) -> None:
+    def _submit_to_member(self, request_id: int, request: Request) -> None:
         self.feed(RequestSubmitted(self.at, request_id, request), self.gates.proposed)
 
     def cancel(self, request_id: int) -> None:
@@ -312,18 +312,18 @@ class MemberDriver:
         """Whether the member may still owe events to a v3 watcher."""
         return self.member.v3.watchers.is_behind(request_id)
 
-    async def ask(self, request: Request) -> Answer:
+    async def execute(self, request: Request) -> Answer:
         """Submit a request and wait for the response."""
-        question, request_id = Question(), self.next_request_id()
-        ON_QUESTION.get()(request_id, request)
-        self.submit(request_id, request, question)
+        client, request_id = LocalClient(), self.next_request_id()
+        LOCAL_CLIENT_HOOK.get()(request_id, request)
+        self.submit(request_id, request, client)
         try:
-            await question.answered.wait()
+            await client.answered.wait()
         except trio.Cancelled:
             self.cancel(request_id)
             raise
-        assert question.answer is not None, "it was answered"
-        return question.answer
+        assert client.answer is not None, "it was answered"
+        return client.answer
 
     async def _time_out(self, request_id: int, timeout_ms: int) -> None:
         await self.sleep(timeout_ms)
@@ -350,10 +350,10 @@ class MemberDriver:
     def receive(self, message: Message) -> None:
         """Deliver a message from a peer to the member."""
 
-        def tell() -> None:
+        def report() -> None:
             self.in_batch(lambda: self.feed(MessageReceived(self.at, message)))
 
-        self.gates.delivered.then(tell, message)
+        self.gates.delivered.then(report, message)
 
     def unreachable(self, member_id: int) -> None:
         """A message to another member could not be delivered."""

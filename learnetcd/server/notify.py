@@ -14,7 +14,7 @@ import socket
 from contextlib import suppress
 
 
-def tell_systemd_ready() -> None:
+def notify_systemd_ready() -> None:
     """Send `READY=1` to systemd, if it started this process."""
     address = os.environ.get("NOTIFY_SOCKET", "")
     if not address:

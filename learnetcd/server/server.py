@@ -63,7 +63,7 @@ from learnetcd.server.observe import leadership
 from learnetcd.server.observe.process_metrics import usage
 from learnetcd.server.observe.recording import Start, record_nothing
 from learnetcd.server.observe.trace_fanout import TraceFanout
-from learnetcd.server.observe.trace_stream import TraceStream, Words
+from learnetcd.server.observe.trace_stream import Formatters, TraceStream
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.purging import DiskUse
 from learnetcd.server.secure.passwords import Bcrypt
@@ -81,7 +81,7 @@ from learnetcd.server.v3.watch import progress_interval_s
 
 ENDINGS = (signal.SIGTERM, signal.SIGINT)
 CLIENT_PORT, PEER_PORT = 2379, 2380
-PEER_ANSWER_S = 5
+PEER_RESPONSE_S = 5
 TIMEOUT_MS = 5000
 """How long a write may take, in addition to two election timeouts (etcdserver/config.go,
 ReqTimeout)."""
@@ -145,13 +145,13 @@ async def serve(
     record: Callable[[Start], Callable[[Input], None]] = record_nothing,
     started: Callable[[Server], None] = ignore_start,
     files: Files | None = None,
-    words: Words | None = None,
+    formatters: Formatters | None = None,
     parts: Overrides = OURS,
 ) -> int:
     """Serve until a signal arrives, and return it. Call `started` once ready for clients.
 
-    `words` supplies the text of the trace stream, and is required if `trace_stream` is set. `parts`
-    replaces some of the member's functions with a student's.
+    `formatters` supplies the text of the trace stream, and is required if `trace_stream` is set.
+    `parts` replaces some of the member's functions with a student's.
     """
     raise_file_limit()
     sys.setswitchinterval(SWITCH_S)
@@ -165,7 +165,7 @@ async def serve(
         data = data_of(files, settings, cluster)
         opened.callback(data.storage.close)
         log_start(settings, data)
-        server = assemble(settings, data, ports, gates, record, words=words, parts=parts)
+        server = assemble(settings, data, ports, gates, record, formatters=formatters, parts=parts)
         return await run(server, started)
 
 
@@ -185,12 +185,12 @@ def serve_until_ended(
     started: Callable[[Server], None],
     record: Callable[[Start], Callable[[Input], None]] = record_nothing,
     files: Files | None = None,
-    words: Words | None = None,
+    formatters: Formatters | None = None,
     parts: Overrides = OURS,
 ) -> int:
     """A synchronous version of `serve`, for callers without an event loop."""
     serving = partial(serve, settings, started=started, record=record, files=files)
-    return trio.run(partial(serving, words=words, parts=parts))
+    return trio.run(partial(serving, formatters=formatters, parts=parts))
 
 
 def open_ports(settings: Settings, opened: ExitStack) -> Ports:
@@ -220,7 +220,7 @@ def assemble(
     gates: Gates | None,
     record: Callable[[Start], Callable[[Input], None]],
     birth: Birth | None = None,
-    words: Words | None = None,
+    formatters: Formatters | None = None,
     parts: Overrides = OURS,
 ) -> Server:
     """Create the server's components and wire them together."""
@@ -267,7 +267,7 @@ def assemble(
     driver.sync_delay_s = duration(settings.slow_disk) or 0
     local = Local(data.member_id, data.cluster_id, settings.initial_advertise_peer_urls)
     clients_tls, peers_tls = Tls(clients_files(settings)), Tls(peers_files(settings))
-    client = HttpClient(PEER_ANSWER_S, settings.peer_routes, peers_tls)
+    client = HttpClient(PEER_RESPONSE_S, settings.peer_routes, peers_tls)
     peers = Peers(driver, local, client, data.members, facts.meters)
     driver.send = peers.send
     facts.connected_for_s = peers.connected_for_s
@@ -276,8 +276,10 @@ def assemble(
     explaining = Explaining(api.handle, listening)
     handle: Handle = explaining.handle
     if settings.trace_stream:
-        assert words is not None, "a trace stream needs its texts"
-        handle = TraceStream(explaining.handle, driver, listening, words, settings, facts).handle
+        assert formatters is not None, "a trace stream needs its texts"
+        handle = TraceStream(
+            explaining.handle, driver, listening, formatters, settings, facts
+        ).handle
     clients_server = HttpServer(handle, driver, tls=clients_tls)
     clients_server.descriptors = descriptors_for_clients()
     v3_api = V3Api(driver, peers, facts, clients_server.slow_workers, progress_interval_s(settings))

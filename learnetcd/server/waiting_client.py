@@ -3,7 +3,7 @@
     a request over HTTP or gRPC     replied(answer)      once
     a watch of the v2 store         replied(WAITING), notified(event, done), notified ...
     a watch of the v3 store         replied(WAITING), responded(response), responded ...
-    a task of this process          `Question`: sleeps until it is answered
+    a task of this process          `LocalClient`: sleeps until it is answered
 
 The driver calls these methods between steps of the member, so they must not block. If one raises an
 exception, the driver cancels that request and calls `failed`, and the member keeps running.
@@ -44,7 +44,7 @@ class V3Watcher(WaitingClient, Protocol):
         """Receive events. The response has no `watch_id` yet, and is the last if `canceled`."""
 
 
-class Question:
+class LocalClient:
     """A client within this process."""
 
     def __init__(self) -> None:
@@ -58,7 +58,7 @@ class Question:
         self.answered.set()
 
     def notified(self, event: Event | None, done: bool) -> None:
-        """Never called, because a `Question` is not a watch."""
+        """Never called, because a `LocalClient` is not a watch."""
         raise AssertionError("only a watch receives events")
 
     def failed(self, error: Exception) -> None:
@@ -66,12 +66,12 @@ class Question:
         log_failed_request(type(self).__name__, error)
 
 
-def _tell_nobody(request_id: int, request: Request) -> None:
+def _ignore_request(request_id: int, request: Request) -> None:
     """The default hook, which ignores the request."""
 
 
-ON_QUESTION: ContextVar[Callable[[int, Request], object]] = ContextVar(
-    "ON_QUESTION", default=_tell_nobody
+LOCAL_CLIENT_HOOK: ContextVar[Callable[[int, Request], object]] = ContextVar(
+    "LOCAL_CLIENT_HOOK", default=_ignore_request
 )
 """Called with the ID and request each time a task is about to submit one, so that it can be
 explained to a client or shown in the TUI.

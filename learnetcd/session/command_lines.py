@@ -22,7 +22,7 @@ from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import KEYS, EndpointClient
 from learnetcd.ctl.exchange import Request
 from learnetcd.ctl.failures import CommandEnded, usage_error
-from learnetcd.ctl.flags import Misused, in_order, parse
+from learnetcd.ctl.flags import UsageError, in_order, parse
 from learnetcd.ctl.settings import GLOBAL_FLAGS, settings
 from learnetcd.ctl.verbs import VERBS
 from learnetcd.errors import UserError, unknown_name
@@ -48,15 +48,15 @@ def request_of(line: str) -> KeyRequest | WatchRequest:
             raise unknown_name("verb", name, ABOUT_KEYS)
         verb = ABOUT_KEYS[name]
         flags, arguments = parse(verb.flags, in_order(verb.flags, words[1:]))
-    except (ValueError, Misused) as trouble:
+    except (ValueError, UsageError) as trouble:
         raise UserError(f"{line!r} is not a valid etcdctl command: {trouble}.") from None
     module, function_name = verb.work.split(":")
-    carry_out: Callable[[Call], None] = getattr(
+    execute: Callable[[Call], None] = getattr(
         import_module(f"learnetcd.ctl.{module}"), function_name
     )
     chosen = settings({}, {})
     try:
-        carry_out(TypedCall(chosen, flags, arguments, Listener(chosen), {}))
+        execute(TypedCall(chosen, flags, arguments, Listener(chosen), {}))
     except AskedFor as asked:
         return as_the_server_reads_it(asked.request)
     except CommandEnded as end:
@@ -76,7 +76,7 @@ class AskedFor(Exception):
 class Listener(EndpointClient):
     """A client that sends nothing."""
 
-    def ask(self, request: Request) -> NoReturn:
+    def send_request(self, request: Request) -> NoReturn:
         """Abort the verb, capturing its request."""
         raise AskedFor(request)
 

@@ -156,7 +156,7 @@ def test_control_c_says_nothing(
 def test_control_c_while_python_makes_a_class_has_the_same_exit_code(tmp_path: Path):
     (tmp_path / "interrupted.py").write_text(
         "from learnetcd.cli import entry_point\n"
-        "entry_point.carry_out = lambda words: exec('raise KeyboardInterrupt')\n"
+        "entry_point.execute = lambda words: exec('raise KeyboardInterrupt')\n"
         "import learnetcd.__main__\n"
     )
     assert subprocess.call([sys.executable, "-m", "interrupted"], cwd=tmp_path) == 130
@@ -320,7 +320,7 @@ def work(words):
     sys.stderr.buffer.write(b"the rest of a picture")
     return 129
 
-entry_point.carry_out = work
+entry_point.execute = work
 sys.exit(entry_point.main([]))
 """
     buffered = {name: said for name, said in os.environ.items() if name != "PYTHONUNBUFFERED"}

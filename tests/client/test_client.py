@@ -21,7 +21,7 @@ from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.recipes.demo.simulated_cluster import SimulatedTransport, play
 from learnetcd.recipes.lock import locked
 from learnetcd.server import server
-from learnetcd.server.http.client import HttpClient, NotAsked
+from learnetcd.server.http.client import HttpClient, NotConnected
 from learnetcd.server.options.settings import Settings
 from learnetcd.simulator.decisions import Crash, Pause, Resume
 from tests.processes import OURS, Process
@@ -136,7 +136,7 @@ def test_without_a_connection_nothing_has_been_asked_so_a_write_goes_to_the_next
         with socket.create_server(("127.0.0.1", 0)) as mute:
             url = f"https://127.0.0.1:{mute.getsockname()[1]}"  # no handshake comes about
             async with HttpClient(timeout_s=10) as client:
-                with pytest.raises(NotAsked, match="timed out after 9 s"):
+                with pytest.raises(NotConnected, match="timed out after 9 s"):
                     await client.request(url, "PUT", "/v2/keys/x")
 
     trio.run(main, clock=MockClock(autojump_threshold=0))

@@ -13,10 +13,10 @@ import pytest
 
 from learnetcd.cli.commands import COMMANDS
 from learnetcd.ctl import exchange
-from learnetcd.ctl.credentials import Certificates, tls_trouble
+from learnetcd.ctl.credentials import Certificates, tls_error_text
 from learnetcd.ctl.endpoints import parse
 from learnetcd.ctl.exchange import Request
-from learnetcd.ctl.failures import Trouble
+from learnetcd.ctl.failures import RequestError
 from learnetcd.ctl.help import of_a_verb, of_the_program
 from learnetcd.ctl.line import read
 from learnetcd.ctl.settings import GLOBAL_FLAGS
@@ -118,7 +118,7 @@ def test_what_a_member_says_of_our_certificate_is_said_in_the_words_of_etcdctl(c
     """As etcdctl 3.4.23 says it when it asks an etcd, or ours."""
     broken = ssl.SSLError(1, "[SSL] by OpenSSL")
     broken.reason = constant
-    trouble = tls_trouble(broken)
+    trouble = tls_error_text(broken)
     assert trouble is not None
     assert str(trouble) == f"remote error: tls: {words}"
 
@@ -151,7 +151,7 @@ def test_an_alert_of_a_member_is_reported_also_if_it_comes_before_the_request(mo
         certificates = Certificates(
             f"{pki()}/ca.pem", f"{pki()}/other.pem", f"{pki()}/other-key.pem"
         )
-        with pytest.raises(Trouble, match="remote error: tls: unknown certificate authority"):
+        with pytest.raises(RequestError, match="remote error: tls: unknown certificate authority"):
             exchange.exchange(
                 endpoint, Request("GET", "/v2/keys/k"), 20, None, certificates=certificates
             )

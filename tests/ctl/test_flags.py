@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from learnetcd.ctl.flags import Flag, FlagKind, Misused, duration, in_order, number, parse
+from learnetcd.ctl.flags import Flag, FlagKind, UsageError, duration, in_order, number, parse
 from learnetcd.ctl.verbs import VERBS, find
 
 RECURSIVE = find("exec-watch").flags
@@ -47,13 +47,13 @@ def test_the_flags_of_a_verb_go_to_the_front(flags, typed, read):
     ],
 )
 def test_what_makes_no_sense_is_refused_in_gos_words(words, complaint):
-    with pytest.raises(Misused) as refused:
+    with pytest.raises(UsageError) as refused:
         parse(SET, words.split())
     assert str(refused.value) == complaint
 
 
 def test_two_names_of_one_flag_are_refused():
-    with pytest.raises(Misused) as refused:
+    with pytest.raises(UsageError) as refused:
         parse(RECURSIVE, ["-r", "--recursive=false", "/k"])
     assert str(refused.value) == "Cannot use two forms of the same flag: r recursive"
     assert parse(RECURSIVE, ["-r", "-r=false", "/k"]) == ({"recursive": False}, ["/k"])
@@ -61,7 +61,7 @@ def test_two_names_of_one_flag_are_refused():
 
 @pytest.mark.parametrize("text", ["maybe", "", "yes", "TrUe"])
 def test_a_switch_takes_gos_words_for_yes_and_no_alone(text):
-    with pytest.raises(Misused, match="invalid boolean value"):
+    with pytest.raises(UsageError, match="invalid boolean value"):
         parse(RECURSIVE, [f"--recursive={text}"])
 
 

@@ -14,7 +14,7 @@ from learnetcd.ctl import endpoints, explain, settings, shell
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.completion import SCRIPTS, candidates
-from learnetcd.ctl.exchange import HttpAnswer
+from learnetcd.ctl.exchange import Response
 from tests.ctl.running import CTL, environment, run
 from tests.processes import OURS, Process
 
@@ -168,7 +168,7 @@ def test_a_server_without_a_trace_is_explained_from_outside(url, monkeypatch):
 
 @pytest.mark.parametrize("header", ["{", "7", "[7]", '[{"sentence": "x"}]', "null"])
 def test_a_trace_that_can_not_be_read_is_ignored(header):
-    answer = HttpAnswer(
+    answer = Response(
         200, {"x-learnetcd-trace": header}, b"", endpoints.parse("http://127.0.0.1:1")
     )
     assert explain.trace_of(answer) == []

@@ -11,7 +11,7 @@ import pytest
 
 from learnetcd.core.wire.rpcpb.lock import LockRequest, LockResponse
 from learnetcd.ctl.client import EndpointClient
-from learnetcd.ctl.failures import Trouble
+from learnetcd.ctl.failures import RequestError
 from learnetcd.ctl.v3 import grpc
 from learnetcd.ctl.v3.explain import QUEUE
 from learnetcd.ctl.v3.settings import settings
@@ -99,10 +99,10 @@ def test_an_observer_sees_one_leader_after_the_other(url):
 def test_a_lock_can_be_had_by_grpc(url):
     client = EndpointClient(settings({"endpoints": url}))
     lease = int(ctl(url, "lease", "grant", "60").split()[1], 16)
-    held = grpc.ask(client, "v3lockpb.Lock/Lock", LockRequest(b"g", lease), LockResponse)
+    held = grpc.send_request(client, "v3lockpb.Lock/Lock", LockRequest(b"g", lease), LockResponse)
     assert held.key == b"g/%x" % lease
-    with pytest.raises(Trouble, match="etcdserver: requested lease not found"):
-        grpc.ask(client, "v3lockpb.Lock/Lock", LockRequest(b"g", 7), LockResponse)
+    with pytest.raises(RequestError, match="etcdserver: requested lease not found"):
+        grpc.send_request(client, "v3lockpb.Lock/Lock", LockRequest(b"g", 7), LockResponse)
 
 
 @pytest.mark.parametrize(

@@ -21,7 +21,7 @@ from learnetcd.server import server as servers
 from learnetcd.server.bootstrap import attributes, preflight
 from learnetcd.server.bootstrap.preflight import find_cluster
 from learnetcd.server.data_directory import is_first_start
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.observe.recording import record_nothing
 from learnetcd.server.options.settings import InitialMember, Settings
 from tests.processes import TIMEOUT_S, free_url
@@ -91,7 +91,7 @@ class Cluster:
         while True:
             try:
                 response = await self.client.request(url, method, f"/v2/keys{key}", headers, body)
-            except NoAnswer:
+            except NoResponse:
                 await trio.sleep(0.05)
                 continue
             return response.status, json.loads(response.body)
@@ -299,7 +299,7 @@ def test_a_member_joins_no_cluster_that_speaks_a_newer_version(folder):
             await cluster.ask(0, "POST", "/x", b"value=1")
             fourth = await add_a_fourth(cluster)
             for server in cluster.servers:
-                await server.driver.ask(ClusterRequest(VERSION, "3.5.0"))
+                await server.driver.execute(ClusterRequest(VERSION, "3.5.0"))
             with pytest.raises(UserError, match=re.escape("has version 3.5.0")):
                 await find_cluster(fourth)
 
@@ -349,7 +349,7 @@ def test_a_member_of_any_age_says_what_it_speaks(status, body, spoken):
 @pytest.mark.parametrize("url", ["http://127.0.0.1:1", "http://256.1.1.1:1"])
 def test_a_member_that_is_down_gives_no_answer(url):
     async def play():
-        with pytest.raises(NoAnswer):
+        with pytest.raises(NoResponse):
             await HttpClient(5).request(url, "GET", "/version")
 
     trio.run(play)
@@ -418,7 +418,7 @@ async def answers_members(cluster, place):
     while True:
         try:
             await cluster.client.request(url, "GET", "/members")
-        except NoAnswer:
+        except NoResponse:
             await trio.sleep(0.05)
             continue
         return
@@ -434,7 +434,7 @@ def test_members_of_two_clusters_that_meet_are_named_in_the_journal(folder, monk
         """As if all were started at the same moment."""
 
     monkeypatch.setattr(journal, "warn", warn)
-    monkeypatch.setattr(preflight, "check_that_id_is_new", ask_nobody)
+    monkeypatch.setattr(preflight, "check_id_unused", ask_nobody)
 
     async def play():
         settings = settings_of_three(folder)

@@ -166,7 +166,7 @@ def test_a_write_is_answered_after_its_sync_and_survives_a_power_cut():
     files = run(test).files.after_power_cut(lambda: False)
 
     async def read(driven: Driven) -> None:
-        answer = await driven.driver.ask(GET)
+        answer = await driven.driver.execute(GET)
         assert answer.event is not None
         assert answer.event.node.value == "1"
 
@@ -289,7 +289,7 @@ def test_snapshots_are_saved_one_at_a_time_and_nothing_overtakes_one_that_waits(
             WriteWal((), None),
         ]
         driven.driver._queue.extend(line)
-        driven.driver._carry_out()
+        driven.driver._run_effects()
         await settled()
         assert done == ["5 begins"]
         may_end.set()

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from learnetcd.server.notify import tell_systemd_ready
+from learnetcd.server.notify import notify_systemd_ready
 from learnetcd.server.options.configuration import read_settings
 from learnetcd.server.options.environment_file import from_environment_file
 from learnetcd.server.options.settings import Settings
@@ -50,7 +50,7 @@ def test_systemd_is_told_when_the_server_is_ready(tmp_path: Path, monkeypatch: p
         systemd.bind(str(tmp_path / "notify"))
         systemd.settimeout(5)
         monkeypatch.setenv("NOTIFY_SOCKET", str(tmp_path / "notify"))
-        tell_systemd_ready()
+        notify_systemd_ready()
         assert systemd.recv(100) == b"READY=1"
 
 
@@ -69,5 +69,5 @@ def test_only_the_named_socket_is_notified_and_its_absence_is_harmless(
 
     monkeypatch.setattr(socket.socket, "sendto", send_to_nobody)
     monkeypatch.setenv("NOTIFY_SOCKET", address)
-    tell_systemd_ready()
+    notify_systemd_ready()
     assert addresses == tried

@@ -13,7 +13,7 @@ from learnetcd.etcd.api.trace_json import plain_sentence
 from learnetcd.server import server as servers
 from learnetcd.server.http.capture import without_secrets
 from learnetcd.server.http.client import HttpClient
-from learnetcd.server.observe.trace_stream import Words
+from learnetcd.server.observe.trace_stream import Formatters
 from learnetcd.server.secure.passwords import Bcrypt
 from learnetcd.server.server import Server
 from learnetcd.session.real.member_status import status_of
@@ -59,7 +59,9 @@ def beside(folder: Path, test: Any, **settings: bool) -> None:
         async with HttpClient(timeout_s=20) as client:
             await test(Asking(server, client))
 
-    with_server(folder, run, words=Words(plain_sentence, status_of), bcrypt_cost=4, **settings)
+    with_server(
+        folder, run, formatters=Formatters(plain_sentence, status_of), bcrypt_cost=4, **settings
+    )
 
 
 def hides_all(text: str) -> bool:

@@ -14,7 +14,7 @@ from learnetcd.core.member.request import ClusterRequest
 from learnetcd.core.raft.config import UNLIMITED
 from learnetcd.server.gates import Gates
 from learnetcd.server.http.client import HttpClient
-from learnetcd.server.observe.trace_stream import Words
+from learnetcd.server.observe.trace_stream import Formatters
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.server import Server, config_of, serve
 from tests.core.raft.network import Host, add, begin
@@ -28,7 +28,7 @@ def with_server(
     test: Callable[[Server], Awaitable[None]],
     gates: Gates | None = None,
     observer: Callable[[Input], None] | None = None,
-    words: Words | None = None,
+    formatters: Formatters | None = None,
     **more: Any,
 ) -> None:
     """Run a test beside a server, with more settings."""
@@ -51,7 +51,7 @@ def with_server(
 
         watch = {} if observer is None else {"record": lambda _: observer}
         async with trio.open_nursery() as nursery:
-            started_with = {"gates": gates, "started": note, "words": words, **watch}
+            started_with = {"gates": gates, "started": note, "formatters": formatters, **watch}
             nursery.start_soon(partial(serve, settings, **started_with))
             with trio.fail_after(TIMEOUT_S):
                 await started.wait()

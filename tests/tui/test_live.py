@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.server.local.temporary_folder import LentFolder
+from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.session import Session
 from learnetcd_tui.app import Application
@@ -194,13 +194,13 @@ def test_a_folder_of_our_own_goes_away_with_us_or_with_the_next_who_comes(
     try:
         terminal.wait_for("Real members, at http://127.0.0.1:")
         (folder,) = tmp_path.glob("learnetcd-live-*")
-        LentFolder().give_back()
+        TemporaryFolder().release_and_remove()
         assert folder.exists(), "somebody has it"
         if ending is signal.SIGKILL:
             os.kill(terminal.process(), ending)
             terminal.wait_for("exit code")
             assert folder.exists(), "who is killed does nothing any more"
-            LentFolder().give_back()
+            TemporaryFolder().release_and_remove()
     finally:
         terminal.kill()
     wait_for(lambda: not folder.exists())

@@ -132,7 +132,7 @@ BROKEN = {
     "torn-tail-refused": (1, patch.object(tail, "is_torn", lambda data, damage: False)),
     "goes-on-after-a-failure": (
         19,
-        patch.object(wal.Wal, "_refuse_after_failure", lambda self: None),
+        patch.object(wal.Wal, "_raise_if_failed", lambda self: None),
     ),
     "last-window-not-written-again": (
         2,

@@ -31,7 +31,7 @@ from learnetcd.core.wire.rpcpb.errors import (
 )
 from learnetcd.etcd.v3.message_json import read_message, to_json
 from learnetcd.etcd.v3.refusals import status_in
-from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.http.client import NoResponse
 from learnetcd.server.secure.credentials import Credentials
 
 Some = TypeVar("Some", bound=Message)
@@ -147,7 +147,7 @@ class Stream(Generic[Some]):
                 if self._unread:
                     end = seen
                     break
-                raise NoAnswer("the member closed the stream")
+                raise NoResponse("the member closed the stream")
             self._unread += piece
         line = bytes(self._unread[:end])
         del self._unread[: end + 1]

@@ -16,11 +16,11 @@ from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse
 from learnetcd.ctl import completion as of_v2
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
-from learnetcd.ctl.failures import CommandEnded, Trouble
-from learnetcd.ctl.flags import Flag, Misused, Value
+from learnetcd.ctl.failures import CommandEnded, RequestError
+from learnetcd.ctl.flags import Flag, UsageError, Value
 from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.flags import parse
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.settings import GLOBAL_FLAGS, settings
 from learnetcd.ctl.v3.verbs import GROUPS, VERBS, find
 from learnetcd.text import bytes_to_text, text_to_bytes
@@ -39,8 +39,8 @@ def candidates(line: str, before: Mapping[str, Value]) -> list[str]:
     *words, last = line.split(" ")
     every = [*GLOBAL_FLAGS, *(flag for verb in VERBS for flag in verb.flags)]
     try:
-        said, words = parse(every, [word for word in words if word])
-    except Misused:
+        message, words = parse(every, [word for word in words if word])
+    except UsageError:
         return []
     group = words[0] if words and words[0] in GROUPS else ""
     verb = find(" ".join(words[:2] if group else words[:1]))
@@ -55,7 +55,7 @@ def candidates(line: str, before: Mapping[str, Value]) -> list[str]:
             return []
         offered = {name.removeprefix(group).split()[0] for name in names_in(group)}
         return sorted(name for name in offered if name.startswith(last))
-    return keys_at({**before, **said}, last) if verb.name in WITH_KEYS else []
+    return keys_at({**before, **message}, last) if verb.name in WITH_KEYS else []
 
 
 def names_in(group: str) -> list[str]:
@@ -68,12 +68,12 @@ def dashed(flag: Flag) -> str:
     return f"--{flag.name}"
 
 
-def keys_at(said: Mapping[str, Value], start: str) -> list[str]:
+def keys_at(message: Mapping[str, Value], start: str) -> list[str]:
     """Return the keys that begin with `start`, truncated after the next slash."""
     prefix = text_to_bytes(start)
     try:
         client = EndpointClient(
-            settings({**said, "command-timeout": of_v2.TIMEOUT_S, "curl": False})
+            settings({**message, "command-timeout": of_v2.TIMEOUT_S, "curl": False})
         )
         request = RangeRequest(
             prefix or keys.FIRST_KEY,
@@ -82,8 +82,8 @@ def keys_at(said: Mapping[str, Value], start: str) -> list[str]:
             serializable=True,
             keys_only=True,
         )
-        found = ask(client, "kv/range", request, RangeResponse).kvs
-    except (Trouble, CommandEnded):
+        found = send_request(client, "kv/range", request, RangeResponse).kvs
+    except (RequestError, CommandEnded):
         return []
     names = (bytes_to_text(kv.key) for kv in found)
     return sorted({up_to_a_slash(name, len(start)) for name in names})

@@ -20,7 +20,7 @@ from http import HTTPStatus
 
 from learnetcd.core.mvcc.transaction import only_reads
 from learnetcd.core.wire.rpcpb.kv import TxnRequest
-from learnetcd.ctl.exchange import HttpAnswer, Request
+from learnetcd.ctl.exchange import Request, Response
 from learnetcd.ctl.v3.gateway import refusal
 from learnetcd.etcd.v3 import lock_queue
 from learnetcd.etcd.v3.message_json import from_json
@@ -59,10 +59,10 @@ WAYS = {
 """Explanations by path. All other requests go through the Raft log."""
 
 
-def sentences(request: Request, answer: HttpAnswer, *, is_traced: bool) -> Iterator[str]:
+def sentences(request: Request, response: Response, *, is_traced: bool) -> Iterator[str]:
     """Explain one request. If `is_traced`, the member's trace already covers its replication."""
-    if answer.status != HTTPStatus.OK:
-        yield f"The member rejected it: {refusal(answer.body)}. Nothing changed."
+    if response.status != HTTPStatus.OK:
+        yield f"The member rejected it: {refusal(response.body)}. Nothing changed."
         return
     way = WAYS.get(request.path.removeprefix("/v3/"), LOGGED)
     if way is FRESH and json.loads(request.body or "{}").get("serializable"):
@@ -71,7 +71,7 @@ def sentences(request: Request, answer: HttpAnswer, *, is_traced: bool) -> Itera
         way = way_of(from_json(TxnRequest, (request.body or "{}").encode()))
     if way is not LOGGED or not is_traced:
         yield way
-    header = header_of(answer)
+    header = header_of(response)
     if "member_id" in header:
         when = f"Member {int(header['member_id']):x} responded in term {header['raft_term']}"
         at = (
@@ -91,10 +91,10 @@ def way_of(txn: TxnRequest) -> str:
     return LOGGED
 
 
-def header_of(answer: HttpAnswer) -> dict[str, str]:
+def header_of(response: Response) -> dict[str, str]:
     """Return a response's header, or the first response's header for a stream."""
     try:
-        found = json.loads(answer.body.partition(b"\n")[0])
+        found = json.loads(response.body.partition(b"\n")[0])
         header = found.get("result", found).get("header", {})
     except (ValueError, AttributeError):
         return {}

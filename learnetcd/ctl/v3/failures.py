@@ -10,7 +10,7 @@ Source: etcd 3.4 etcdctl/ctlv3/command/error.go.
 
 from __future__ import annotations
 
-from learnetcd.ctl.failures import CommandEnded, Trouble
+from learnetcd.ctl.failures import CommandEnded, RequestError
 
 REFUSED = 1
 """The cluster rejected the request or did not respond, or a flag was invalid."""
@@ -29,12 +29,12 @@ HUNG_UP = (
 """A hint printed after `EOF`, which usually means that only one side uses TLS."""
 
 
-def error(trouble: Trouble | str, exit_code: int = REFUSED) -> CommandEnded:
+def error(failure: RequestError | str, exit_code: int = REFUSED) -> CommandEnded:
     """Return the exception that ends a failed command."""
     detail = ""
-    if isinstance(trouble, Trouble):
-        detail = HUNG_UP if str(trouble) == "EOF" else trouble.detail
-    return CommandEnded(exit_code, f"Error: {trouble}\n{detail}")
+    if isinstance(failure, RequestError):
+        detail = HUNG_UP if str(failure) == "EOF" else failure.detail
+    return CommandEnded(exit_code, f"Error: {failure}\n{detail}")
 
 
 def misused(text: str) -> CommandEnded:

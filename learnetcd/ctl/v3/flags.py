@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.ctl.flags import Flag, FlagKind, Misused, Value, number, quoted, truth
+from learnetcd.ctl.flags import Flag, FlagKind, UsageError, Value, number, quoted, truth
 from learnetcd.ctl.v3.hints import flag_hint
 from learnetcd.duration import duration
 
@@ -24,7 +24,7 @@ def parse(
     With `up_to_a_word`, stop at the first word that is not a flag, because it is the verb.
     """
     by_name = {name: flag for flag in flags for name in flag.names}
-    said: dict[str, Value] = {}
+    message: dict[str, Value] = {}
     others: list[str] = []
     rest = list(words)
     while rest:
@@ -39,15 +39,15 @@ def parse(
         shown, equals, text = split(word)
         flag = by_name.get(shown.lstrip("-"))
         if flag is None:
-            raise Misused(unknown(shown, word))
+            raise UsageError(unknown(shown, word))
         if not equals and flag.kind is FlagKind.SWITCH:
             text = "true"
         elif not equals:
             if not rest:
-                raise Misused(f"flag needs an argument: {shown}")
+                raise UsageError(f"flag needs an argument: {shown}")
             text = rest.pop(0)
-        said[flag.name] = value_of(flag, text)
-    return said, others + rest
+        message[flag.name] = value_of(flag, text)
+    return message, others + rest
 
 
 def split(word: str) -> tuple[str, bool, str]:
@@ -66,7 +66,7 @@ def unknown(shown: str, word: str) -> str:
 
 
 def value_of(flag: Flag, text: str) -> Value:
-    """Parse a flag's value; raise `Misused` if it is invalid."""
+    """Parse a flag's value; raise `UsageError` if it is invalid."""
     found: Value | None
     match flag.kind:
         case FlagKind.TEXT:
@@ -79,5 +79,5 @@ def value_of(flag: Flag, text: str) -> Value:
             found, why = duration(text), f"time: invalid duration {quoted(text)}"
     if found is None:
         name = ", ".join(f"-{name}" if len(name) == 1 else f"--{name}" for name in flag.names[::-1])
-        raise Misused(f"invalid argument {quoted(text)} for {quoted(name)} flag: {why}")
+        raise UsageError(f"invalid argument {quoted(text)} for {quoted(name)} flag: {why}")
     return found

@@ -23,9 +23,9 @@ from learnetcd.core.wire.rpcpb.errors import Status
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.exchange import Request
 from learnetcd.ctl.failures import (
-    NobodyAnswered,
+    AllEndpointsFailed,
     NotAnEtcd,
-    Trouble,
+    RequestError,
 )
 from learnetcd.etcd.v3.message_json import BadJson, from_json, read_message, to_json
 from learnetcd.etcd.v3.refusals import status_in
@@ -44,7 +44,7 @@ WITH_PASSWORD = {"auth/authenticate", "auth/user/add", "auth/user/changepw"}
 """Requests that `--debug` does not show."""
 
 
-def ask(
+def send_request(
     client: EndpointClient,
     path: str,
     request: Message,
@@ -53,7 +53,7 @@ def ask(
     waits: bool = False,
     limit_s: float = 0,
 ) -> Some:
-    """Send a request and return the response; raise `Trouble` if it is rejected or unanswered.
+    """Send a request and return the response; raise `RequestError` if it is rejected or unanswered.
 
     With `waits`, the response may take any amount of time. `limit_s` overrides the command's
     timeout.
@@ -65,10 +65,10 @@ def ask(
         raise NotAnEtcd from None
 
 
-def ask_a_stream(
+def send_streaming(
     client: EndpointClient, path: str, request: Message, response: type[Some], *, limit_s: float = 0
 ) -> Some:
-    """Like `ask`, for a streaming call that returns one response per request."""
+    """Like `send_request`, for a streaming call that returns one response per request."""
     return message_in(answered(client, path, request, limit_s=limit_s), response)
 
 
@@ -77,12 +77,12 @@ def answered(
 ) -> bytes:
     """Send a request, and return the response body."""
     try:
-        answer = client.ask(http_request(path, request, waits=waits, limit_s=limit_s))
-    except NobodyAnswered as nobody:
+        response = client.send_request(http_request(path, request, waits=waits, limit_s=limit_s))
+    except AllEndpointsFailed as nobody:
         raise reason(nobody) from None
-    if answer.status != 200:
-        raise refusal(answer.body)
-    return answer.body
+    if response.status != 200:
+        raise refusal(response.body)
+    return response.body
 
 
 def listen(
@@ -94,7 +94,7 @@ def listen(
         for piece in client.pieces(http_request(path, request, waits=True, limit_s=limit_s)):
             *lines, unfinished = (unfinished + piece).split(b"\n")
             yield from (message_in(line, response) for line in lines if line)
-    except NobodyAnswered as nobody:
+    except AllEndpointsFailed as nobody:
         raise reason(nobody) from None
     if unfinished:
         yield message_in(unfinished, response)
@@ -116,7 +116,7 @@ def http_request(
 
 
 def message_in(line: bytes, response: type[Some]) -> Some:
-    """Read a line of a stream; `Trouble` if it is an error."""
+    """Read a line of a stream; `RequestError` if it is an error."""
     try:
         return read_message(response, json.loads(line)["result"], response.__name__)
     except (ValueError, LookupError, TypeError):  # a BadJson is a ValueError
@@ -126,13 +126,13 @@ def message_in(line: bytes, response: type[Some]) -> Some:
 # --- errors -------------------------------------------------------------------------------------
 
 
-def refusal(body: bytes) -> Trouble:
+def refusal(body: bytes) -> RequestError:
     """Return the error in a member's response."""
     status = status_in(body)
     return NotAnEtcd() if status is None else Rejected(status)
 
 
-def reason(nobody: NobodyAnswered) -> Trouble:
+def reason(nobody: AllEndpointsFailed) -> RequestError:
     """Return the error to report when every endpoint has failed."""
     last = nobody.troubles[-1]
     if last.body:
@@ -140,7 +140,7 @@ def reason(nobody: NobodyAnswered) -> Trouble:
     return Unreached(nobody.detail) if last.is_connection_error else last
 
 
-class Rejected(Trouble):
+class Rejected(RequestError):
     """A member responded with an error."""
 
     def __init__(self, status: Status) -> None:
@@ -149,7 +149,7 @@ class Rejected(Trouble):
         self.status = status
 
 
-class Unreached(Trouble):
+class Unreached(RequestError):
     """No endpoint could be reached. etcdctl keeps trying until it times out."""
 
     is_connection_error = True

@@ -55,49 +55,53 @@ def lines_of(fields: Iterable[Field]) -> Iterator[str]:
         yield f'"{name}" : {written(value)}' if name else ""
 
 
-def fields_of(answer: Message) -> Iterator[Field]:
+def fields_of(response: Message) -> Iterator[Field]:
     """Yield a response's field names and values."""
-    yield from header(getattr(answer, "header", None) or ResponseHeader())
-    match answer:
+    yield from header(getattr(response, "header", None) or ResponseHeader())
+    match response:
         case PutResponse():
-            if answer.prev_kv:
-                yield from pair("Prev", answer.prev_kv)
+            if response.prev_kv:
+                yield from pair("Prev", response.prev_kv)
         case RangeResponse():
-            for found in answer.kvs:
+            for found in response.kvs:
                 yield from pair("", found)
-            yield from (("More", answer.more), ("Count", answer.count))
+            yield from (("More", response.more), ("Count", response.count))
         case DeleteRangeResponse():
-            yield "Deleted", answer.deleted
-            for found in answer.prev_kvs:
+            yield "Deleted", response.deleted
+            for found in response.prev_kvs:
                 yield from pair("Prev", found)
         case TxnResponse():
-            yield "Succeeded", answer.succeeded
-            for each in answer.responses:
+            yield "Succeeded", response.succeeded
+            for each in response.responses:
                 done = each.response_range or each.response_put or each.response_delete_range
                 if done:
                     yield from fields_of(done)
         case WatchResponse():
-            for event in answer.events:
+            for event in response.events:
                 yield "Type", event.type
                 if event.prev_kv:
                     yield from pair("Prev", event.prev_kv)
                 yield from pair("", event.kv or KeyValue())
         case LeaseGrantResponse() | LeaseKeepAliveResponse():
-            yield from (("ID", answer.ID), ("TTL", answer.TTL))
+            yield from (("ID", response.ID), ("TTL", response.TTL))
         case LeaseTimeToLiveResponse():
-            yield from (("ID", answer.ID), ("TTL", answer.TTL), ("GrantedTTL", answer.grantedTTL))
-            yield from (("Key", key) for key in answer.keys)
+            yield from (
+                ("ID", response.ID),
+                ("TTL", response.TTL),
+                ("GrantedTTL", response.grantedTTL),
+            )
+            yield from (("Key", key) for key in response.keys)
         case LeaseLeasesResponse():
-            yield from (("ID", lease.ID) for lease in answer.leases)
+            yield from (("ID", lease.ID) for lease in response.leases)
         case AuthRoleListResponse():
-            yield "Roles", Bare(" ".join(map(quoted, answer.roles)))
+            yield "Roles", Bare(" ".join(map(quoted, response.roles)))
         case AuthRoleGetResponse():
-            for one in answer.perm:
+            for one in response.perm:
                 # etcdctl prints two spaces here. An unknown type is printed as a number.
                 yield "PermType", Bare(f" {getattr(one.permType, 'name', one.permType)}")
                 yield from (("Key", one.key), ("RangeEnd", one.range_end))
         case AlarmResponse():
-            for alarm in answer.alarms:
+            for alarm in response.alarms:
                 yield from (("MemberID", alarm.memberID), ("AlarmType", alarm.alarm), EMPTY_LINE)
         case (
             MemberListResponse()
@@ -106,7 +110,7 @@ def fields_of(answer: Message) -> Iterator[Field]:
             | MemberUpdateResponse()
             | MemberPromoteResponse()
         ):
-            for member in answer.members:
+            for member in response.members:
                 yield from (("ID", member.ID), ("Name", member.name))
                 yield from (("PeerURL", url) for url in member.peerURLs)
                 yield from (("ClientURL", url) for url in member.clientURLs)

@@ -31,16 +31,16 @@ from h2.exceptions import ProtocolError
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.endpoints import Endpoint
-from learnetcd.ctl.exchange import connect, earliest, left, what_broke
-from learnetcd.ctl.failures import DeadlineExceeded, NotAnEtcd, Trouble
+from learnetcd.ctl.exchange import connect, describe_failure, earliest, left
+from learnetcd.ctl.failures import DeadlineExceeded, NotAnEtcd, RequestError
 from learnetcd.etcd.v3.frames import FrameReader, framed
 from learnetcd.etcd.v3.services import path_of
 
 Some = TypeVar("Some", bound=Message)
 
 
-def ask(client: EndpointClient, name: str, request: Message, response: type[Some]) -> Some:
-    """Call the first endpoint and return its response; raise `Trouble` if the call fails."""
+def send_request(client: EndpointClient, name: str, request: Message, response: type[Some]) -> Some:
+    """Call the first endpoint and return its response; raise `RequestError` if the call fails."""
     endpoint, chosen = client.endpoints[0], client.settings
     deadline = time.monotonic() + chosen.total_timeout
     try:
@@ -55,15 +55,15 @@ def ask(client: EndpointClient, name: str, request: Message, response: type[Some
             ]
             if token := client.headers.get("Authorization"):
                 headers.append(("token", token))
-            said, body = exchange(sock, headers, framed(request.encode()), deadline)
+            message, body = exchange(sock, headers, framed(request.encode()), deadline)
     except TimeoutError:
         raise DeadlineExceeded from None
     except OSError as broken:
-        raise what_broke(endpoint, broken) from None
+        raise describe_failure(endpoint, broken) from None
     except ProtocolError:
         raise NotAnEtcd from None
-    if said.get("grpc-status") != "0":
-        raise Trouble(unquote(said.get("grpc-message", "")) or "EOF")
+    if message.get("grpc-status") != "0":
+        raise RequestError(unquote(message.get("grpc-message", "")) or "EOF")
     reader = FrameReader()
     reader.feed(body)
     return response.decode(reader.next() or b"")
@@ -87,20 +87,20 @@ def exchange(
     http.initiate_connection()
     http.send_headers(1, headers)
     http.send_data(1, request, end_stream=True)
-    said: dict[str, str] = {}
+    message: dict[str, str] = {}
     body = b""
     while True:
         sock.settimeout(left(deadline))
         sock.sendall(http.data_to_send())
         data = sock.recv(65536)
         if not data:
-            return said, body
+            return message, body
         for event in http.receive_data(data):
             match event:
                 case ResponseReceived(headers=found) | TrailersReceived(headers=found):
-                    said.update((str(name), str(value)) for name, value in found)
+                    message.update((str(name), str(value)) for name, value in found)
                 case DataReceived(data=piece, flow_controlled_length=length):
                     body += piece
                     http.acknowledge_received_data(length, 1)
                 case StreamEnded() | StreamReset() | ConnectionTerminated():
-                    return said, body
+                    return message, body

@@ -15,10 +15,10 @@ from importlib import import_module
 from learnetcd.ctl import help as helps
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
-from learnetcd.ctl.credentials import asked_for
+from learnetcd.ctl.credentials import prompt_password
 from learnetcd.ctl.explain import explained
-from learnetcd.ctl.failures import CommandEnded, Trouble
-from learnetcd.ctl.flags import Flag, Misused, Value
+from learnetcd.ctl.failures import CommandEnded, RequestError
+from learnetcd.ctl.flags import Flag, UsageError, Value
 from learnetcd.ctl.help import PROGRAM, SPOKEN_VERSION
 from learnetcd.ctl.v3.failures import NO_CONNECTION, REFUSED, error, misused
 from learnetcd.ctl.v3.flags import parse
@@ -29,17 +29,17 @@ from learnetcd.ctl.verbs import HELP, Verb
 from learnetcd.errors import UserError
 
 
-def carry_out(words: Sequence[str], before: Mapping[str, Value] | None = None) -> None:
+def execute(words: Sequence[str], before: Mapping[str, Value] | None = None) -> None:
     """Run a command line, or raise `CommandEnded`. `before` holds the shell's global flags."""
     flags = (*GLOBAL_FLAGS, HELP)
     said_here, rest = read(flags, words, "", up_to_a_word=True)
-    said = {**(before or {}), **said_here}
+    message = {**(before or {}), **said_here}
     if rest[:1] == ["help"]:
-        said["help"], rest = True, rest[1:]
+        message["help"], rest = True, rest[1:]
     name, rest = rest[0] if rest else "", rest[1:]
     if name in GROUPS:
         more, rest = read(flags, rest, name, up_to_a_word=True)
-        said |= more
+        message |= more
         name, rest = " ".join([name, *rest[:1]]), rest[1:]
     verb = find(name)
     if verb is None:
@@ -53,32 +53,32 @@ def carry_out(words: Sequence[str], before: Mapping[str, Value] | None = None) -
         at = rest.index("--")
         rest, command = rest[:at], rest[at:]
     more, arguments = read((*flags, *verb.flags), rest, name)
-    said |= more
-    if said.get("help"):
+    message |= more
+    if message.get("help"):
         print(helps.of_a_verb(verb))
     else:
-        carry_out_verb(verb, said, arguments + command)
+        execute_verb(verb, message, arguments + command)
 
 
-def carry_out_verb(verb: Verb, said: dict[str, Value], arguments: Sequence[str]) -> None:
+def execute_verb(verb: Verb, message: dict[str, Value], arguments: Sequence[str]) -> None:
     """Call the function of a verb."""
     if verb.exactly not in (None, len(arguments)):
         raise misused(verb.otherwise)
-    said = with_password(with_variables(said, os.environ))
-    chosen = settings(said)
-    call = Call(chosen, said, arguments, EndpointClient(chosen), said)
+    message = with_password(with_variables(message, os.environ))
+    chosen = settings(message)
+    call = Call(chosen, message, arguments, EndpointClient(chosen), message)
     if chosen.explain:
         explained(call.client, partial(work, verb, call))
     else:
         work(verb, call)
 
 
-def with_password(said: dict[str, Value]) -> dict[str, Value]:
+def with_password(message: dict[str, Value]) -> dict[str, Value]:
     """Ask for the password of a user, if it was not given."""
-    user = str(said.get("user", ""))
-    if not user or ":" in user or said.get("password"):
-        return said
-    return {**said, "password": asked_for("Password: ")}
+    user = str(message.get("user", ""))
+    if not user or ":" in user or message.get("password"):
+        return message
+    return {**message, "password": prompt_password("Password: ")}
 
 
 def work(verb: Verb, call: Call) -> None:
@@ -89,30 +89,30 @@ def work(verb: Verb, call: Call) -> None:
         if call.settings.username:
             log_in(call)
         function(call)
-    except Trouble as trouble:
-        raise error(trouble) from None
-    except UserError as mistake:
-        raise error(str(mistake)) from None
+    except RequestError as failure:
+        raise error(failure) from None
+    except UserError as problem:
+        raise error(str(problem)) from None
 
 
 def log_in(call: Call) -> None:
     """Authenticate, or end the command."""
     try:
         authenticate(call)
-    except Trouble as trouble:
-        if str(trouble) != "etcdserver: authentication is not enabled":
-            raise error(trouble, NO_CONNECTION) from None
+    except RequestError as failure:
+        if str(failure) != "etcdserver: authentication is not enabled":
+            raise error(failure, NO_CONNECTION) from None
 
 
 def authenticate(call: Call) -> None:
     """Get a token for the user, and send it with each request."""
     from learnetcd.core.wire.rpcpb.auth import AuthenticateRequest, AuthenticateResponse
-    from learnetcd.ctl.v3.gateway import ask  # lazy imports: few commands authenticate
+    from learnetcd.ctl.v3.gateway import send_request  # lazy imports: few commands authenticate
 
     name, colon, password = call.settings.username.partition(":")
     request = AuthenticateRequest(name, password if colon else call.text("password"))
-    answer = ask(call.client, "auth/authenticate", request, AuthenticateResponse)
-    call.client.headers["Authorization"] = answer.token
+    response = send_request(call.client, "auth/authenticate", request, AuthenticateResponse)
+    call.client.headers["Authorization"] = response.token
 
 
 def version(call: Call) -> None:
@@ -129,7 +129,7 @@ def read(
     """Parse flags; on failure, report the error and point to the help."""
     try:
         return parse(flags, words, up_to_a_word=up_to_a_word)
-    except Misused as misuse:
+    except UsageError as misuse:
         how = " ".join([PROGRAM, *name.split(), "--help"])
         raise CommandEnded(REFUSED, f"Error: {misuse}\nRun '{how}' for usage.\n") from None
 

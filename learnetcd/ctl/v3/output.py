@@ -32,19 +32,19 @@ from learnetcd.text import bytes_to_text
 
 
 def show(
-    call: Call, answer: Message, simple: Iterable[str], json: dict[str, Any] | None = None
+    call: Call, response: Message, simple: Iterable[str], json: dict[str, Any] | None = None
 ) -> None:
     """Print a response. `simple` holds its lines in that format; `json` overrides its JSON."""
     match call.form:
         case "simple":
             print_lines(simple)
         case "json":
-            print_lines([go_json(as_json(answer) if json is None else json)])
+            print_lines([go_json(as_json(response) if json is None else json)])
         case "fields":
-            print_lines(lines_of(fields_of(answer)))
+            print_lines(lines_of(fields_of(response)))
         case "protobuf":
             sys.stdout.flush()
-            sys.stdout.buffer.write(answer.encode())
+            sys.stdout.buffer.write(response.encode())
             sys.stdout.flush()
         case other:
             raise unsupported(other)

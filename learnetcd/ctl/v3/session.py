@@ -35,8 +35,8 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseRevokeResponse,
 )
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.failures import DeadlineExceeded, Trouble
-from learnetcd.ctl.v3.gateway import Rejected, ask, ask_a_stream
+from learnetcd.ctl.failures import DeadlineExceeded, RequestError
+from learnetcd.ctl.v3.gateway import Rejected, send_request, send_streaming
 from learnetcd.ctl.v3.line import authenticate
 
 Some = TypeVar("Some", bound=Message)
@@ -83,12 +83,12 @@ class Session:
         def renew(limit_s: float) -> None:
             requested_at, request = now(), LeaseKeepAliveRequest(self.lease)
             path, response = "lease/keepalive", LeaseKeepAliveResponse
-            renewed = ask_a_stream(call.client, path, request, response, limit_s=limit_s)
+            renewed = send_streaming(call.client, path, request, response, limit_s=limit_s)
             self.valid_until = requested_at + renewed.TTL
             self.has_ended = renewed.TTL <= 0
 
         while not (self.has_ended or is_done.wait(self._pause_s())):
-            with suppress(Trouble):
+            with suppress(RequestError):
                 retry(call, renew, self.ttl_s, min(FIRST_LIMIT_S, self.ttl_s / 5))
 
     def _pause_s(self) -> float:
@@ -100,7 +100,7 @@ def session(call: Call, ttl_s: int) -> Iterator[Session]:
     """Keep a new lease alive until the block ends, then revoke it. SIGTERM acts like Ctrl+C."""
     own, is_done = grant(call, ttl_s), Event()
     client = copy(call.client)  # for another thread, whose requests `--explain` leaves out
-    client.on_answer = lambda request, answer: None
+    client.on_answer = lambda request, response: None
     Thread(target=own.keep_alive, args=(replace(call, client=client), is_done), daemon=True).start()
     before = signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
@@ -108,10 +108,10 @@ def session(call: Call, ttl_s: int) -> Iterator[Session]:
     finally:
         signal.signal(signal.SIGTERM, before)
         is_done.set()
-        with suppress(Trouble):  # without a response, the lease expires
+        with suppress(RequestError):  # without a response, the lease expires
             request = LeaseRevokeRequest(own.lease)
             seconds = min(call.settings.total_timeout, own.seconds_left)
-            ask_until_answered(call, "lease/revoke", request, LeaseRevokeResponse, seconds)
+            send_until_response(call, "lease/revoke", request, LeaseRevokeResponse, seconds)
 
 
 def grant(call: Call, ttl_s: int) -> Session:
@@ -120,7 +120,9 @@ def grant(call: Call, ttl_s: int) -> Session:
     while True:
         requested_at, attempts = now(), attempts - 1
         try:
-            granted = ask(call.client, "lease/grant", LeaseGrantRequest(ttl_s), LeaseGrantResponse)
+            granted = send_request(
+                call.client, "lease/grant", LeaseGrantRequest(ttl_s), LeaseGrantResponse
+            )
             return Session(granted, requested_at)
         except DeadlineExceeded:
             if not attempts:
@@ -130,12 +132,14 @@ def grant(call: Call, ttl_s: int) -> Session:
 # --- retries ------------------------------------------------------------------------------------
 
 
-def ask_until_answered(
+def send_until_response(
     call: Call, path: str, request: Message, response: type[Some], seconds: float = inf
 ) -> Some:
     """Send an idempotent request to each member in turn until one responds."""
     return retry(
-        call, lambda limit_s: ask(call.client, path, request, response, limit_s=limit_s), seconds
+        call,
+        lambda limit_s: send_request(call.client, path, request, response, limit_s=limit_s),
+        seconds,
     )
 
 
@@ -161,9 +165,9 @@ def retry(
                 raise
             if now() >= give_up_at:
                 raise
-        except Trouble as trouble:
+        except RequestError as error:
             if now() >= give_up_at:
                 raise
-            if isinstance(trouble, DeadlineExceeded):
+            if isinstance(error, DeadlineExceeded):
                 limit_s = min(limit_s * 1.5, max(call.settings.total_timeout, limit_s))
         time.sleep(RETRY_S)

@@ -18,7 +18,7 @@ from learnetcd.ctl import endpoints
 from learnetcd.ctl.credentials import Certificates
 from learnetcd.ctl.endpoints import BadUrl, Endpoint
 from learnetcd.ctl.failures import CommandEnded
-from learnetcd.ctl.flags import Flag, FlagKind, Misused, Value
+from learnetcd.ctl.flags import Flag, FlagKind, UsageError, Value
 from learnetcd.ctl.settings import Settings
 from learnetcd.ctl.v3.failures import BAD_FEATURE, error, misused
 from learnetcd.ctl.v3.flags import value_of
@@ -71,44 +71,46 @@ GLOBAL_FLAGS = (
 FORMATS = ("simple", "json", "fields", "protobuf", "table")
 
 
-def with_variables(said: Mapping[str, Value], environment: Mapping[str, str]) -> dict[str, Value]:
+def with_variables(
+    message: Mapping[str, Value], environment: Mapping[str, str]
+) -> dict[str, Value]:
     """Return the given flags, filling in missing ones from the environment."""
-    found = dict(said)
+    found = dict(message)
     for flag in GLOBAL_FLAGS:
         variable = f"ETCDCTL_{flag.name.upper().replace('-', '_')}"
-        if flag.name not in said and (text := environment.get(variable)):
+        if flag.name not in message and (text := environment.get(variable)):
             try:
                 found[flag.name] = value_of(flag, text)
-            except Misused as misuse:
+            except UsageError as misuse:
                 raise misused(f"{variable}: {misuse}") from None
     return found
 
 
-def settings(said: Mapping[str, Value]) -> Settings:
+def settings(message: Mapping[str, Value]) -> Settings:
     """Build the settings from the given flags."""
-    form = str(said.get("write-out", "simple"))
+    form = str(message.get("write-out", "simple"))
     if form not in FORMATS:
         raise error("unsupported output format", BAD_FEATURE)
-    ca, cert, key = (str(said.get(name, "")) for name in ("cacert", "cert", "key"))
-    are_checked = not said.get("insecure-skip-tls-verify", False)
-    is_secure = bool(ca or cert or key) or not said.get("insecure-transport", True)
-    named = str(said.get("endpoints", DEFAULT)).split(",")
+    ca, cert, key = (str(message.get(name, "")) for name in ("cacert", "cert", "key"))
+    are_checked = not message.get("insecure-skip-tls-verify", False)
+    is_secure = bool(ca or cert or key) or not message.get("insecure-transport", True)
+    named = str(message.get("endpoints", DEFAULT)).split(",")
     try:
         found = tuple(endpoint(text, is_secure=is_secure) for text in named)
-    except BadUrl as trouble:
-        raise misused(str(trouble)) from None
+    except BadUrl as failure:
+        raise misused(str(failure)) from None
     return Settings(
         found,
         output=form,
         sync=False,
         timeout=0,
-        total_timeout=float(said.get("command-timeout", 5)),
-        debug=bool(said.get("debug", False)),
-        explain=bool(said.get("explain", False)),
-        curl=bool(said.get("curl", False)),
-        username=str(said.get("user", "")),
+        total_timeout=float(message.get("command-timeout", 5)),
+        debug=bool(message.get("debug", False)),
+        explain=bool(message.get("explain", False)),
+        curl=bool(message.get("curl", False)),
+        username=str(message.get("user", "")),
         certificates=usable(Certificates(ca, cert, key, are_checked)),
-        connect_timeout=float(said.get("dial-timeout", 2)),
+        connect_timeout=float(message.get("dial-timeout", 2)),
     )
 
 

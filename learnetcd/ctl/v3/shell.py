@@ -20,4 +20,4 @@ def shell(call: Call) -> None:
     from learnetcd.ctl.v3 import line  # a circular import, through the verb table
 
     before = {**call.said_before, "curl": True}
-    of_v2.repeat(call, partial(line.carry_out, before=before), candidates)
+    of_v2.repeat(call, partial(line.execute, before=before), candidates)

@@ -175,6 +175,6 @@ def changed(known: Names, granted: Names, revoked: Names, what: str) -> Names:
     return tuple(sorted(patterns - set(revoked or ())))
 
 
-def conflict(words: str) -> Refused:
+def conflict(message: str) -> Refused:
     """Build the error for a change that conflicts with the account's current state."""
-    return Refused(409, f"auth: {words}")
+    return Refused(409, f"auth: {message}")

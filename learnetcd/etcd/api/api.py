@@ -92,7 +92,7 @@ class Api:
         paths = target.paths_of(request)
         if paths is None:
             return responses.bad_request()
-        if not cors.is_called_by_its_name(self.facts.hosts, request):
+        if not cors.is_allowed_host(self.facts.hosts, request):
             return cors.misdirected(cors.host_in(request))
         headers = cors.sharing(self.facts.origins, request)
         if request.method == "OPTIONS":

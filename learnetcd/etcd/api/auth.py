@@ -184,7 +184,9 @@ def create_user(call: Call, change: UserChange, status: int) -> Result:
     def write(hash: str) -> Result:
         refusals = {KEY_EXISTS: message(409, f"auth: User {change.name} already exists.")}
         asked = put(child(USERS, made.name), User(made.name, hash, made.roles).as_json(), new=True)
-        return prepared(call, partial(ask, asked, partial(line, user_json(made), status), refusals))
+        return prepared(
+            call, partial(submit_then, asked, partial(line, user_json(made), status), refusals)
+        )
 
     return with_hash(call, change.password, write)
 
@@ -199,7 +201,7 @@ def change_user(call: Call, change: UserChange) -> Result:
     def write(hash: str) -> Result:
         after = changed_user(known, change, hash)
         asked = put(child(USERS, change.name), after.as_json(), new=False)
-        return prepared(call, partial(ask, asked, partial(line, user_json(after))))
+        return prepared(call, partial(submit_then, asked, partial(line, user_json(after))))
 
     return with_hash(call, change.password, write) if change.password else write(known.hash)
 
@@ -223,7 +225,7 @@ def delete_user(call: Call, name: str) -> Result:
     if accounts.are_enabled(call.member.store) and name == ROOT:
         raise Refused(403, "auth: Cannot delete root user while auth is enabled.")
     refusals = {KEY_NOT_FOUND: message(404, f"auth: User {name} does not exist")}
-    return prepared(call, partial(ask, delete(child(USERS, name)), success, refusals))
+    return prepared(call, partial(submit_then, delete(child(USERS, name)), success, refusals))
 
 
 # -- roles ------------------------------------------------------------------------------------
@@ -237,7 +239,7 @@ def put_role(call: Call, name: str) -> Result:
     is_new = not change.grant and not change.revoke
     if not is_new and change.permissions:
         raise Refused(400, "Role JSON contains both permissions and grant/revoke")
-    refuse_root(name)
+    reject_root_change(name)
     if is_new:
         return create_role(call, Role(name, change.permissions))
     return after_earlier_writes(call, child(ROLES, name), partial(change_role, call, change))
@@ -247,7 +249,7 @@ def create_role(call: Call, made: Role) -> Result:
     """Create a role."""
     refusals = {KEY_EXISTS: message(409, f"auth: Role {made.name} already exists.")}
     asked = put(child(ROLES, made.name), made.as_json(), new=True)
-    return prepared(call, partial(ask, asked, partial(line, made.as_json(), 201), refusals))
+    return prepared(call, partial(submit_then, asked, partial(line, made.as_json(), 201), refusals))
 
 
 def change_role(call: Call, change: RoleChange) -> Result:
@@ -257,17 +259,17 @@ def change_role(call: Call, change: RoleChange) -> Result:
         raise Refused(404, f"auth: Role {change.name} does not exist.")
     after = changed_role(known, change)
     asked = put(child(ROLES, change.name), after.as_json(), new=False)
-    return prepared(call, partial(ask, asked, partial(line, after.as_json())))
+    return prepared(call, partial(submit_then, asked, partial(line, after.as_json())))
 
 
 def delete_role(call: Call, name: str) -> Result:
     """Delete a role. Its name remains in the role lists of users who had it."""
-    refuse_root(name)
+    reject_root_change(name)
     refusals = {KEY_NOT_FOUND: message(404, f"auth: Role {name} doesn't exist.")}
-    return prepared(call, partial(ask, delete(child(ROLES, name)), success, refusals))
+    return prepared(call, partial(submit_then, delete(child(ROLES, name)), success, refusals))
 
 
-def refuse_root(name: str) -> None:
+def reject_root_change(name: str) -> None:
     """Reject changes to the root role, so that no user can take away its permissions."""
     if name == ROOT:
         raise Refused(403, f"auth: Cannot modify role {name}: is root role.")
@@ -306,17 +308,17 @@ def switch_on_with_root(call: Call) -> Result:
     store = call.member.store
     if accounts.user(store, ROOT) is None:
         raise Refused(409, "auth: No root user available, please create one")
-    switch = partial(ask, put(ENABLED, "true", new=False), success)
+    switch = partial(submit_then, put(ENABLED, "true", new=False), success)
     if accounts.role(store, GUEST) is not None:
         return switch()
-    return ask(put(child(ROLES, GUEST), GUEST_ROLE.as_json(), new=True), switch)
+    return submit_then(put(child(ROLES, GUEST), GUEST_ROLE.as_json(), new=True), switch)
 
 
 def switch_off(call: Call) -> Result:
     """Disable authentication."""
     if not accounts.are_enabled(call.member.store):
         raise Refused(409, "auth: already disabled")
-    return ask(put(ENABLED, "false", new=False), success)
+    return submit_then(put(ENABLED, "false", new=False), success)
 
 
 # -- asking the cluster -----------------------------------------------------------------------
@@ -337,7 +339,7 @@ def success() -> HttpResponse:
     return DONE
 
 
-def ask(
+def submit_then(
     asked: KeyRequest, then: Callable[[], Result], refusals: dict[int, HttpResponse] | None = None
 ) -> Submission:
     """Submit a request and call `then` on success. `refusals` maps error codes to responses."""

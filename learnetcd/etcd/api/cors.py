@@ -43,7 +43,7 @@ def sharing_with(origin: str) -> Headers:
 FOR_ALL = sharing_with("*")
 
 
-def is_called_by_its_name(hosts: frozenset[str], request: HttpRequest) -> bool:
+def is_allowed_host(hosts: frozenset[str], request: HttpRequest) -> bool:
     """Whether the request is for a host name on the list."""
     return "*" in hosts or host_in(request) in hosts
 

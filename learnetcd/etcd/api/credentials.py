@@ -59,7 +59,7 @@ def identified(
         return refusal
 
     def looked_up_again() -> Result:
-        now = still_there(member.store, known)  # looking it up again: the check is slow
+        now = reload_user(member.store, known)  # looking it up again: the check is slow
         return refusal if now is None else then(now)
 
     def check() -> Callable[[], Result]:
@@ -69,7 +69,7 @@ def identified(
     return SlowWork(check)
 
 
-def still_there(store: Store, known: User) -> User | None:
+def reload_user(store: Store, known: User) -> User | None:
     """Reload a user, returning None if they were deleted or their password changed."""
     now = accounts.user(store, known.name)
     return now if now is not None and now.hash == known.hash else None
@@ -116,7 +116,7 @@ def may_still_watch(store: Store, who: User | None, key: str, *, recursive: bool
     if not accounts.are_enabled(store):
         return True
     if who is not None:
-        who = still_there(store, who)
+        who = reload_user(store, who)
         if who is None:
             return False  # the old password may have been stolen
     return accounts.may_use(store, who, key, recursive=recursive, write=False)

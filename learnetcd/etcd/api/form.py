@@ -121,13 +121,13 @@ def media_type(request: HttpRequest) -> str:
         return FORM
     name, semicolon, parameters = header.partition(";")
     name = name.strip().lower()
-    refuse_misspelt(name)
+    validate_media_type(name)
     if not _PARAMETERS.fullmatch(semicolon + parameters):
         raise refused("mime: invalid media parameter")
     return name
 
 
-def refuse_misspelt(name: str) -> None:
+def validate_media_type(name: str) -> None:
     """Reject a media type unless it is one token, or two separated by a slash."""
     parts = re.fullmatch(rf"({_TOKEN})?(/?)({_TOKEN})?(.*)", name, re.DOTALL)
     assert parts is not None, "everything in the pattern is optional"

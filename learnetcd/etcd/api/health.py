@@ -45,8 +45,8 @@ def health(call: Call) -> Result:
     meters = call.facts.meters
     if has_alarm(call) or not call.member.raft.leader:
         return verdict(meters, is_healthy=False)
-    question = KeyRequest(Method.GET, "/", read=ReadKind.QUORUM)
-    return Submission(question, partial(verdict_of, meters), timeout_ms=TIMEOUT_MS)
+    request = KeyRequest(Method.GET, "/", read=ReadKind.QUORUM)
+    return Submission(request, partial(verdict_of, meters), timeout_ms=TIMEOUT_MS)
 
 
 def has_alarm(call: Call) -> bool:

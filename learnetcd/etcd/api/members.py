@@ -37,7 +37,7 @@ from learnetcd.etcd.api.member_changes import (
     unsafe_to_add,
     unsafe_to_remove,
 )
-from learnetcd.etcd.api.peer_urls import NotUnderstood, peer_urls_in
+from learnetcd.etcd.api.peer_urls import BadRequest, peer_urls_in
 from learnetcd.etcd.api.responses import JSON, message, not_allowed, text
 
 PREFIX = "/v2/members"
@@ -124,7 +124,7 @@ def add(call: Call) -> Result:
     """POST: add a member. It gets an ID now, but has no name until it starts."""
     try:
         urls = peer_urls_in(call.request)
-    except NotUnderstood as error:
+    except BadRequest as error:
         return message(error.status, str(error))
     member = added(call.member, urls)
     if unsafe_to_add(call.member, call.facts, member):
@@ -142,7 +142,7 @@ def update(call: Call, name: str) -> Result:
         return unknown
     try:
         urls = peer_urls_in(call.request)
-    except NotUnderstood as error:
+    except BadRequest as error:
         return message(error.status, str(error))
     member = ClusterMember(member_id, peer_urls=urls)
     refusals = {ID_NOT_FOUND: unknown, URL_EXISTS: message(409, URL_EXISTS)}

@@ -24,7 +24,7 @@ LAST_PORT = 65535
 _NOT_IN_A_URL = re.compile(r"[\x00-\x20\x7f\ud800-\udfff]|%(?![0-9A-Fa-f]{2})")
 
 
-class NotUnderstood(Exception):
+class BadRequest(Exception):
     """A malformed request, with the HTTP status to return."""
 
     def __init__(self, status: int, words: str) -> None:
@@ -40,10 +40,10 @@ def peer_urls_in(request: HttpRequest) -> tuple[str, ...]:
     # etcd's comparison is case-sensitive unless parameters follow the media type.
     kind = name.lower().strip() if semicolon else kind
     if kind != "application/json":
-        raise NotUnderstood(415, f"Bad Content-Type {kind}, accept application/json")
+        raise BadRequest(415, f"Bad Content-Type {kind}, accept application/json")
     urls = listed_in(object_in(request.body))
     if not urls:
-        raise NotUnderstood(400, "no valid URLs given")
+        raise BadRequest(400, "no valid URLs given")
     return tuple(sorted(map(checked, urls)))
 
 
@@ -53,16 +53,16 @@ def object_in(body: bytes) -> dict[str, object]:
     try:
         value = json.loads(text)
     except RecursionError:
-        raise NotUnderstood(400, "exceeded max depth") from None
+        raise BadRequest(400, "exceeded max depth") from None
     except json.JSONDecodeError as error:
         is_cut_off = not text[error.pos :].strip() or error.msg.startswith("Unterminated string")
         if is_cut_off:
-            raise NotUnderstood(400, "unexpected end of JSON input") from None
-        raise NotUnderstood(400, f"invalid character {text[error.pos]!r} in JSON input") from None
+            raise BadRequest(400, "unexpected end of JSON input") from None
+        raise BadRequest(400, f"invalid character {text[error.pos]!r} in JSON input") from None
     except ValueError as error:  # a number with too many digits for Python
-        raise NotUnderstood(400, str(error)) from None
+        raise BadRequest(400, str(error)) from None
     if not isinstance(value, dict | None):
-        raise NotUnderstood(400, f"expected a JSON object, found {json.dumps(value)[:40]}")
+        raise BadRequest(400, f"expected a JSON object, found {json.dumps(value)[:40]}")
     return value or {}
 
 
@@ -75,7 +75,7 @@ def listed_in(whole: dict[str, object]) -> list[str]:
     if urls is None:
         return []
     if not isinstance(urls, list) or not all(isinstance(url, str) for url in urls):
-        raise NotUnderstood(400, "expected a list of strings in peerURLs")
+        raise BadRequest(400, "expected a list of strings in peerURLs")
     return urls
 
 
@@ -83,19 +83,19 @@ def checked(url: str) -> str:
     """Validate and normalize a peer URL."""
     url = url.strip()
     if _NOT_IN_A_URL.search(url):
-        raise NotUnderstood(400, f"parse {url!r}: invalid character in URL")
+        raise BadRequest(400, f"parse {url!r}: invalid character in URL")
     parts = _URL.fullmatch(url)
     assert parts is not None, "everything in the pattern is optional"
     scheme, host, path = parts.groups()
     if (scheme or "").lower() not in SCHEMES:
-        raise NotUnderstood(400, f"URL scheme must be http, https, unix, or unixs: {url}")
+        raise BadRequest(400, f"URL scheme must be http, https, unix, or unixs: {url}")
     address = _HOST_AND_PORT.fullmatch(host.rpartition("@")[2])
     if not address:
-        raise NotUnderstood(400, f'URL address does not have the form "host:port": {url}')
+        raise BadRequest(400, f'URL address does not have the form "host:port": {url}')
     if not is_port(address[1]):
-        raise NotUnderstood(400, f"parse {url!r}: invalid port {address[1]!r} after host")
+        raise BadRequest(400, f"parse {url!r}: invalid port {address[1]!r} after host")
     if path:
-        raise NotUnderstood(400, f"URL must not contain a path: {url}")
+        raise BadRequest(400, f"URL must not contain a path: {url}")
     return scheme.lower() + url[len(scheme) :]
 
 

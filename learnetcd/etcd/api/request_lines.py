@@ -115,11 +115,11 @@ def etcdctl_of(request: Request, url: str, *flags: str) -> str:
 
     Without `--no-sync`, etcdctl would fetch the member list and then contact any member.
     """
-    words = _verb(request)
-    if not all(map(curl.is_argument, words)):
+    args = _verb(request)
+    if not all(map(curl.is_argument, args)):
         return ""
     whom = ["--endpoints", url, "--no-sync"]
-    return shlex.join(["etcdctl", *whom, *flags, *words]) if words else ""
+    return shlex.join(["etcdctl", *whom, *flags, *args]) if args else ""
 
 
 def _verb(request: Request) -> list[str]:

@@ -27,9 +27,9 @@ NO_SNIFFING = ("X-Content-Type-Options", "nosniff")
 """Prevents a browser from interpreting plain text as a script and running it."""
 
 
-def text(words: str) -> HttpResponse:
+def text(content: str) -> HttpResponse:
     """Build a plain-text response."""
-    return HttpResponse(200, (PLAIN_TEXT,), words.encode())
+    return HttpResponse(200, (PLAIN_TEXT,), content.encode())
 
 
 def json_page(written: str) -> HttpResponse:
@@ -37,9 +37,9 @@ def json_page(written: str) -> HttpResponse:
     return HttpResponse(200, (JSON,), written.encode())
 
 
-def refusal(status: int, words: str, *headers: tuple[str, str]) -> HttpResponse:
+def refusal(status: int, content: str, *headers: tuple[str, str]) -> HttpResponse:
     """Build an error response containing one line of text."""
-    return HttpResponse(status, (*headers, PLAIN_TEXT, NO_SNIFFING), f"{words}\n".encode())
+    return HttpResponse(status, (*headers, PLAIN_TEXT, NO_SNIFFING), f"{content}\n".encode())
 
 
 def not_found() -> HttpResponse:
@@ -81,7 +81,7 @@ def bad_request() -> HttpResponse:
     return HttpResponse(400, (PLAIN_TEXT,), b"400 Bad Request")
 
 
-def message(status: int, words: str) -> HttpResponse:
+def message(status: int, content: str) -> HttpResponse:
     """Build a machine-readable error: one JSON object with no trailing newline."""
-    body = event_json.fields([("message", event_json.string(words))])
+    body = event_json.fields([("message", event_json.string(content))])
     return HttpResponse(status, (JSON,), body.encode())

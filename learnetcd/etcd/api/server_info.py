@@ -37,7 +37,7 @@ def no_clock() -> float:
     return 0.0
 
 
-def nobody_else(member_id: int) -> float:
+def never_connected(member_id: int) -> float:
     """The default connection time: no peer is connected."""
     return 0.0
 
@@ -99,7 +99,7 @@ class Facts:
     meters: Meters = field(default_factory=Meters)
     clock: Callable[[], float] = no_clock
     """Seconds since an arbitrary point, for measuring durations."""
-    connected_for_s: Callable[[int], float] = nobody_else
+    connected_for_s: Callable[[int], float] = never_connected
     """How many seconds a peer has been continuously connected; 0 if it is disconnected."""
     usage: Callable[[], Usage] = Usage
     """Returns the process's current resource usage."""

@@ -74,21 +74,21 @@ class Story:
         """The number of the input that started the story; 0 until then."""
         self._heard: list[Heard] = []
 
-    def hear(self, heard: Heard) -> None:
+    def hear(self, traced: Heard) -> None:
         """Buffer an event if it might belong to the story."""
-        event = heard.event
+        event = traced.event
         if not self._began_in:
             if isinstance(event, RequestReceived) and event.request is self.request:
-                self._id, self._began_in = event.request_id, heard.input_number
-                self._heard.append(heard)
+                self._id, self._began_in = event.request_id, traced.input_number
+                self._heard.append(traced)
         elif not self.is_over and len(self._heard) < MOST_EVENTS:
-            self._heard.append(heard)
+            self._heard.append(traced)
             self.is_over = isinstance(event, ENDS) and event.request_id == self._id
 
     def events(self) -> list[Heard]:
         """The events of the story, in the order in which they happened."""
         entry, matched = self._entry(), set[int]()
-        return [heard for heard in self._heard if self._belongs(heard, entry, matched)]
+        return [traced for traced in self._heard if self._belongs(traced, entry, matched)]
 
     def _entry(self) -> int:
         """Return the index of the last entry applied before the response, or 0 if none was."""
@@ -102,8 +102,8 @@ class Story:
         ]
         return applied[-1] if applied else 0
 
-    def _belongs(self, heard: Heard, entry: int, matched: set[int]) -> bool:
-        event: TraceEvent = heard.event
+    def _belongs(self, traced: Heard, entry: int, matched: set[int]) -> bool:
+        event: TraceEvent = traced.event
         match event:
             case (
                 RequestReceived()
@@ -125,5 +125,5 @@ class Story:
             return event.first <= entry <= event.last
         if isinstance(event, JUST_BEFORE):
             end = self._heard[-1]
-            return (heard.input_number, heard.ordinal + 1) == (end.input_number, end.ordinal)
-        return isinstance(event, AT_ONCE) and heard.input_number == self._began_in
+            return (traced.input_number, traced.ordinal + 1) == (end.input_number, end.ordinal)
+        return isinstance(event, AT_ONCE) and traced.input_number == self._began_in

@@ -75,18 +75,18 @@ def plain_sentence(event: TraceEvent, member: int) -> str:
     return event.sentence(member_name(member))
 
 
-def as_json(heard: Heard, sentence: Sentence = plain_sentence) -> dict[str, Any]:
+def as_json(traced: Heard, sentence: Sentence = plain_sentence) -> dict[str, Any]:
     """Convert an event to a JSON object."""
-    event = without_secrets(heard.event)
-    if event is not heard.event:
+    event = without_secrets(traced.event)
+    if event is not traced.event:
         sentence = plain_sentence  # this one does not need the hidden fields
     return {
-        "id": f"{heard.member:x}.{heard.input_number}.{heard.ordinal}",
-        "at_ms": heard.cause.at,
-        "cause": type(heard.cause).__name__,
+        "id": f"{traced.member:x}.{traced.input_number}.{traced.ordinal}",
+        "at_ms": traced.cause.at,
+        "cause": type(traced.cause).__name__,
         "kind": type(event).__name__,
         "fields": {field.name: plainly(getattr(event, field.name)) for field in fields(event)},
-        "sentence": clipped(sentence(event, heard.member)),
+        "sentence": clipped(sentence(event, traced.member)),
         "citation": event.citation,
         "source": event.source,
         "landmark": event.landmark,

@@ -78,11 +78,11 @@ def read(file: Readable) -> Mvcc | None:
     reading = Reading(file, file.path, newest_meta(file))
     try:
         return buckets.load({name: reading.bucket(name).items() for name in buckets.OF_THE_STORE})
-    except Malformed as trouble:
-        raise DataRefused(file.path, None, str(trouble)) from None
+    except Malformed as error:
+        raise DataRefused(file.path, None, str(error)) from None
 
 
-def is_mere_index(file: Readable) -> bool:
+def is_placeholder(file: Readable) -> bool:
     """Whether this is learnetcd 0.1's placeholder, with an index for etcd but no v3 store.
 
     The placeholder had three pages and was never modified. A database written by the current

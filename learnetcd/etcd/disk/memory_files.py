@@ -155,14 +155,14 @@ class MemoryFiles:
 
     # --- faults --------------------------------------------------------------------------------
 
-    def call(self, words: str, content: _Bytes | None = None) -> Fault | None:
+    def call(self, message: str, content: _Bytes | None = None) -> Fault | None:
         """Record a mutating call, and inject the fault scheduled for it, if any."""
-        self.before_call(words)
+        self.before_call(message)
         fault = self.faults.get(len(self.calls))
-        self.calls.append(words)
+        self.calls.append(message)
         if self._is_off or fault is Fault.POWER:
             self._is_off = True
-            raise PowerFailed(words)
+            raise PowerFailed(message)
         if fault is Fault.FAILS:
             if content is not None:
                 content.safe = _survivor(content, lambda: False)
@@ -283,7 +283,7 @@ class MemoryFiles:
         folder.changes.append(dict(folder.now))
 
 
-def _nothing(words: str) -> None:
+def _nothing(message: str) -> None:
     """Do nothing."""
 
 

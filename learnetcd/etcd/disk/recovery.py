@@ -112,9 +112,9 @@ def recover(
             _read(directory, placed, replay)
     try:
         stored = replay.stored()
-    except NoHistory as trouble:
+    except NoHistory as error:
         path = f"{directory.wal}/{found.segments[-1]}"
-        raise DataRefused(path, found.end, str(trouble)) from None
+        raise DataRefused(path, found.end, str(error)) from None
     v3 = V3Found(None, None)
     if with_v3:
         v3 = v3_recovery.find(files, directory, snapshot, lambda: _entries(directory, found))
@@ -133,9 +133,9 @@ def _meaning(directory: Directory, chosen: raftpb.Snapshot) -> Snapshot:
     """Decode a snapshot whose checksum has been verified."""
     try:
         return mapping.from_snapshot(chosen)
-    except SavedStoreRefused as trouble:
+    except SavedStoreRefused as error:
         path = f"{directory.snap}/{snapshots.name_of(chosen)}"
-        raise DataRefused(path, None, str(trouble)) from None
+        raise DataRefused(path, None, str(error)) from None
 
 
 def _markers(directory: Directory, found: Scan) -> list[SnapshotName]:
@@ -189,9 +189,9 @@ def _read(directory: Directory, placed: Placed, replay: Replay) -> None:
                 replay.read_marker(marker.index, marker.term)
             case RecordType.METADATA | RecordType.CRC:
                 pass  # already checked by `scan`
-    except (NoHistory, Malformed) as trouble:
+    except (NoHistory, Malformed) as error:
         path = f"{directory.wal}/{placed.segment}"
-        raise DataRefused(path, placed.at.offset, str(trouble)) from None
+        raise DataRefused(path, placed.at.offset, str(error)) from None
 
 
 def _decoded(directory: Directory, placed: Placed, message: type[Some]) -> Some:

@@ -59,7 +59,7 @@ class Replay:
 
     def read_entry(self, entry: Entry) -> None:
         """Add an entry, discarding any existing entries at or after its index."""
-        self._refuse_unlikely(entry)
+        self._validate_entry(entry)
         base = self.snapshot.index
         self.entries.truncate(max(entry.index, base + 1))
         if entry.index > base:
@@ -69,7 +69,7 @@ class Replay:
         self.last_written = entry.index
         self._has_read_an_entry = True
 
-    def _refuse_unlikely(self, entry: Entry) -> None:
+    def _validate_entry(self, entry: Entry) -> None:
         # Reading may start in the middle of the log, but must not leave a gap after the snapshot.
         end = self.last_written if self._has_read_an_entry else self.snapshot.index
         if not 0 < entry.index <= end + 1:
@@ -106,7 +106,7 @@ class Replay:
                 f"the vote changes from {old.vote:x} to {hard_state.vote:x} within one term"
             )
         self.hard_state = hard_state
-        self._refuse_another_base()
+        self._check_snapshot_base()
 
     def read_marker(self, index: int, term: int) -> None:
         """Process a snapshot marker. Only the selected snapshot's marker affects the entries."""
@@ -115,7 +115,7 @@ class Replay:
             self._has_read_an_entry = True
         elif index > self.snapshot.index:
             self._newer.append((index, term))
-            self._refuse_another_base()
+            self._check_snapshot_base()
             return
         elif not self._has_read_an_entry:
             return  # the snapshot precedes the point where reading started
@@ -124,12 +124,12 @@ class Replay:
 
     def _begin_after_the_snapshot(self, index: int, term: int) -> None:
         # A local snapshot always matches the log. One from the leader may replace it entirely.
-        if self._term_below != term and not self._stands_on(term):
+        if self._term_below != term and not self._follows(term):
             self.entries.truncate(self.entries.start)
             self._term_below = term
             self.last_written = index
 
-    def _refuse_another_base(self) -> None:
+    def _check_snapshot_base(self) -> None:
         """Raise if a newer snapshot from the leader replaced the log, making it indispensable."""
         commit_index = self.hard_state.commit_index
         for index, term in [newer for newer in self._newer if newer[0] <= commit_index]:
@@ -137,7 +137,7 @@ class Replay:
             if self.term_at(index) != term:
                 raise NoHistory(f"the snapshot {index}@{term} replaced the log, but cannot be read")
 
-    def _stands_on(self, term: int) -> bool:
+    def _follows(self, term: int) -> bool:
         """Whether the first entry read is the one immediately after the snapshot.
 
         An `etcdctl` backup starts this way, with the entries before the marker. A member that never

@@ -119,7 +119,7 @@ def scan(
             result.torn = damage.reason
         _check_head(path, result, first)
         if is_last:
-            _look_behind(path, data, result, segment_bytes)
+            _check_tail(path, data, result, segment_bytes)
             result.window = data[_start_of_window(result.records[first:]) : result.end]
     return result
 
@@ -173,7 +173,7 @@ def _check_head(path: str, result: Scan, first: int) -> None:
         raise DataRefused(path, own.at.offset, str(error)) from None
 
 
-def _look_behind(path: str, data: bytes, result: Scan, segment_bytes: int) -> None:
+def _check_tail(path: str, data: bytes, result: Scan, segment_bytes: int) -> None:
     """Check whatever follows the last valid record."""
     result.size = len(data)
     result.remains = _end_of_content(data, result.end) - result.end

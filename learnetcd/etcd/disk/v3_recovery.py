@@ -117,7 +117,7 @@ def copy(files: Files, directory: Directory, found: V3Found) -> bytes:
 
 def _read(files: Files, path: str) -> Mvcc | None:
     def store(file: File) -> Mvcc | None:
-        return None if backend.is_mere_index(file) else backend.read(file)
+        return None if backend.is_placeholder(file) else backend.read(file)
 
     return _undisturbed(files, path, store) if files.exists(path) else None
 
@@ -135,11 +135,11 @@ def _undisturbed(files: Files, path: str, read: Callable[[File], Found]) -> Foun
                     raise
             if newest_meta(file) == before:
                 return found
-    except DataRefused as trouble:
+    except DataRefused as error:
         raise DataRefused(
             path,
-            trouble.offset,
-            f"cannot read etcd's v3 database: {trouble.reason}. If you do not need its contents, "
+            error.offset,
+            f"cannot read etcd's v3 database: {error.reason}. If you do not need its contents, "
             "move the file away",
         ) from None
     finally:

@@ -109,7 +109,7 @@ class Wal:
         self, entries: Sequence[raftpb.Entry], hard_state: raftpb.HardState | None = None
     ) -> None:
         """Buffer a batch of entries, followed by the hard state if it changed."""
-        self._refuse_after_failure()
+        self._raise_if_failed()
         if hard_state == raftpb.HardState():
             hard_state = None
         if entries or hard_state is not None:
@@ -117,7 +117,7 @@ class Wal:
 
     def append_marker(self, name: SnapshotName) -> None:
         """Buffer the marker for a snapshot file, which must already be durable."""
-        self._refuse_after_failure()
+        self._raise_if_failed()
         self._waiting.append(Window(marker=name))
 
     def sync(self) -> None:
@@ -162,14 +162,14 @@ class Wal:
     @contextmanager
     def fail_permanently(self) -> Iterator[None]:
         """Reject all writes after an I/O error, because the state on disk is then unknown."""
-        self._refuse_after_failure()
+        self._raise_if_failed()
         try:
             yield
         except OSError as error:
             self._failure = f"writing to {self._directory.root} failed: {error}"
             raise DiskFailed(self._failure) from error
 
-    def _refuse_after_failure(self) -> None:
+    def _raise_if_failed(self) -> None:
         if self._failure:
             raise DiskFailed(f"{self._failure}; no further writes are possible until a restart")
 

@@ -192,7 +192,7 @@ class Endpoints:
         return responses.refusal(refused.status, refused.reason, *self._headers())
 
     def _headers(self) -> tuple[tuple[str, str], ...]:
-        return tuple(self.local.answer_headers.items())
+        return tuple(self.local.response_headers.items())
 
 
 def read_members(body: bytes) -> tuple[ClusterMember, ...]:

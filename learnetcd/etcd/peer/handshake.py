@@ -56,7 +56,7 @@ class Local:
 
     def headers(self, receiver: int | None = None) -> dict[str, str]:
         """The headers of every request. Pass `receiver` when opening a stream."""
-        said = {
+        header = {
             FROM: name_of(self.member_id),
             VERSION: SERVER_VERSION,
             MIN_VERSION: MIN_CLUSTER_VERSION,
@@ -64,11 +64,11 @@ class Local:
             PEER_URLS: ",".join(self.peer_urls),
         }
         if receiver is not None:
-            said[TO] = name_of(receiver)
-        return said
+            header[TO] = name_of(receiver)
+        return header
 
     @property
-    def answer_headers(self) -> dict[str, str]:
+    def response_headers(self) -> dict[str, str]:
         """The headers of every response."""
         return {CLUSTER: name_of(self.cluster_id)}
 
@@ -76,7 +76,7 @@ class Local:
     def stream_headers(self) -> dict[str, str]:
         """The headers of a response that opens a stream. etcd requires the version header."""
         # The version must have three components, or etcd panics.
-        return {**self.answer_headers, VERSION: SERVER_VERSION}
+        return {**self.response_headers, VERSION: SERVER_VERSION}
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -107,7 +107,7 @@ class Caller:
     members: Collection[int] = ()
     removed: Collection[int] = ()
 
-    def said(self, name: str, default: str = "") -> str:
+    def header(self, name: str, default: str = "") -> str:
         """The value of a header."""
         return self.headers.get(name.lower(), default)
 
@@ -116,27 +116,27 @@ Check = tuple[Callable[[Caller], bool], Refusal]
 """A predicate that is true if the caller must be rejected, and the rejection to send."""
 
 
-def speaks_another_version(caller: Caller) -> bool:
+def has_incompatible_version(caller: Caller) -> bool:
     """Whether either member's version is too old for the other."""
-    theirs = release(caller.said(VERSION, OLDEST))
-    their_oldest = release(caller.said(MIN_VERSION, OLDEST))
-    too_old = theirs is None or theirs < release_of_ours(MIN_CLUSTER_VERSION)
-    return too_old or their_oldest is None or their_oldest > release_of_ours(SERVER_VERSION)
+    theirs = release(caller.header(VERSION, OLDEST))
+    their_oldest = release(caller.header(MIN_VERSION, OLDEST))
+    too_old = theirs is None or theirs < parse_own_version(MIN_CLUSTER_VERSION)
+    return too_old or their_oldest is None or their_oldest > parse_own_version(SERVER_VERSION)
 
 
-def is_of_another_cluster(caller: Caller) -> bool:
+def has_other_cluster_id(caller: Caller) -> bool:
     """Whether the caller's cluster ID differs from ours."""
-    return caller.said(CLUSTER) != name_of(caller.local.cluster_id)
+    return caller.header(CLUSTER) != name_of(caller.local.cluster_id)
 
 
-def means_another_member(caller: Caller) -> bool:
+def has_other_recipient(caller: Caller) -> bool:
     """Whether the request is addressed to a different member."""
-    return caller.said(TO) != name_of(caller.local.member_id)
+    return caller.header(TO) != name_of(caller.local.member_id)
 
 
 REQUEST_CHECKS: tuple[Check, ...] = (
-    (speaks_another_version, Refusal(412, "incompatible version")),
-    (is_of_another_cluster, Refusal(412, "cluster ID mismatch")),
+    (has_incompatible_version, Refusal(412, "incompatible version")),
+    (has_other_cluster_id, Refusal(412, "cluster ID mismatch")),
 )
 """The checks for every request that carries a message."""
 
@@ -145,28 +145,28 @@ STREAM_CHECKS: tuple[Check, ...] = (
     (lambda caller: caller.sender is None, Refusal(404, "invalid from")),
     (lambda caller: caller.sender in caller.removed, Refusal(410, "removed member")),
     (lambda caller: caller.sender not in caller.members, Refusal(404, "error sender not found")),
-    (means_another_member, Refusal(412, "to field mismatch")),
+    (has_other_recipient, Refusal(412, "to field mismatch")),
 )
 """The checks for a request that opens a stream."""
 
 
 def refusal(checks: tuple[Check, ...], caller: Caller) -> Refusal | None:
     """The first rejection that applies, or None if all checks pass."""
-    for applies, said in checks:
+    for applies, header in checks:
         if applies(caller):
-            return said
+            return header
     return None
 
 
 def introduced(caller: Caller) -> ClusterMember | None:
     """The caller's ID and peer URLs, or None if either is missing or the caller is rejected."""
-    member_id, peer_urls = id_of(caller.said(FROM)), caller.said(PEER_URLS)
+    member_id, peer_urls = id_of(caller.header(FROM)), caller.header(PEER_URLS)
     if member_id is None or not peer_urls or refusal(REQUEST_CHECKS, caller):
         return None
     return ClusterMember(member_id, peer_urls=tuple(peer_urls.split(",")))
 
 
-def release_of_ours(version: str) -> tuple[int, int]:
+def parse_own_version(version: str) -> tuple[int, int]:
     """Parse one of our own version constants."""
     found = release(version)
     assert found is not None, f"invalid version {version!r}"

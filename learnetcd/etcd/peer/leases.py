@@ -37,26 +37,26 @@ PROTOBUF = ("Content-Type", "application/protobuf")
 TIMEOUT_MS = 1000
 """How long this member may take to apply the entries that the follower may already have seen."""
 
-Question = LeaseKeepAliveRequest | LeaseTimeToLiveRequest
-Told = LeaseKeepAliveResponse | LeaseTimeToLiveResponse
+LeaseRequest = LeaseKeepAliveRequest | LeaseTimeToLiveRequest
+LeaseResponse = LeaseKeepAliveResponse | LeaseTimeToLiveResponse
 
 # --- on the follower ----------------------------------------------------------------------------
 
 
-def written(question: Question) -> tuple[str, bytes]:
+def written(request: LeaseRequest) -> tuple[str, bytes]:
     """The path and body of a request to the leader."""
-    if isinstance(question, LeaseKeepAliveRequest):
-        return RENEWAL, question.encode()
-    return QUESTION, LeaseInternalRequest(question).encode()
+    if isinstance(request, LeaseKeepAliveRequest):
+        return RENEWAL, request.encode()
+    return QUESTION, LeaseInternalRequest(request).encode()
 
 
-def told_by(response: HttpResponse, question: Question) -> Told | None:
+def parse_leader_response(response: HttpResponse, request: LeaseRequest) -> LeaseResponse | None:
     """Decode the leader's response. None means that the request must be retried."""
-    is_renewal = isinstance(question, LeaseKeepAliveRequest)
+    is_renewal = isinstance(request, LeaseKeepAliveRequest)
     if response.status == 404:
         if is_renewal:
-            return LeaseKeepAliveResponse(ID=question.ID)
-        return LeaseTimeToLiveResponse(ID=question.ID, TTL=-1)
+            return LeaseKeepAliveResponse(ID=request.ID)
+        return LeaseTimeToLiveResponse(ID=request.ID, TTL=-1)
     if response.status != 200:
         return None
     try:
@@ -72,17 +72,17 @@ def told_by(response: HttpResponse, question: Question) -> Told | None:
 
 def submission(request: HttpRequest) -> HttpResponse | Submission:
     """Turn a peer's request into a submission, or into an error response if it is malformed."""
-    question: Question | None
+    query: LeaseRequest | None
     try:
         if request.path == RENEWAL:
-            question = LeaseKeepAliveRequest.decode(request.body)
+            query = LeaseKeepAliveRequest.decode(request.body)
         else:
-            question = LeaseInternalRequest.decode(request.body).time_to_live
+            query = LeaseInternalRequest.decode(request.body).time_to_live
     except Malformed:
-        question = None
-    if question is None:
+        query = None
+    if query is None:
         return responses.refusal(400, "error unmarshalling request")
-    return Submission(V3Request(question), respond, timeout_ms=TIMEOUT_MS)
+    return Submission(V3Request(query), respond, timeout_ms=TIMEOUT_MS)
 
 
 def respond(answer: Answer) -> HttpResponse:
@@ -92,11 +92,11 @@ def respond(answer: Answer) -> HttpResponse:
     match answer.response:
         case None:
             return responses.refusal(400, "not a primary lessor")
-        case LeaseKeepAliveResponse(TTL=ttl) as told if ttl > 0:
+        case LeaseKeepAliveResponse(TTL=ttl) as response if ttl > 0:
             # etcd requires a header here, and fills in any fields that are 0.
-            body = replace(told, header=ResponseHeader()).encode()
-        case LeaseTimeToLiveResponse(TTL=ttl) as told if ttl >= 0:
-            body = LeaseInternalResponse(replace(told, header=ResponseHeader())).encode()
+            body = replace(response, header=ResponseHeader()).encode()
+        case LeaseTimeToLiveResponse(TTL=ttl) as response if ttl >= 0:
+            body = LeaseInternalResponse(replace(response, header=ResponseHeader())).encode()
         case _:
             return responses.refusal(404, "lease not found")
     return HttpResponse(200, (PROTOBUF,), body)

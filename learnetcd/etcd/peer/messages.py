@@ -63,8 +63,8 @@ def decode(data: bytes) -> Message | None:
     """Decode a message, or return None for a link heartbeat. Raises `Malformed` if invalid."""
     try:
         return from_wire(raftpb.Message.decode(data))
-    except SavedStoreRefused as trouble:  # the message's snapshot is invalid
-        raise malformed(str(trouble)) from None
+    except SavedStoreRefused as error:  # the message's snapshot is invalid
+        raise malformed(str(error)) from None
 
 
 # --- to etcd's form -------------------------------------------------------------------------------

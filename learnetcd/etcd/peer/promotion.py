@@ -62,12 +62,12 @@ def respond(members: Callable[[], HttpResponse], answer: Answer) -> HttpResponse
     return responses.refusal(status, why)
 
 
-def refusal_in(response: HttpResponse) -> Status | None:
+def error_in(response: HttpResponse) -> Status | None:
     """The error in the leader's response, or None if the promotion succeeded."""
     if response.status == 200:
         return None
-    said = response.body.decode(errors="replace")
+    message = response.body.decode(errors="replace")
     if response.status == 412:
-        is_early = errors.LEARNER_NOT_READY.message in said
+        is_early = errors.LEARNER_NOT_READY.message in message
         return errors.LEARNER_NOT_READY if is_early else errors.MEMBER_NOT_LEARNER
     return errors.MEMBER_NOT_FOUND if response.status == 404 else errors.NOT_LEADER

@@ -30,8 +30,8 @@ def framed(message: bytes) -> bytes:
 
 def too_large(length: int, largest: int = LARGEST_MESSAGE) -> Status:
     """Build the error for an oversized message."""
-    told = f"grpc: received message larger than max ({length} vs. {largest})"
-    return Status(Code.RESOURCE_EXHAUSTED, told)
+    message = f"grpc: received message larger than max ({length} vs. {largest})"
+    return Status(Code.RESOURCE_EXHAUSTED, message)
 
 
 class FrameReader:
@@ -68,8 +68,8 @@ class FrameReader:
             return None
         is_compressed, length = HEAD.unpack_from(self._buffer)
         if is_compressed and self._encoding in ("", "identity"):
-            said = "grpc: compressed flag set with identity or empty encoding"
-            raise Refused(Status(Code.INTERNAL, said))
+            text = "grpc: compressed flag set with identity or empty encoding"
+            raise Refused(Status(Code.INTERNAL, text))
         if is_compressed:
             raise Refused(
                 Status(

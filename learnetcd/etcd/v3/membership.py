@@ -33,7 +33,7 @@ from learnetcd.core.wire.rpcpb.cluster import (
 from learnetcd.core.wire.rpcpb.errors import Code, Refused, Status
 from learnetcd.etcd.api import member_changes
 from learnetcd.etcd.api.member_changes import added, unsafe_to_add, unsafe_to_remove
-from learnetcd.etcd.api.peer_urls import NotUnderstood, checked
+from learnetcd.etcd.api.peer_urls import BadRequest, checked
 from learnetcd.etcd.api.server_info import Facts
 from learnetcd.etcd.v3 import state
 
@@ -72,7 +72,7 @@ def urls_of(request: MemberAddRequest | MemberUpdateRequest) -> tuple[str, ...]:
     """Return a request's peer URLs, raising `Refused` if they are missing or invalid."""
     try:
         urls = tuple(sorted(map(checked, request.peerURLs)))
-    except NotUnderstood:
+    except BadRequest:
         urls = ()
     if not urls:
         raise Refused(errors.MEMBER_URLS_INVALID)

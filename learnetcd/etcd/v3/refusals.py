@@ -23,10 +23,10 @@ OF_THE_CERTIFICATE = (
 def status_in(body: bytes) -> Status | None:
     """Parse an error body, returning None if it is not a gateway error."""
     try:
-        told = json.loads(body)
-        if isinstance(told.get("error"), dict):
-            told = told["error"]
-        text, number = told["message"], told.get("grpc_code", told.get("code"))
+        fields = json.loads(body)
+        if isinstance(fields.get("error"), dict):
+            fields = fields["error"]
+        text, number = fields["message"], fields.get("grpc_code", fields.get("code"))
         code = Code(number)
     except (ValueError, LookupError, TypeError, AttributeError):
         return None

@@ -73,14 +73,14 @@ def curl_of(method: Method, sent: Message, url: str) -> str:
 
 def etcdctl_of(message: Message, url: str, *flags: str) -> str:
     """Build the etcdctl command for a request, or return "" if there is none."""
-    words = [in_text(word) for word in words_of(message)]
-    if not all(map(curl.is_argument, words)):
+    args = [in_text(word) for word in words_of(message)]
+    if not all(map(curl.is_argument, args)):
         return ""
-    typed = shlex.join(["etcdctl", "--endpoints", url, *flags, *words])
+    typed = shlex.join(["etcdctl", "--endpoints", url, *flags, *args])
     typed = f"ETCDCTL_API=3 {typed}"
     if isinstance(message, TxnRequest):
         return f"printf {shlex.quote(typed_txn(message))} | {typed}" if is_typable(message) else ""
-    return typed if words else ""
+    return typed if args else ""
 
 
 def in_text(word: str | bytes) -> str:
@@ -130,9 +130,9 @@ def keys_of(key: bytes, range_end: bytes) -> list[str | bytes]:
     return operands(key, range_end) if range_end else operands(key)
 
 
-def operands(*words: bytes) -> list[str | bytes]:
+def operands(*args: bytes) -> list[str | bytes]:
     """Keys and values, after `--` if etcdctl would take one of them for a flag."""
-    return ["--", *words] if any(word.startswith(b"-") for word in words) else [*words]
+    return ["--", *args] if any(word.startswith(b"-") for word in args) else [*args]
 
 
 # --- transactions -------------------------------------------------------------------------------

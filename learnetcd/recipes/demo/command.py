@@ -36,8 +36,8 @@ from learnetcd.recipes.demo.access import Access
 from learnetcd.recipes.demo.demo_runner import DemoRunner
 from learnetcd.recipes.demo.guest import as_guest
 from learnetcd.recipes.demo.plays import PLAYS, Play, PlayResult
-from learnetcd.server.http.client import NOTHING_SHOWN, HttpClient, NoAnswer
-from learnetcd.server.local.local_cluster import ENDINGS, Terminal, until_it_answers
+from learnetcd.server.http.client import NOTHING_SHOWN, HttpClient, NoResponse
+from learnetcd.server.local.local_cluster import ENDINGS, Terminal, wait_until_responding
 from learnetcd.server.local.local_member import (
     LocalMember,
     environment,
@@ -143,7 +143,7 @@ async def play_at(
                 urls,
                 access.transport,
                 nursery,
-                say=terminal.say,
+                say=terminal.print_line,
                 kill_leader=kill_leader or no_leader_to_kill,
                 fault=args.fault,
                 connect=access.client,
@@ -171,7 +171,7 @@ async def own_cluster(
                 processes[member.client_url] = await started(member)
             async with HttpClient(ANSWER_S) as client:
                 for member in members:
-                    await until_it_answers(client, member)
+                    await wait_until_responding(client, member)
 
                 async def kill_leader() -> None:
                     processes[await leader_of(client, list(processes))].kill()
@@ -201,7 +201,7 @@ async def leader_of(client: HttpClient, urls: Sequence[str]) -> str:
     """Poll the members until one reports that it is the leader."""
     while True:
         for url in urls:
-            with suppress(NoAnswer):
+            with suppress(NoResponse):
                 answer = await client.request(url, "GET", "/v2/stats/self")
                 if json.loads(answer.body)["state"] == "StateLeader":
                     return url

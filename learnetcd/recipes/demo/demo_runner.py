@@ -24,7 +24,7 @@ import trio
 from learnetcd.client import AnyClient, Client, ClientError, NobodyAnswered, Unknown
 from learnetcd.client.failover import Body, Transport
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.server.http.client import NoAnswer, NotAsked
+from learnetcd.server.http.client import NoResponse, NotConnected
 
 Answer = TypeVar("Answer")
 Connect: TypeAlias = Callable[[Sequence[str], Transport], AnyClient]
@@ -78,12 +78,12 @@ class Link:
     async def _leave(self, url: str) -> None:
         await self.moves.wait()
         if self.is_cut:
-            raise NotAsked(f"cannot connect to {url}")
+            raise NotConnected(f"cannot connect to {url}")
 
     async def _arrive(self) -> None:
         await self.moves.wait()
         if self.is_cut:
-            raise NoAnswer("the connection was lost")
+            raise NoResponse("the connection was lost")
 
     def close(self) -> None:
         """Close all connections."""

@@ -31,7 +31,7 @@ from learnetcd.etcd.api.api import Api
 from learnetcd.etcd.api.http import HttpRequest, HttpResponse, Result, Submission
 from learnetcd.etcd.api.server_info import Facts
 from learnetcd.recipes.demo.simulated_gateway import submission
-from learnetcd.server.http.client import NoAnswer, NotAsked
+from learnetcd.server.http.client import NoResponse, NotConnected
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Cancel, Decision, Impossible, PassTime, Submit
 from learnetcd.simulator.setup import Setup
@@ -165,7 +165,7 @@ class SimulatedTransport:
             if isinstance(result, Submission):
                 result = result.respond(await self._answer(url, request_id))
             return in_lower_case(result)
-        raise NoAnswer(f"no response within {ANSWER_S:g} s")
+        raise NoResponse(f"no response within {ANSWER_S:g} s")
 
     async def begin(
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
@@ -175,7 +175,7 @@ class SimulatedTransport:
             result, request_id = await self._ask(url, method, path, headers, body)
             answer = await self._answer(url, request_id)
         if waiting.cancelled_caught:
-            raise NoAnswer(f"no response within {ANSWER_S:g} s")
+            raise NoResponse(f"no response within {ANSWER_S:g} s")
         assert isinstance(result, Submission), "the member sends the pieces"
         head = in_lower_case(result.respond(answer))
         return head, Notices(self, url, result, request_id, head.body)
@@ -197,7 +197,7 @@ class SimulatedTransport:
         await trio.sleep(self.delay_s)
         member, world = member_of(url), self.cluster.world
         if member in self.unreachable or not world.alive(member):
-            raise NotAsked(f"connection refused by {url}")
+            raise NotConnected(f"connection refused by {url}")
         if world.paused(member):
             await trio.sleep_forever()
         if path.startswith("/v3/"):
@@ -205,7 +205,7 @@ class SimulatedTransport:
             if path == "/v3/lease/keepalive":  # only the leader can serve this
                 member = world.member(member).known_leader or member
                 if world.paused(member):
-                    raise NoAnswer("the leader is frozen")
+                    raise NoResponse("the leader is frozen")
         else:
             path, _, query = path.partition("?")
             named = {name.lower(): value for name, value in headers.items()}
@@ -220,7 +220,7 @@ class SimulatedTransport:
         record = await self.told(url, request_id, lambda it: it.answer is not None)
         assert record.answer is not None
         if record.answer.outcome is Outcome.UNKNOWN and record.answer.error is None:
-            raise NoAnswer("the connection broke")
+            raise NoResponse("the connection broke")
         return record.answer
 
     async def told(

@@ -74,7 +74,7 @@ async def keep_version(driver: MemberDriver, peers: Peers) -> None:
         versions = [SERVER_VERSION, *await peers.versions()]
         if version := version_to_write(cluster.version(member.store), versions):
             journal.info("setting the cluster version", version=version, members=versions)
-            await driver.ask(ClusterRequest(cluster.VERSION, version))
+            await driver.execute(ClusterRequest(cluster.VERSION, version))
         # If the write failed, the loop starts again: there may be another leader by now.
         await trio.sleep(VERSIONS_S if knows_the_version(member) else PAUSE_S)
 
@@ -82,7 +82,7 @@ async def keep_version(driver: MemberDriver, peers: Peers) -> None:
 async def write(driver: MemberDriver, request: ClusterRequest) -> None:
     """Retry an idempotent write until it succeeds."""
     while True:
-        answer = await driver.ask(request)
-        if answer.outcome is Outcome.DONE:
+        response = await driver.execute(request)
+        if response.outcome is Outcome.DONE:
             return
         await trio.sleep(PAUSE_S)

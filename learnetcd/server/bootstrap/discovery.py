@@ -38,7 +38,7 @@ from learnetcd.core.store.errors import KEY_EXISTS, KEY_NOT_FOUND
 from learnetcd.errors import UserError
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.server import journal
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.http.forward_proxy import read_proxy
 from learnetcd.server.options.configuration import read_cluster
 from learnetcd.server.options.settings import InitialMember, Settings
@@ -74,32 +74,32 @@ class Registry:
 
     async def size(self) -> int:
         """Fetch the expected cluster size."""
-        answer, _ = await self._ask("GET", "/_config/size")
-        if answer.get("errorCode") == KEY_NOT_FOUND:
+        response, _ = await self._send_request("GET", "/_config/size")
+        if response.get("errorCode") == KEY_NOT_FOUND:
             raise UserError(
                 f"--discovery: {self.url}/_config/size does not exist. Write the number of members "
                 "there first."
             )
-        text = str(answer["node"].get("value"))
+        text = str(response["node"].get("value"))
         if not text.isdecimal() or int(text) < 1:
             raise UserError(f"--discovery: {self.url}/_config/size must be a number, not {text!r}.")
         return int(text)
 
     async def members(self) -> tuple[list[Node], int]:
         """The registered members in the order of their arrival, and the etcd index of that list."""
-        answer, index = await self._ask("GET", "")
-        nodes = [node for node in answer["node"].get("nodes", []) if not node.get("dir")]
+        response, index = await self._send_request("GET", "")
+        nodes = [node for node in response["node"].get("nodes", []) if not node.get("dir")]
         return sorted(nodes, key=lambda node: int(node["createdIndex"])), index
 
     async def create(self, name: str, value: str) -> bool:
         """Register a member; False if its id was registered before."""
         form = urlencode({"value": value}).encode()
         try:
-            answer, _ = await self._ask("PUT", f"/{name}?prevExist=false", form)
-        except NoAnswer:
+            response, _ = await self._send_request("PUT", f"/{name}?prevExist=false", form)
+        except NoResponse:
             self._may_have_created = True
             raise
-        return self._may_have_created or answer.get("errorCode") != KEY_EXISTS
+        return self._may_have_created or response.get("errorCode") != KEY_EXISTS
 
     async def wait_for_change(self, index: int) -> None:
         """Wait for the next member. A proxy may hold back even the headers until then."""
@@ -107,26 +107,28 @@ class Registry:
         with trio.move_on_after(LONGEST_PAUSE_S):  # the connection may be lost
             watching = self._client.opened(self._server, target, {}, still_s=math.inf)
             async with watching as (_, connection):
-                await connection.whole_body()
+                await connection.read_body()
 
-    async def _ask(self, method: str, target: str, form: bytes = b"") -> tuple[dict[str, Any], int]:
+    async def _send_request(
+        self, method: str, target: str, form: bytes = b""
+    ) -> tuple[dict[str, Any], int]:
         headers = {"Content-Type": "application/x-www-form-urlencoded"}
         path = self._path + target
         response = await self._client.request(self._server, method, path, headers, form)
-        return read_answer(response), int(dict(response.headers).get("x-etcd-index", 0))
+        return parse_response(response), int(dict(response.headers).get("x-etcd-index", 0))
 
 
-def read_answer(response: HttpResponse) -> dict[str, Any]:
-    """Parse etcd's response, raising `NoAnswer` if it is an error or is not from etcd."""
+def parse_response(response: HttpResponse) -> dict[str, Any]:
+    """Parse etcd's response, raising `NoResponse` if it is an error or is not from etcd."""
     try:
-        answer = json.loads(response.body)
+        result = json.loads(response.body)
     except ValueError:
-        answer = None
-    if response.status >= 500 or not isinstance(answer, dict):
-        raise NoAnswer(f"it responded with {response.status}: {response.body[:200]!r}")
-    if "node" not in answer and answer.get("errorCode") not in {KEY_NOT_FOUND, KEY_EXISTS}:
-        raise NoAnswer(f"not an etcd response: {response.body[:200]!r}")
-    return answer
+        result = None
+    if response.status >= 500 or not isinstance(result, dict):
+        raise NoResponse(f"it responded with {response.status}: {response.body[:200]!r}")
+    if "node" not in result and result.get("errorCode") not in {KEY_NOT_FOUND, KEY_EXISTS}:
+        raise NoResponse(f"not an etcd response: {response.body[:200]!r}")
+    return result
 
 
 async def register_and_wait(settings: Settings) -> tuple[InitialMember, ...]:
@@ -138,7 +140,7 @@ async def register_and_wait(settings: Settings) -> tuple[InitialMember, ...]:
         registry = Registry(url, client)
         size = await with_retries(registry, registry.size)
         nodes, _ = await with_retries(registry, registry.members)
-        check_that_there_is_room(nodes, size, own_id, url)
+        check_not_full(nodes, size, own_id, url)
         was_here = own_id in map(name_of, nodes)
         if was_here or not await with_retries(registry, partial(registry.create, own_id, own_line)):
             raise UserError(
@@ -158,13 +160,13 @@ def registry_client(settings: Settings) -> HttpClient:
 Found = TypeVar("Found")
 
 
-async def with_retries(registry: Registry, ask: Callable[[], Awaitable[Found]]) -> Found:
+async def with_retries(registry: Registry, send_request: Callable[[], Awaitable[Found]]) -> Found:
     """Retry a request with exponential backoff until it gets a response."""
     pause_s = 1
     while True:
         try:
-            return await ask()
-        except NoAnswer as error:
+            return await send_request()
+        except NoResponse as error:
             pause_s = min(2 * pause_s, LONGEST_PAUSE_S)
             why, next_time = str(error), f"in {pause_s} s"
             journal.warn(
@@ -192,14 +194,14 @@ async def wait_for_members(
     while True:
         nodes, index = await with_retries(registry, registry.members)
         if own_id:
-            check_that_there_is_room(nodes, size, own_id, registry.url)
+            check_not_full(nodes, size, own_id, registry.url)
         journal.info("discovered members", found=len(nodes[:size]), needed=size)
         if len(nodes) >= size:
             return members_of(nodes[:size], registry.url)
         await with_retries(registry, partial(registry.wait_for_change, index))
 
 
-def check_that_there_is_room(nodes: list[Node], size: int, own_id: str, url: str) -> None:
+def check_not_full(nodes: list[Node], size: int, own_id: str, url: str) -> None:
     """Raise `ClusterIsFull` if the cluster is complete without this member."""
     first = [name_of(node) for node in nodes[:size]]
     if len(first) == size and own_id not in first:

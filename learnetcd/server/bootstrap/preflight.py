@@ -35,9 +35,9 @@ from learnetcd.etcd.peer.handshake import CLUSTER, id_of
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server import journal
 from learnetcd.server.bootstrap.discovery import register_and_wait
-from learnetcd.server.bootstrap.resolving import lead_to_the_same, places, wait_for_addresses
+from learnetcd.server.bootstrap.resolving import places, resolve_to_same, wait_for_addresses
 from learnetcd.server.bootstrap.srv import members_from_srv
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.options.settings import InitialMember, Settings
 from learnetcd.server.secure.tls import Tls
 from learnetcd.server.secure.tls_settings import peers_files
@@ -70,7 +70,7 @@ async def find_cluster(settings: Settings) -> Cluster:
     if settings.discovery_srv:
         settings = replace(settings, initial_cluster=await members_from_srv(settings))
     cluster = new_cluster(settings)
-    await check_that_id_is_new(cluster, settings)
+    await check_id_unused(cluster, settings)
     return cluster
 
 
@@ -78,11 +78,11 @@ async def check_own_urls(settings: Settings) -> None:
     """Reject settings that give this member conflicting peer URLs."""
     advertised = settings.initial_advertise_peer_urls
     for one in settings.initial_cluster:
-        if one.name == settings.name and not await lead_to_the_same(one.peer_urls, advertised):
-            raise two_addresses(one, advertised)
+        if one.name == settings.name and not await resolve_to_same(one.peer_urls, advertised):
+            raise addresses_differ_error(one, advertised)
 
 
-def two_addresses(listed: InitialMember, advertised: Iterable[str]) -> UserError:
+def addresses_differ_error(listed: InitialMember, advertised: Iterable[str]) -> UserError:
     """Build the error for conflicting peer URLs."""
     return UserError(
         f"--initial-cluster lists {listed.name!r} at {','.join(listed.peer_urls)}, but "
@@ -105,7 +105,7 @@ def new_cluster(settings: Settings) -> Cluster:
     return Cluster(identity.cluster_id(one.id for one in members), members, own[0])
 
 
-async def check_that_id_is_new(cluster: Cluster, settings: Settings) -> None:
+async def check_id_unused(cluster: Cluster, settings: Settings) -> None:
     """Reject an ID that has already started, or a list that too many peers disagree with."""
     tls = Tls(peers_files(settings))
     names = {url: one.name for one in settings.initial_cluster for url in one.peer_urls}
@@ -113,15 +113,17 @@ async def check_that_id_is_new(cluster: Cluster, settings: Settings) -> None:
     """Members that are in another cluster."""
     for url in urls_of_others(settings):
         try:
-            cluster_id, members = await ask(url, SHORT_TIMEOUT_S, settings.peer_routes, tls)
-        except NoAnswer:
+            cluster_id, members = await fetch_cluster(
+                url, SHORT_TIMEOUT_S, settings.peer_routes, tls
+            )
+        except NoResponse:
             continue
         if cluster_id != cluster.cluster_id:
             elsewhere.add(names[url])
-            mistake = f"{url} belongs to a different cluster: {difference(cluster, members)}"
+            error = f"{url} belongs to a different cluster: {difference(cluster, members)}"
             if 2 * len(elsewhere) >= len(cluster.members):
-                raise UserError(mistake)
-            journal.warn(mistake)
+                raise UserError(error)
+            journal.warn(error)
             continue
         # A member has client URLs only if it has started before and published them.
         known = {one.id: one for one in members}.get(cluster.own_id)
@@ -154,26 +156,26 @@ def urls_of(members: Iterable[ClusterMember | InitialMember]) -> frozenset[str]:
 
 async def existing_cluster(settings: Settings) -> Cluster:
     """The cluster that this member was added to, as another member describes it."""
-    reasons, mistakes, tls = [], [], Tls(peers_files(settings))
+    reasons, errors, tls = [], [], Tls(peers_files(settings))
     for url in urls_of_others(settings):
         try:
-            cluster_id, members = await ask(url, TIMEOUT_S, settings.peer_routes, tls)
+            cluster_id, members = await fetch_cluster(url, TIMEOUT_S, settings.peer_routes, tls)
             await wait_for_addresses(urls_of(members) ^ urls_of(settings.initial_cluster))
             own_id = await trio.to_thread.run_sync(own_id_in, members, settings, url)
-        except NoAnswer as error:
+        except NoResponse as error:
             reasons.append(f"{url}: {error}")
-        except UserError as mistake:  # this peer may be the misconfigured one: try the next
-            mistakes.append(mistake)
+        except UserError as problem:  # this peer may be the misconfigured one: try the next
+            errors.append(problem)
         else:
-            await check_that_we_speak_its_version(url, settings.peer_routes, tls)
+            await check_cluster_version(url, settings.peer_routes, tls)
             return Cluster(cluster_id, members, own_id)
-    if mistakes:
-        raise mistakes[0]
+    if errors:
+        raise errors[0]
     tried = "; ".join(reasons) or "--initial-cluster lists no other member"
     raise UserError(f"Cannot get the member list from any member of --initial-cluster ({tried}).")
 
 
-async def ask(
+async def fetch_cluster(
     url: str, timeout_s: float, routes: Sequence[tuple[str, str]], tls: Tls
 ) -> tuple[int, tuple[ClusterMember, ...]]:
     """Fetch the cluster id and the members from one member."""
@@ -181,21 +183,19 @@ async def ask(
         response = await client.request(url, "GET", "/members")
     cluster_id = id_of(dict(response.headers).get(CLUSTER.lower(), ""))
     if response.status != 200 or cluster_id is None:
-        raise NoAnswer(f"it responded with {response.status}, and is not an etcd member")
+        raise NoResponse(f"it responded with {response.status}, and is not an etcd member")
     try:
         return cluster_id, read_members(response.body)
     except ValueError as error:
-        raise NoAnswer(str(error)) from error
+        raise NoResponse(str(error)) from error
 
 
-async def check_that_we_speak_its_version(
-    url: str, routes: Sequence[tuple[str, str]], tls: Tls
-) -> None:
+async def check_cluster_version(url: str, routes: Sequence[tuple[str, str]], tls: Tls) -> None:
     """Refuse to join a cluster whose log may hold entries of a newer version."""
     async with HttpClient(SHORT_TIMEOUT_S, routes, tls) as client:
         try:
             spoken = version_in(await client.request(url, "GET", "/version"), "etcdcluster")
-        except NoAnswer:
+        except NoResponse:
             return
     if not is_spoken_here(spoken):
         raise UserError(

@@ -28,7 +28,7 @@ WAIT_S = 30
 PAUSE_S = 1
 
 
-async def lead_to_the_same(ours: Collection[str], theirs: Collection[str]) -> bool:
+async def resolve_to_same(ours: Collection[str], theirs: Collection[str]) -> bool:
     """Whether both lists resolve to the same addresses, waiting for DNS if necessary."""
     await wait_for_addresses({*ours} ^ {*theirs})
     return set(ours) == set(theirs) or places(ours) == places(theirs)

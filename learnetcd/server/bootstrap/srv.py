@@ -49,15 +49,15 @@ class Record(NamedTuple):
 async def members_from_srv(settings: Settings) -> tuple[InitialMember, ...]:
     """The members in the form of `--initial-cluster`."""
     suffix = f"-{settings.discovery_srv_name}" if settings.discovery_srv_name else ""
-    question = f"_etcd-server{suffix}._tcp.{settings.discovery_srv}"
+    request = f"_etcd-server{suffix}._tcp.{settings.discovery_srv}"
     secured = f"_etcd-server-ssl{suffix}._tcp.{settings.discovery_srv}"
     records = [one._replace(scheme="https") for one in await optional_srv_records(secured)]
-    records += await (optional_srv_records if records else srv_records)(question)
+    records += await (optional_srv_records if records else srv_records)(request)
     own = frozenset().union(*[await addresses(url) for url in settings.initial_advertise_peer_urls])
     members = named(settings.name, own, [(one, await addresses(one.url)) for one in records])
     if all(member.name != settings.name for member in members):
         raise UserError(
-            f"--discovery-srv: none of the {len(records)} records for {question} matches this "
+            f"--discovery-srv: none of the {len(records)} records for {request} matches this "
             f"member's address, {', '.join(settings.initial_advertise_peer_urls)}."
         )
     return members
@@ -84,21 +84,21 @@ async def addresses(url: str) -> Addresses:
     return frozenset((str(address[0]), int(address[1])) for *_, address in found)
 
 
-async def optional_srv_records(question: str) -> list[Record]:
+async def optional_srv_records(request: str) -> list[Record]:
     """Fetch SRV records that may be missing."""
     try:
-        return await srv_records(question)
+        return await srv_records(request)
     except UserError:
         return []
 
 
-async def srv_records(question: str) -> list[Record]:
+async def srv_records(request: str) -> list[Record]:
     """Fetch SRV records."""
     from dns.asyncresolver import resolve  # slow to load, and rarely needed
     from dns.exception import DNSException
 
     try:
-        found = await resolve(question, "SRV")
+        found = await resolve(request, "SRV")
     except DNSException as error:
-        raise UserError(f"--discovery-srv: {question} has no records: {error}") from error
+        raise UserError(f"--discovery-srv: {request} has no records: {error}") from error
     return sorted(Record(str(one.target).rstrip("."), one.port) for one in found)

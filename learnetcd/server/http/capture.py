@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING, TypeVar
 from learnetcd.etcd.api.http import Submission
 from learnetcd.server.http.connection import Connection
 from learnetcd.server.http.reader import Received
-from learnetcd.server.waiting_client import ON_QUESTION
+from learnetcd.server.waiting_client import LOCAL_CLIENT_HOOK
 
 if TYPE_CHECKING:
     from learnetcd.server.http.server import HttpServer
@@ -98,9 +98,11 @@ class CapturingConnection(Connection):
         self._exchange, self._request = Exchange(without_secrets(self._request)), b""
         exchange = self._exchange
         # The gateway submits its request from a task that starts now and inherits this context.
-        asking = ON_QUESTION.set(lambda request_id, _: self._capture.note(request_id, exchange))
+        asking = LOCAL_CLIENT_HOOK.set(
+            lambda request_id, _: self._capture.note(request_id, exchange)
+        )
         super()._start(received)
-        ON_QUESTION.reset(asking)
+        LOCAL_CLIENT_HOOK.reset(asking)
 
     def _submit(self, submission: Submission) -> int:
         exchange = self._exchange

@@ -9,8 +9,8 @@ A request is one round trip on a connection that is then kept for reuse. A strea
 connection, which is closed when the stream ends.
 
 Callers must expect other machines to be down, so every wait has a timeout and every network failure
-raises `NoAnswer` with an explanation. A large body has no overall time limit, but must keep making
-progress.
+raises `NoResponse` with an explanation. A large body has no overall time limit, but must keep
+making progress.
 
 Source: RFC 9112.
 
@@ -31,8 +31,8 @@ import trio
 
 from learnetcd.etcd.api.http import HttpResponse
 from learnetcd.resource_limits import what_ran_out
-from learnetcd.server.http.forward_proxy import ForwardProxy, NotPassedOn
-from learnetcd.server.http.response_reader import AnswerReader
+from learnetcd.server.http.forward_proxy import ForwardProxy, ProxyRejected
+from learnetcd.server.http.response_reader import ResponseReader
 from learnetcd.server.secure.credentials import Credentials
 from learnetcd.server.secure.tls import NotTrusted, Tls, client_context
 from learnetcd.server.secure.tls_errors import why
@@ -52,19 +52,19 @@ NOTHING_SHOWN = Credentials()
 Stream = trio.SocketStream | trio.SSLStream[trio.SocketStream]
 
 
-class NoAnswer(Exception):
+class NoResponse(Exception):
     """No usable response was received. The message explains why."""
 
 
-class NotAsked(NoAnswer):
+class NotConnected(NoResponse):
     """No connection was established, so the server cannot have seen the request."""
 
 
-class NotBelieved(NotAsked):
+class HandshakeFailed(NotConnected):
     """The TLS handshake has failed: one side does not trust the other."""
 
 
-class OutOfFiles(NotAsked):
+class OutOfFiles(NotConnected):
     """This process has run out of file descriptors."""
 
 
@@ -95,9 +95,9 @@ class ClientConnection:
         )
         self._origin = origin
         self._always = {"host": host, **(always or {})}
-        self._answer: AnswerReader
+        self._respond: ResponseReader
 
-    async def ask(
+    async def send_request(
         self,
         method: str,
         path: str,
@@ -109,22 +109,22 @@ class ClientConnection:
 
         `moved` is called each time a chunk of the request has been sent.
         """
-        self._answer = AnswerReader(method)
+        self._respond = ResponseReader(method)
         lines = [f"{method} {self._origin}{path} HTTP/1.1"]
         lines += [f"{name}: {value}" for name, value in {**self._always, **headers}.items()]
         if body or method not in {"GET", "HEAD"}:
             lines.append(f"Content-Length: {len(body)}")
         head = "\r\n".join(lines) + "\r\n\r\n"
         first = b"" if isinstance(body, StreamedBody) else body
-        with errors_as_no_answer():
+        with errors_as_no_response():
             await self._stream.send_all(head.encode("latin-1") + first[:SENT_BYTES])
             moved()
             await self._send(memoryview(first)[SENT_BYTES:], moved)
             while isinstance(body, StreamedBody) and (piece := await body.next_piece()):
                 await self._send(memoryview(piece), moved)
-        while not self._answer.has_head:
+        while not self._respond.has_head:
             await self._read_more()
-        return HttpResponse(self._answer.status, self._answer.headers)
+        return HttpResponse(self._respond.status, self._respond.headers)
 
     async def _send(self, data: memoryview, moved: Callable[[], None]) -> None:
         for begin in range(0, len(data), SENT_BYTES):
@@ -133,11 +133,11 @@ class ClientConnection:
 
     async def piece(self) -> bytes:
         """Wait for the next chunk of the body. Return b"" at the end."""
-        while not (piece := self._answer.taken()) and not self._answer.is_complete:
+        while not (piece := self._respond.taken()) and not self._respond.is_complete:
             await self._read_more()
         return piece
 
-    async def whole_body(self) -> bytes:
+    async def read_body(self) -> bytes:
         """The whole body."""
         pieces = []
         while piece := await self.piece():
@@ -145,17 +145,17 @@ class ClientConnection:
         return b"".join(pieces)
 
     async def _read_more(self) -> None:
-        with errors_as_no_answer():
+        with errors_as_no_response():
             data = await self._stream.receive_some(READ_BYTES)
-            if not data and not (self._answer.has_head and self._answer.end()):
-                raise NoAnswer("the connection closed before the response was complete")
+            if not data and not (self._respond.has_head and self._respond.end()):
+                raise NoResponse("the connection closed before the response was complete")
             if data:
-                self._answer.feed(data)
+                self._respond.feed(data)
 
     @property
-    def may_go_on(self) -> bool:
+    def is_reusable(self) -> bool:
         """Whether the connection can be reused."""
-        return self._answer.is_complete and self._answer.keeps_alive
+        return self._respond.is_complete and self._respond.keeps_alive
 
     @property
     def is_quiet(self) -> bool:
@@ -213,7 +213,7 @@ class HttpClient:
         body: bytes | StreamedBody = b"",
         still_s: float = 0,
     ) -> HttpResponse:
-        """Send a request and read the whole response, raising `NoAnswer` on failure.
+        """Send a request and read the whole response, raising `NoResponse` on failure.
 
         For a large body, `still_s` is how long the server may take to accept each chunk, and then
         to respond.
@@ -222,7 +222,7 @@ class HttpClient:
             connection = self._kept(url) or await self._connect(url)
             all_headers = {**self._headers, **(headers or {})}
             moved = partial(move, limit, still_s)
-            return await self._ask(url, connection, method, path, all_headers, body, moved)
+            return await self._send_request(url, connection, method, path, all_headers, body, moved)
 
     def _kept(self, url: str) -> ClientConnection | None:
         """Return an idle connection that the server has not closed, if there is one.
@@ -239,15 +239,15 @@ class HttpClient:
         return None
 
     async def _connect(self, url: str) -> ClientConnection:
-        """Connect, raising `NotAsked` shortly before the request's own timeout would expire."""
+        """Connect, raising `NotConnected` shortly before the request's own timeout would expire."""
         limit_s = self.timeout_s * CONNECTING
         try:
             with trio.fail_after(limit_s):
                 return await connected(url, self._routes.get(url, url), self._tls, self._proxy)
         except trio.TooSlowError:
-            raise NotAsked(f"connection timed out after {limit_s:g} s") from None
+            raise NotConnected(f"connection timed out after {limit_s:g} s") from None
 
-    async def _ask(
+    async def _send_request(
         self,
         url: str,
         connection: ClientConnection,
@@ -258,8 +258,8 @@ class HttpClient:
         moved: Callable[[], None],
     ) -> HttpResponse:
         try:
-            head = await connection.ask(method, path, headers, body, moved)
-            whole = await connection.whole_body()
+            head = await connection.send_request(method, path, headers, body, moved)
+            whole = await connection.read_body()
         except BaseException:
             connection.close()
             raise
@@ -269,7 +269,7 @@ class HttpClient:
     def _keep(self, url: str, connection: ClientConnection) -> None:
         """Return a connection to the pool, if it can be reused."""
         idle = self._idle.setdefault(url, [])
-        if connection.may_go_on and len(idle) < MOST_IDLE:
+        if connection.is_reusable and len(idle) < MOST_IDLE:
             idle.append(connection)
         else:
             connection.close()
@@ -293,7 +293,9 @@ class HttpClient:
             try:
                 all_headers = {**self._headers, **headers}
                 moved = partial(move, limit, still_s)
-                return await connection.ask(method, path, all_headers, body, moved), connection
+                return await connection.send_request(
+                    method, path, all_headers, body, moved
+                ), connection
             except BaseException:
                 connection.close()
                 raise
@@ -334,22 +336,22 @@ async def connected(
         )
         await secured.do_handshake()
         tls.check_names(secured.getpeercert() or {})
-    except NotPassedOn as error:
+    except ProxyRejected as error:
         plain.socket.close()
-        raise NotAsked(str(error)) from error
+        raise NotConnected(str(error)) from error
     except (OSError, ValueError, trio.BrokenResourceError, NotTrusted) as error:
         plain.socket.close()
-        raise NotBelieved(f"TLS handshake failed: {why(error.__cause__ or error)}") from error
+        raise HandshakeFailed(f"TLS handshake failed: {why(error.__cause__ or error)}") from error
     except BaseException:
         plain.socket.close()
         raise
     return ClientConnection(secured, parts.netloc)
 
 
-def not_connected(error: OSError | ValueError) -> NotAsked:
-    """Convert a connection failure, whose causes trio wraps in a group, to `NotAsked`."""
-    lack = what_ran_out(error) or what_ran_out(error.__cause__ or error)
-    return OutOfFiles(lack.rstrip(".")) if lack else NotAsked(str(error))
+def not_connected(error: OSError | ValueError) -> NotConnected:
+    """Convert a connection failure, whose causes trio wraps in a group, to `NotConnected`."""
+    shortage = what_ran_out(error) or what_ran_out(error.__cause__ or error)
+    return OutOfFiles(shortage.rstrip(".")) if shortage else NotConnected(str(error))
 
 
 @contextmanager
@@ -359,7 +361,7 @@ def within(seconds: float) -> Iterator[trio.CancelScope]:
         with trio.fail_after(seconds) as limit:
             yield limit
     except trio.TooSlowError:
-        raise NoAnswer(f"no response within {seconds:g} s") from None
+        raise NoResponse(f"no response within {seconds:g} s") from None
 
 
 def move(limit: trio.CancelScope, seconds: float) -> None:
@@ -368,12 +370,12 @@ def move(limit: trio.CancelScope, seconds: float) -> None:
 
 
 @contextmanager
-def errors_as_no_answer() -> Iterator[None]:
-    """Turn every failure of a connection into a `NoAnswer`."""
+def errors_as_no_response() -> Iterator[None]:
+    """Turn every failure of a connection into a `NoResponse`."""
     try:
         yield
     except (OSError, trio.BrokenResourceError, trio.ClosedResourceError) as error:
         why = str(error) or str(error.__cause__ or "") or type(error).__name__
-        raise NoAnswer(why) from error
+        raise NoResponse(why) from error
     except httptools.HttpParserError as error:
-        raise NoAnswer(f"the response is not HTTP: {error}") from error
+        raise NoResponse(f"the response is not HTTP: {error}") from error

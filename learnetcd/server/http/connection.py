@@ -32,7 +32,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.server.http import writer
 from learnetcd.server.http.buffered_socket import BufferedSocket
 from learnetcd.server.http.pending_request import PendingRequest
-from learnetcd.server.http.reader import HttpReader, NotHttp, Received, SpeaksHttp2
+from learnetcd.server.http.reader import Http2Preface, HttpReader, NotHttp, Received
 from learnetcd.server.pacing import pace
 
 if TYPE_CHECKING:
@@ -119,7 +119,7 @@ class Connection:
             self._pause_reading()
         elif not self.ends:  # bytes after the last request are dropped
             self._take(data)
-            if self.reader.size > READ_AHEAD_BYTES and self.is_answering:
+            if self.reader.size > READ_AHEAD_BYTES and self.is_responding:
                 self._pause_reading()
 
     def _take(self, data: bytes) -> None:
@@ -140,7 +140,7 @@ class Connection:
             return
         if self._has_begun or self._waits_without_end:
             self.close()
-        elif not self.is_answering:
+        elif not self.is_responding:
             if self._has_client_finished:
                 self.close()
             else:
@@ -151,12 +151,12 @@ class Connection:
         return self._stream is not None and self._stream.is_endless
 
     @property
-    def is_answering(self) -> bool:
+    def is_responding(self) -> bool:
         """Whether a request is in progress, or bytes are unsent."""
         return self._received is not None or self.unsent > 0
 
     def _on_drained(self) -> None:
-        is_idle = self._received is None and not self.reader.wants_to_be_told_to_continue
+        is_idle = self._received is None and not self.reader.waits_for_continue
         if is_idle and not self.ends:
             self._advance()
 
@@ -168,12 +168,12 @@ class Connection:
             return  # no data yet; the poller calls us when some arrives
         self._is_advancing = True
         try:
-            while not (self.is_answering or self.ends or self.reader.is_between_requests):
+            while not (self.is_responding or self.ends or self.reader.is_between_requests):
                 received = self.reader.next()
                 if received is None:
                     break
                 self._start(received)
-            if self.reader.wants_to_be_told_to_continue:
+            if self.reader.waits_for_continue:
                 self._send(writer.CONTINUE)
         except NotHttp as refused:
             self._reject(refused)
@@ -185,7 +185,7 @@ class Connection:
 
     def _reject(self, refused: NotHttp) -> None:
         """End the connection, or hand it over if the client speaks HTTP/2."""
-        if isinstance(refused, SpeaksHttp2) and self._server.connect_http2 is not None:
+        if isinstance(refused, Http2Preface) and self._server.connect_http2 is not None:
             self.is_closed = self.ends = True
             self._server.upgrade(self.transport.detach(), self.certificate_name, self.reader.unread)
             self._server.forget(self)
@@ -376,7 +376,7 @@ class Connection:
             self.finish()
         elif self._waits_without_end:
             self.close()
-        elif not self.is_answering and self.reader.is_between_requests:
+        elif not self.is_responding and self.reader.is_between_requests:
             self.close()  # no request is in progress
         elif self._received is None and not self.ends:
             self._end_when_sent()

@@ -36,7 +36,7 @@ from learnetcd.etcd.api.trace_json import as_json
 from learnetcd.server import journal
 from learnetcd.server.observe.trace_fanout import TraceFanout
 
-REQUEST_HEADER, ANSWER_HEADER = "x-learnetcd-explain", "X-Learnetcd-Trace"
+REQUEST_HEADER, RESPONSE_HEADER = "x-learnetcd-explain", "X-Learnetcd-Trace"
 
 MOST_STORIES = 16
 """The maximum number of stories collected at once."""
@@ -94,9 +94,9 @@ class Explaining:
         for story in stories:
             self._end(story)
         try:
-            return ((ANSWER_HEADER, f"[{','.join(events_of(stories))}]"),)
-        except Exception as mistake:  # a bug of ours: the request itself is done
-            journal.error("failed to explain a request", reason=repr(mistake))
+            return ((RESPONSE_HEADER, f"[{','.join(events_of(stories))}]"),)
+        except Exception as error:  # a bug of ours: the request itself is done
+            journal.error("failed to explain a request", reason=repr(error))
             return ()
 
     def _end(self, story: Story) -> None:
@@ -108,8 +108,8 @@ class Explaining:
 def events_of(stories: Iterable[Story]) -> Iterator[str]:
     """Yield the stories' events as JSON, up to the size limit."""
     room = MOST_CHARACTERS
-    for heard in chain.from_iterable(story.events() for story in stories):
-        event = as_json(heard)
+    for traced in chain.from_iterable(story.events() for story in stories):
+        event = as_json(traced)
         text = json.dumps({part: event[part] for part in PARTS})
         room -= len(text)
         if room < 0:

@@ -31,7 +31,7 @@ from learnetcd.fast_dataclass import fast_dataclass
 MOST_HEAD_BYTES = 1 << 14
 
 
-class NotPassedOn(Exception):
+class ProxyRejected(Exception):
     """The proxy rejected the connection. The message contains its response."""
 
 
@@ -50,15 +50,15 @@ class ForwardProxy:
         lines = [f"CONNECT {there} HTTP/1.1", f"Host: {there}"]
         lines += [f"{name}: {value}" for name, value in self.headers.items()]
         await stream.send_all(("\r\n".join(lines) + "\r\n\r\n").encode("latin-1"))
-        answer = b""
-        while b"\r\n\r\n" not in answer:
+        response = b""
+        while b"\r\n\r\n" not in response:
             piece = bytes(await stream.receive_some(MOST_HEAD_BYTES))
-            answer += piece
-            if not piece or len(answer) > MOST_HEAD_BYTES:
+            response += piece
+            if not piece or len(response) > MOST_HEAD_BYTES:
                 break
-        first_line = answer.partition(b"\r\n")[0].decode("latin-1")
+        first_line = response.partition(b"\r\n")[0].decode("latin-1")
         if first_line.split(" ")[1:2] != ["200"]:
-            raise NotPassedOn(f"the proxy refused to connect to {there}: {first_line!r}")
+            raise ProxyRejected(f"the proxy refused to connect to {there}: {first_line!r}")
 
 
 def read_proxy(flag: str, text: str) -> ForwardProxy | None:

@@ -69,13 +69,13 @@ class NotHttp(Exception):
         self.response = response
 
 
-class SpeaksHttp2(NotHttp):
+class Http2Preface(NotHttp):
     """The client speaks HTTP/2: its first line is `PRI * HTTP/2.0` (RFC 9113 §3.4)."""
 
 
-def refusal(status: int, words: str) -> NotHttp:
+def refusal(status: int, message: str) -> NotHttp:
     """Build an error with Go's message."""
-    return NotHttp(HttpResponse(status, (PLAIN_TEXT,), f"{status} {words}".encode()))
+    return NotHttp(HttpResponse(status, (PLAIN_TEXT,), f"{status} {message}".encode()))
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -172,7 +172,7 @@ class HttpReader:
         return bytes(self._buffer)
 
     @property
-    def wants_to_be_told_to_continue(self) -> bool:
+    def waits_for_continue(self) -> bool:
         """Whether the client waits for `100 Continue` before it sends the body."""
         return self._head is not None and self._head.fields.expects_continue and not self.size
 
@@ -222,7 +222,7 @@ class HttpReader:
                     read_header(line)
                 self._checked_to += len(line) + 1
         elif self._buffer and not METHOD.match(self._buffer):
-            raise mistake_in_request_line("", self._is_first)
+            raise request_line_error("", self._is_first)
 
     def _read_body(self, length: int | None) -> bool:
         """Read a fixed-length or chunked body. Return False if it is incomplete."""
@@ -283,19 +283,19 @@ def read_request_line(line: str, is_first: bool) -> tuple[str, str, int]:
     line = line.removesuffix("\r")
     read = REQUEST_LINE.fullmatch(line)
     if read is None:
-        raise mistake_in_request_line(line, is_first)
+        raise request_line_error(line, is_first)
     method, target, digit = read.groups()
     return method, target, int(digit)
 
 
-def mistake_in_request_line(line: str, is_first: bool) -> NotHttp:
+def request_line_error(line: str, is_first: bool) -> NotHttp:
     """Build the error for a bad request line. Non-HTTP input gets no response.
 
     etcd serves several protocols on one port, and uses a connection's first line to choose among
     them. Errors in later requests get an HTTP response.
     """
     if is_first and not LIKE_REQUEST_LINE.fullmatch(line):
-        return SpeaksHttp2(None) if line == HTTP_2 else NotHttp(None)
+        return Http2Preface(None) if line == HTTP_2 else NotHttp(None)
     return refusal(400, "Bad Request")
 
 
@@ -304,11 +304,11 @@ def read_header(line: str) -> tuple[str, str]:
     line = line.removesuffix("\r")
     read = HEADER_LINE.fullmatch(line)
     if read is None:
-        raise mistake_in_header(line)
+        raise header_error(line)
     return read[1].lower(), read[2].rstrip(" \t")
 
 
-def mistake_in_header(line: str) -> NotHttp:
+def header_error(line: str) -> NotHttp:
     """Build the error for an invalid header line."""
     if ":" not in line or line.startswith((" ", "\t")):
         return refusal(400, "Bad Request")

@@ -25,7 +25,7 @@ HEADER = re.compile(r"\n([^:\r\n]+):[ \t]*([^\r\n]*?)[ \t]*(?=[\r\n]|$)")
 LENGTH = re.compile(r"\ncontent-length:[ \t]*([0-9]{1,18})", re.IGNORECASE)
 
 
-class AnswerReader:
+class ResponseReader:
     """One response, as it arrives."""
 
     __slots__ = (

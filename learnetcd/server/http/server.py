@@ -153,7 +153,7 @@ class HttpServer:
             if connected.family != socket.AF_UNIX:
                 connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if isinstance(listener, SecuredListener):
-                self.nursery.start_soon(self._shake_hands, connected)
+                self.nursery.start_soon(self._handshake_and_accept, connected)
             else:
                 self._welcome(connected)
 
@@ -170,7 +170,7 @@ class HttpServer:
                 connected = connected.dup()  # the system gives out the lowest free number
         return connected
 
-    async def _shake_hands(self, connected: socket.socket) -> None:
+    async def _handshake_and_accept(self, connected: socket.socket) -> None:
         """Accept a client after its TLS handshake."""
         assert self.tls is not None, "a TLS port has a certificate"
         address = "unknown"

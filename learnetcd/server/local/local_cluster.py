@@ -33,7 +33,7 @@ import trio
 
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.errors import UserError, unknown_name
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.local import tutorial_cluster
 from learnetcd.server.local.local_member import (
     ETCD,
@@ -41,8 +41,8 @@ from learnetcd.server.local.local_member import (
     addresses_from,
     environment,
     local_members,
-    refuse_unless_etcd_is_here,
-    refuse_unless_free,
+    require_etcd,
+    require_free_ports,
 )
 from learnetcd.server.secure import certificates
 from learnetcd.server.secure.tls import Tls
@@ -64,7 +64,7 @@ def run(args: Namespace) -> int:
     with data_folder(args.data_dir) as folder:
         members = members_of(args, folder)
         terminal = Terminal([member.name for member in members])
-        terminal.say("", f"member data: {folder}")
+        terminal.print_line("", f"member data: {folder}")
         pki = folder / PKI if args.tls else None
         ended_by = trio.run(run_until_stopped, members, terminal, pki)
     if terminal.failure is not None:
@@ -97,11 +97,11 @@ def members_of(args: Namespace, folder: Path) -> list[LocalMember]:
     scheme = "https" if args.tls else "http"
     addresses = addresses_from(args.first_port or FIRST_PORT, args.size or DEFAULT_SIZE, scheme)
     urls = [url for one in addresses for url in (one.client_url, one.peer_url)]
-    refuse_unless_free(urls, "Use --first-port=N to choose other ports.")
+    require_free_ports(urls, "Use --first-port=N to choose other ports.")
     options = tls_flags(folder / PKI) if args.tls else ()
     if args.etcd:
-        refuse_unless_etcd_is_here()
-        refuse_own_flags(args)
+        require_etcd()
+        reject_learnetcd_flags(args)
         members = local_members(folder, addresses, ETCD, options)
     else:
         options += () if args.profile is None else (f"--profile={args.profile}",)
@@ -120,7 +120,7 @@ def tls_flags(pki: Path) -> tuple[str, ...]:
     return certificates.server_flags(pki)
 
 
-def refuse_own_flags(args: Namespace) -> None:
+def reject_learnetcd_flags(args: Namespace) -> None:
     """Reject learnetcd-only settings when running real etcd members."""
     if args.profile is not None:
         raise UserError("--profile cannot be used with --etcd.")
@@ -143,7 +143,7 @@ def article_of(args: Namespace, folder: Path) -> list[LocalMember]:
             raise UserError(
                 f"`learnetcd cluster article` has fixed settings, so it does not accept {flag}."
             )
-    refuse_unless_free(
+    require_free_ports(
         list(tutorial_cluster.urls()),
         "This cluster needs port 2379 on 127.0.0.1, and the addresses 127.16.0.8, .14 and .17 (on "
         "macOS: `sudo ifconfig lo0 alias 127.16.0.8`, and so on).",
@@ -189,7 +189,7 @@ class Running:
             process_group=0,
         )
         self._processes[member.name] = process
-        self._terminal.say(member.name, f"process {process.pid}")
+        self._terminal.print_line(member.name, f"process {process.pid}")
         self._nursery.start_soon(self._keep, member, process)
 
     def processes(self) -> str:
@@ -201,7 +201,7 @@ class Running:
         try:
             assert process.stdout is not None, "its output was asked for"
             async for line in lines(process.stdout):
-                self._terminal.say(member.name, line)
+                self._terminal.print_line(member.name, line)
                 if self._terminal.failure is not None:
                     self.stop(signal.SIGTERM)
             returncode = await process.wait()
@@ -210,7 +210,7 @@ class Running:
                 process.kill()
         del self._processes[member.name]
         if not self.ended_by:
-            self._terminal.say(
+            self._terminal.print_line(
                 member.name,
                 f"exited ({ending(returncode)}). To restart it: {shlex.join(member.command)}",
             )
@@ -254,30 +254,32 @@ async def report_when_ready(
     tls = Tls(certificates.client_files(pki)) if pki else None
     async with HttpClient(ANSWER_S, tls=tls) as client:
         for member in members:
-            await until_it_answers(client, member)
+            await wait_until_responding(client, member)
     urls = [member.client_url for member in members]
     flags = f" {shlex.join(certificates.client_flags(pki))}" if pki else ""
     v3_flags = f" {shlex.join(certificates.v3_client_flags(pki))}" if pki else ""
     in_curl = f" {shlex.join(certificates.curl_flags(pki))}" if pki else ""
-    terminal.say(
+    terminal.print_line(
         "",
         f"ready: curl{in_curl} {urls[0]}/v2/keys/greeting -XPUT -d value=hello, "
         f"or ETCDCTL_API=2 etcdctl{flags} --endpoints={','.join(urls)} member list",
     )
-    terminal.say(
+    terminal.print_line(
         "", f"v3: ETCDCTL_API=3 etcdctl{v3_flags} --endpoints={','.join(urls)} put greeting hello"
     )
     if "--trace-stream" in members[0].command:
-        terminal.say("", f"watch: learnetcd tui{flags} --attach {' '.join(urls)}")
-    terminal.say("", f"processes: {running.processes()}")  # their first lines are far above by now
+        terminal.print_line("", f"watch: learnetcd tui{flags} --attach {' '.join(urls)}")
+    terminal.print_line(
+        "", f"processes: {running.processes()}"
+    )  # their first lines are far above by now
 
 
-async def until_it_answers(client: HttpClient, member: LocalMember) -> None:
+async def wait_until_responding(client: HttpClient, member: LocalMember) -> None:
     """Wait for a member to respond, which it does once its cluster has a quorum."""
     while True:
         try:
             await client.request(member.client_url, "GET", "/version")
-        except NoAnswer:
+        except NoResponse:
             await trio.sleep(PAUSE_S)
         else:
             return
@@ -297,7 +299,7 @@ class Terminal:
         coloured = sys.stdout.isatty() and not os.environ.get("NO_COLOR")
         self._colours = dict(zip(names, COLOURS * len(names), strict=False)) if coloured else {}
 
-    def say(self, name: str, line: str) -> None:
+    def print_line(self, name: str, line: str) -> None:
         """Print a line."""
         label = f"{name:<{self._width}} |"
         if name in self._colours:

@@ -52,7 +52,7 @@ class Address:
     """The URL that other members use, if it is another one."""
 
     @property
-    def told_url(self) -> str:
+    def public_url(self) -> str:
         """The URL that other members use."""
         return self.advertised_url or self.peer_url
 
@@ -83,7 +83,7 @@ def local_members(
 ) -> list[LocalMember]:
     """The members m1, m2 ... of a new cluster, each with its data in a folder of its name."""
     named = {f"m{number}": address for number, address in enumerate(addresses, 1)}
-    everybody = ",".join(f"{name}={address.told_url}" for name, address in named.items())
+    everybody = ",".join(f"{name}={address.public_url}" for name, address in named.items())
 
     def member(name: str, address: Address) -> LocalMember:
         flags = (
@@ -92,7 +92,7 @@ def local_members(
             f"--listen-client-urls={address.client_url}",
             f"--advertise-client-urls={address.client_url}",
             f"--listen-peer-urls={address.peer_url}",
-            f"--initial-advertise-peer-urls={address.told_url}",
+            f"--initial-advertise-peer-urls={address.public_url}",
             f"--initial-cluster={everybody}",
         )
         return LocalMember(name, address.client_url, (*program, *flags, *options))
@@ -122,7 +122,7 @@ def free_ports(count: int) -> list[int]:
     return sorted(free)
 
 
-def refuse_unless_etcd_is_here() -> None:
+def require_etcd() -> None:
     """Raise `UserError` if etcd is not installed."""
     if shutil.which(ETCD[0]) is None:
         raise UserError(
@@ -131,7 +131,7 @@ def refuse_unless_etcd_is_here() -> None:
         )
 
 
-def refuse_unless_free(urls: Sequence[str], advice: str) -> None:
+def require_free_ports(urls: Sequence[str], advice: str) -> None:
     """Raise one clear error if a port is in use, rather than one from each member."""
     for url in urls:
         parts = urlsplit(url)

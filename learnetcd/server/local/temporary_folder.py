@@ -27,8 +27,8 @@ PREFIX = "learnetcd-live-"
 LOCK = "lock"
 
 
-class LentFolder:
-    """A temporary folder that this process holds until it calls `give_back`."""
+class TemporaryFolder:
+    """A temporary folder that this process holds until it calls `release_and_remove`."""
 
     def __init__(self) -> None:
         """Create a folder, and remove abandoned ones."""
@@ -40,7 +40,7 @@ class LentFolder:
                 self.path, os.O_CREAT
             )  # another process may just have removed it
 
-    def give_back(self) -> None:
+    def release_and_remove(self) -> None:
         """Remove the folder."""
         shutil.rmtree(self.path, ignore_errors=True)
         os.close(self._descriptor)

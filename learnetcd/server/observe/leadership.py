@@ -27,8 +27,8 @@ async def report_leaders(driver: MemberDriver) -> None:
     while True:
         await driver.until(has_changed)
         raft = driver.member.raft
-        words, leader = change(known, raft.leader)
-        journal.info(words, leader=f"{leader:x}", term=raft.term)
+        message, leader = change(known, raft.leader)
+        journal.info(message, leader=f"{leader:x}", term=raft.term)
         known = raft.leader
 
 

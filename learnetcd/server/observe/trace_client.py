@@ -28,7 +28,7 @@ import trio
 
 from learnetcd.errors import UserError
 from learnetcd.server.failures import first_cause
-from learnetcd.server.http.client import ClientConnection, HttpClient, NoAnswer
+from learnetcd.server.http.client import ClientConnection, HttpClient, NoResponse
 from learnetcd.server.secure.credentials import Credentials
 
 ANSWER_S = 3
@@ -72,7 +72,7 @@ class Place:
     has_many_keys: bool = False
 
     @property
-    def has_answered(self) -> bool:
+    def has_responded(self) -> bool:
         """Whether the server is watched, or it is known why it can't be."""
         if self.trouble:
             return self.trouble != NOT_ASKED
@@ -91,7 +91,7 @@ class Attachment:
         self.news = 0
         """Incremented on every update."""
         self._client = HttpClient(ANSWER_S, shown=shown)
-        self._all_asked = trio.Event()
+        self._all_polled = trio.Event()
 
     async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Watch, until cancelled."""
@@ -105,30 +105,30 @@ class Attachment:
             try:
                 place.is_etcd = await self._page(place, MEMBER) is None
                 async with trio.open_nursery() as nursery:
-                    nursery.start_soon(self._keep_asking, place)
+                    nursery.start_soon(self._keep_polling, place)
                     await self._listen(place)
                     nursery.cancel_scope.cancel()
                 self._note_change(place, "it closed the connection")
-            except* (NoAnswer, ValueError, TypeError, RecursionError) as problems:
+            except* (NoResponse, ValueError, TypeError, RecursionError) as problems:
                 self._note_change(place, str(first_cause(problems)))
             place.watcher, place.wants_keys = 0, True
             await trio.sleep(RETRY_S)
 
-    async def until_asked(self) -> None:
+    async def wait_until_polled(self) -> None:
         """Wait until each server has sent its status, or is known to be out of reach."""
         with trio.move_on_after(ANSWER_S):
-            await self._all_asked.wait()
+            await self._all_polled.wait()
 
-    def _note_change(self, place: Place, trouble: str = "") -> None:
+    def _note_change(self, place: Place, error: str = "") -> None:
         """Note that the state of a server has changed."""
-        place.trouble = trouble
+        place.trouble = error
         self.news += 1
-        if all(place.has_answered for place in self.places):
-            self._all_asked.set()
+        if all(place.has_responded for place in self.places):
+            self._all_polled.set()
 
     # -- the status of a server ---------------------------------------------------------------
 
-    async def _keep_asking(self, place: Place) -> None:
+    async def _keep_polling(self, place: Place) -> None:
         while True:
             paths = ETCD_PAGES if place.is_etcd else (MEMBER,)
             pages = {path: await self._page(place, path) for path in paths}
@@ -140,22 +140,22 @@ class Attachment:
 
     async def _page(self, place: Place, path: str) -> Json | None:
         """Fetch an endpoint. Return None if it is missing; raise `ValueError` if not JSON."""
-        answer = await self._client.request(place.url, "GET", path)
-        if answer.status in NOT_LET_IN:
-            raise NoAnswer(
-                f"it responded with {answer.status} at {path}, which requires an account with "
+        response = await self._client.request(place.url, "GET", path)
+        if response.status in NOT_LET_IN:
+            raise NoResponse(
+                f"it responded with {response.status} at {path}, which requires an account with "
                 "read permission"
             )
-        return read_object(answer.body) if answer.status == 200 else None
+        return read_object(response.body) if response.status == 200 else None
 
     async def _keys(self, place: Place) -> Json | None:
         """The keys of an etcd, fetched only after a change."""
         if place.wants_keys and not place.has_many_keys:
             place.wants_keys = False
-            answer = await self._client.request(place.url, "GET", KEYS)
-            place.has_many_keys = len(answer.body) > MOST_KEYS_BYTES
-            if answer.status == 200 and not place.has_many_keys:
-                return read_object(answer.body)
+            response = await self._client.request(place.url, "GET", KEYS)
+            place.has_many_keys = len(response.body) > MOST_KEYS_BYTES
+            if response.status == 200 and not place.has_many_keys:
+                return read_object(response.body)
         return None if place.has_many_keys else dict(place.pages.get(KEYS, {}))
 
     # -- the events of a server ---------------------------------------------------------------
@@ -164,12 +164,12 @@ class Attachment:
         path = WATCH if place.is_etcd else TRACE
         async with self._client.opened(place.url, path, {}) as (head, connection):
             if head.status != 200:
-                raise NoAnswer(f"it responded with {head.status} at {path}")
+                raise NoResponse(f"it responded with {head.status} at {path}")
             async with aclosing(lines(connection)) as stream:
                 async for line in stream:
-                    self._hear(place, read_object(line))
+                    self._on_event(place, read_object(line))
 
-    def _hear(self, place: Place, line: Json) -> None:
+    def _on_event(self, place: Place, line: Json) -> None:
         if "watcher" in line:
             place.watcher = int(line["watcher"])
             self._note_change(place, place.trouble)
@@ -186,14 +186,14 @@ class Attachment:
         form = {"Content-Type": "application/x-www-form-urlencoded"}
         body = f"watcher={place.watcher}&do={do}".encode()
         try:
-            answer = await self._client.request(
+            response = await self._client.request(
                 place.url, "PUT", f"/debug/gates/{name}", form, body
             )
-        except NoAnswer as problem:
+        except NoResponse as problem:
             raise UserError(f"{place.url} is not responding: {problem}.") from None
-        if answer.status != 200:
-            why = answer.body.decode(errors="replace").strip() or (
-                f"it responded with {answer.status}"
+        if response.status != 200:
+            why = response.body.decode(errors="replace").strip() or (
+                f"it responded with {response.status}"
             )
             raise UserError(f"{place.url} rejected the request: {why}")
 
@@ -215,4 +215,4 @@ async def lines(connection: ClientConnection) -> AsyncGenerator[bytes, None]:
             if line:
                 yield line
         if len(begun) > LONGEST_LINE:
-            raise NoAnswer(f"it sent a line of more than {LONGEST_LINE} bytes")
+            raise NoResponse(f"it sent a line of more than {LONGEST_LINE} bytes")

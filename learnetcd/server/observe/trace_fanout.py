@@ -39,7 +39,7 @@ class TraceFanout:
         self._listeners.append(listener)
         if len(self._listeners) == 1:
             self._driver.observer = self._begin_input
-            self._driver.member.set_tracer(self._hear)
+            self._driver.member.set_tracer(self._on_event)
 
     def remove(self, listener: Listener) -> None:
         """Remove a listener, if it is still there."""
@@ -55,12 +55,12 @@ class TraceFanout:
         self._cause, self._events = input, 0
         self._inputs += 1
 
-    def _hear(self, member: int, event: TraceEvent) -> None:
+    def _on_event(self, member: int, event: TraceEvent) -> None:
         self._events += 1
-        heard = Heard(member, self._inputs, self._events, self._cause, event)
+        traced = Heard(member, self._inputs, self._events, self._cause, event)
         for listener in tuple(self._listeners):
             try:
-                listener(heard)
-            except Exception as mistake:  # a bug of ours: it must not hurt the member
+                listener(traced)
+            except Exception as error:  # a bug of ours: it must not hurt the member
                 self.remove(listener)
-                journal.error("removed a trace listener after an error", reason=repr(mistake))
+                journal.error("removed a trace listener after an error", reason=repr(error))

@@ -55,7 +55,7 @@ LINES = ("Content-Type", "application/x-ndjson")
 
 
 @fast_dataclass(frozen=True, slots=True)
-class Words:
+class Formatters:
     """The texts of the trace stream; the caller that starts the server passes them in."""
 
     sentence: Sentence
@@ -74,7 +74,7 @@ class Watcher:
         self._sentence = sentence
         self._missed = 0
 
-    def hear(self, heard: Heard) -> None:
+    def hear(self, traced: Heard) -> None:
         """Send an event, if there is room for it."""
         if self.sink.unsent >= MOST_UNSENT_PIECES:
             self._missed += 1
@@ -82,7 +82,7 @@ class Watcher:
         if self._missed:
             self.sink.write(line({"missed": self._missed}))
             self._missed = 0
-        self.sink.write(line(as_json(heard, self._sentence)))
+        self.sink.write(line(as_json(traced, self._sentence)))
 
 
 class TraceStream:
@@ -93,7 +93,7 @@ class TraceStream:
         handle: Callable[[HttpRequest], Result],
         driver: MemberDriver,
         listening: TraceFanout,
-        words: Words,
+        formatters: Formatters,
         settings: Settings,
         facts: Facts,
     ) -> None:
@@ -102,7 +102,7 @@ class TraceStream:
         self._handle = handle
         self._driver = driver
         self._listening = listening
-        self._words = words
+        self._formatters = formatters
         self._settings = settings
         self._watchers: dict[Sink, Watcher] = {}
         self._numbers = 0
@@ -113,18 +113,18 @@ class TraceStream:
         """Handle a request."""
         match request.method, request.path.split("/")[1:]:
             case "GET", ["debug", "trace"]:
-                answer: Callable[[], HttpResponse | Stream] = self._stream
+                response: Callable[[], HttpResponse | Stream] = self._stream
             case "GET", ["debug", "member"]:
-                answer = self._member
+                response = self._member
             case "PUT", ["debug", "gates", name] if name in Gates.__slots__:
-                answer = partial(self._gate, name, request)
+                response = partial(self._gate, name, request)
             case _:
                 return self._handle(request)
-        refusal = refusal_of_pages(request, self._settings)
+        refusal = reject_browser_request(request, self._settings)
         if refusal is not None:
             return refusal
         # The result may be a stream, a type that `if_root` does not know about.
-        then = cast("Callable[[], Result]", answer)
+        then = cast("Callable[[], Result]", response)
         return if_root(self._driver.member, self._facts, request, then, NOT_ALLOWED)
 
     # -- watching -----------------------------------------------------------------------------
@@ -138,7 +138,7 @@ class TraceStream:
 
     def _begin(self, sink: Sink) -> None:
         self._numbers += 1
-        watcher = self._watchers[sink] = Watcher(self._numbers, sink, self._words.sentence)
+        watcher = self._watchers[sink] = Watcher(self._numbers, sink, self._formatters.sentence)
         sink.write(line({"watcher": watcher.number}))
         self._listening.add(watcher.hear)
 
@@ -150,7 +150,7 @@ class TraceStream:
 
     def _member(self) -> HttpResponse:
         driver, gates = self._driver, self._driver.gates
-        status = self._words.status_of(driver.member, driver.at)
+        status = self._formatters.status_of(driver.member, driver.at)
         status["name"] = self._settings.name
         status["may_hold"] = self._settings.allow_hold
         status["gates"] = {name: state_of(getattr(gates, name)) for name in Gates.__slots__}
@@ -199,7 +199,7 @@ def state_of(gate: Gate) -> dict[str, Any]:
     return {"held": gate.held, "waiting": len(gate.waiting), "first": first}
 
 
-def refusal_of_pages(request: HttpRequest, settings: Settings) -> HttpResponse | None:
+def reject_browser_request(request: HttpRequest, settings: Settings) -> HttpResponse | None:
     """Reject a request that may come from a web page's script in a local browser."""
     host = host_in(request)
     # An attacker can point a host name at us (DNS rebinding), but not an IP address.

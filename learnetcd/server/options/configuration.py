@@ -36,11 +36,11 @@ BCRYPT_COSTS = range(4, 32)
 
 
 def read_settings(
-    words: Sequence[str], environ: Mapping[str, str], read_file: Callable[[str], str]
+    args: Sequence[str], environ: Mapping[str, str], read_file: Callable[[str], str]
 ) -> tuple[Settings, list[str]]:
     """The settings of a server, and warnings for its operator."""
-    given, warnings = gather(words, environ, read_file)
-    refuse_two_ways_to_find_a_cluster(given)
+    given, warnings = gather(args, environ, read_file)
+    check_one_bootstrap_method(given)
     settings = complete(given)
     check_addresses(settings)
     check_timers(settings)
@@ -65,7 +65,7 @@ def read_settings(
 # --- settings that are refused ------------------------------------------------------------------
 
 
-def refuse_two_ways_to_find_a_cluster(given: Iterable[Given]) -> None:
+def check_one_bootstrap_method(given: Iterable[Given]) -> None:
     """Reject more than one of the three flags that specify the members."""
     ways = [
         found.origin
@@ -145,11 +145,11 @@ def read_cluster(text: str) -> tuple[InitialMember, ...]:
         members = [InitialMember(name, read_urls(",".join(urls[name]))) for name in sorted(urls)]
     except BadValue as error:
         raise UserError(f"--initial-cluster: {error}.") from error
-    refuse_one_url_for_two(members)
+    check_unique_peer_urls(members)
     return tuple(members)
 
 
-def refuse_one_url_for_two(members: Iterable[InitialMember]) -> None:
+def check_unique_peer_urls(members: Iterable[InitialMember]) -> None:
     """Reject members that share a peer URL, since IDs are derived from URLs."""
     name_at: dict[str, str] = {}
     for member in members:
@@ -175,7 +175,7 @@ def check_addresses(settings: Settings) -> None:
         for url in urls:
             if url.startswith("unix") and flag != "--listen-peer-urls":
                 continue
-            refuse_files(flag, url)
+            reject_unix_sockets(flag, url)
             host = urlsplit(url).hostname or ""
             if host != "localhost" and not is_ip_address(host):
                 raise UserError(f"{flag}: the host in {url} must be an IP address or localhost.")
@@ -188,7 +188,7 @@ def check_addresses(settings: Settings) -> None:
             raise UserError(f"{flag} needs at least one URL, each with a host and a port.")
 
 
-def refuse_files(flag: str, url: str) -> None:
+def reject_unix_sockets(flag: str, url: str) -> None:
     """Differs: members reach each other only by TCP; etcd can also use Unix sockets for that."""
     if url.startswith("unix"):
         raise UserError(
@@ -311,7 +311,7 @@ def check_discovery(settings: Settings) -> None:
     """Discovery is for members of a new cluster."""
     url = settings.discovery
     if url:
-        refuse_files("--discovery", url)
+        reject_unix_sockets("--discovery", url)
         if not is_registry(url):
             raise UserError(
                 f"--discovery: expected a URL such as http://HOST:PORT/v2/keys/NAME, not {url!r}."

@@ -49,10 +49,10 @@ class Given:
 
 
 def gather(
-    words: Sequence[str], environ: Mapping[str, str], read_file: Callable[[str], str]
+    args: Sequence[str], environ: Mapping[str, str], read_file: Callable[[str], str]
 ) -> tuple[list[Given], list[str]]:
     """Collect the values from all applicable sources, and any warnings."""
-    typed = from_command_line(words)
+    typed = from_command_line(args)
     environment_file = source_text(typed, "environment-file") or environ.get(
         "ETCD_ENVIRONMENT_FILE", ""
     )
@@ -66,11 +66,11 @@ def gather(
         return given, [*warnings, *warning_of_ignored(config_file, typed, environ)]
     from_variables, warnings = from_environment(environ, typed)
     given = [*typed.values(), *from_variables]
-    refuse_unadvertised(given)
+    require_advertised_urls(given)
     return given, warnings
 
 
-def refuse_unadvertised(given: Sequence[Given]) -> None:
+def require_advertised_urls(given: Sequence[Given]) -> None:
     """Reject --listen-client-urls without --advertise-client-urls, whose default is wrong.
 
     As in etcd, a configuration file may leave it out.
@@ -118,15 +118,15 @@ def read_text_file(path: str, read_file: Callable[[str], str]) -> str:
 # --- the command line ---------------------------------------------------------------------------
 
 
-def from_command_line(words: Sequence[str]) -> dict[str, Given]:
+def from_command_line(args: Sequence[str]) -> dict[str, Given]:
     """Flags in Go's forms: one dash or two, the value after `=` or in the next word."""
     given: dict[str, Given] = {}
-    rest = list(words)
+    rest = list(args)
     while rest:
         word = rest.pop(0)
         if word == "--" and not rest:
             break
-        flag, value = split_word(word)
+        flag, value = split_argument(word)
         if value is None and flag.kind.is_switch:
             value = "true"
         elif value is None and rest:
@@ -137,7 +137,7 @@ def from_command_line(words: Sequence[str]) -> dict[str, Given]:
     return given
 
 
-def split_word(word: str) -> tuple[Flag, str | None]:
+def split_argument(word: str) -> tuple[Flag, str | None]:
     """Split `--max-wals=5`; None if the word has no value."""
     found = re.fullmatch("--?([^-=][^=]*)(?:=(.*))?", word, re.DOTALL)
     if found is None and word.startswith("-") and word not in {"-", "--"}:

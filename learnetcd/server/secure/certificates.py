@@ -106,9 +106,9 @@ def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> 
     """Create a CA and a certificate for each purpose, or add users to an existing CA."""
     require_library()
     for host in hosts:
-        refuse_unless_host(host)
+        validate_host(host)
     for user in users:
-        refuse_unless_user(user)
+        validate_user(user)
     made = {}
     if users and not hosts and (folder / "ca.pem").exists():
         authority = authority_in(folder)
@@ -133,7 +133,7 @@ def make(folder: Path, hosts: Sequence[str] = (), users: Sequence[str] = ()) -> 
     return [path for name, signed in made.items() for path in signed.write(folder, name)]
 
 
-def refuse_unless_host(text: str) -> None:
+def validate_host(text: str) -> None:
     """Reject a string that is neither an IP address nor a host name."""
     with suppress(ValueError):
         ip_address(text)
@@ -142,7 +142,7 @@ def refuse_unless_host(text: str) -> None:
         raise UserError(f"--hosts: expected a host name or an IP address, not {text!r}.")
 
 
-def refuse_unless_user(name: str) -> None:
+def validate_user(name: str) -> None:
     """Reject a user name that cannot be used as a file name."""
     if not USER.fullmatch(name) or name in TAKEN or name.endswith("-key"):
         raise UserError(

@@ -107,16 +107,16 @@ class SecuredSocket(socket.socket):
         self._is_over = False
         """Whether the other side has closed."""
 
-    async def shake_hands(self) -> None:
+    async def run_handshake(self) -> None:
         """Do the handshake, within its time limit."""
         with trio.move_on_after(HANDSHAKE_S) as scope:
-            while not self._has_shaken_hands():
+            while not self._try_handshake():
                 await trio.lowlevel.wait_readable(self)
                 self._take()
         if scope.cancelled_caught:
             raise TimeoutError(f"timed out after {HANDSHAKE_S} s")
 
-    def _has_shaken_hands(self) -> bool:
+    def _try_handshake(self) -> bool:
         try:
             self._tls.do_handshake()
         except ssl.SSLWantReadError:
@@ -217,7 +217,7 @@ class Tls:
         """Do the handshake with a new client; `OSError` or `NotTrusted` if it fails."""
         secured = SecuredSocket(connected, server_context(self.files))
         try:
-            await secured.shake_hands()
+            await secured.run_handshake()
             await self._check(secured)
         except BaseException:
             trio.lowlevel.notify_closing(secured)

@@ -76,20 +76,20 @@ def why(error: BaseException) -> str:
             return f"its certificate is not valid: {cause.rstrip('.')}"
         case ssl.SSLError(reason=str(reason)):
             return PEER_ERRORS.get(reason) or tls_message(reason)
-        case OSError(strerror=str(words)):
-            return words
+        case OSError(strerror=str(message)):
+            return message
     return str(error)
 
 
 def tls_message(reason: str) -> str:
     """Describe an alert, or another error code that has no dedicated message."""
     _, is_alert, alert = reason.partition(ALERT)
-    words = (alert or reason).lower().replace("_", " ")
+    message = (alert or reason).lower().replace("_", " ")
     if alert == "CERTIFICATE_REQUIRED":
         return "it requires a client certificate, but none was given"
     if is_alert and any(mark in alert for mark in OF_CERTIFICATES):
-        return f"it does not trust our certificate: {words}"
-    return f"it rejected the handshake: {words}" if is_alert else words
+        return f"it does not trust our certificate: {message}"
+    return f"it rejected the handshake: {message}" if is_alert else message
 
 
 # -- our own files ----------------------------------------------------------------------------

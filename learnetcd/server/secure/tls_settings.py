@@ -23,7 +23,7 @@ from learnetcd.server.options.settings import Settings
 from learnetcd.server.secure.certificates import make_self_signed
 from learnetcd.server.secure.tls import TlsFiles, client_context, server_context
 from learnetcd.server.secure.tls_errors import UnusableCertificate
-from learnetcd.server.secure.tls_trial import clients_refusal
+from learnetcd.server.secure.tls_trial import rejection_reason
 
 
 def secured(settings: Settings) -> Settings:
@@ -87,15 +87,15 @@ def check(files: TlsFiles, urls: tuple[str, ...], prefix: str) -> None:
     try:
         if files.cert_file:
             server_context(files)
-            warn_of_refusal(files)
+            warn_if_unusable(files)
         client_context(files)
     except UnusableCertificate as error:
         raise UserError(f"Cannot set up TLS: {error}.") from error
 
 
-def warn_of_refusal(files: TlsFiles) -> None:
+def warn_if_unusable(files: TlsFiles) -> None:
     """Warn about a certificate that loads but that every client will reject."""
-    if reason := clients_refusal(files.cert_file, files.key_file):
+    if reason := rejection_reason(files.cert_file, files.key_file):
         journal.warn(
             "clients will reject this certificate", certificate=files.cert_file, reason=reason
         )

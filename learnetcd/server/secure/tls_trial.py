@@ -23,7 +23,7 @@ ROUNDS = 3
 NO_CIPHER = "NO_SHARED_CIPHER"
 
 
-def clients_refusal(cert_file: str, key_file: str) -> str:
+def rejection_reason(cert_file: str, key_file: str) -> str:
     """Return why every client would reject the certificate, or "" if they need not."""
     server, client = (
         ssl.SSLContext(kind) for kind in (ssl.PROTOCOL_TLS_SERVER, ssl.PROTOCOL_TLS_CLIENT)

@@ -65,7 +65,7 @@ from learnetcd.server.observe.log_tail import LogTail
 from learnetcd.server.observe.recording import Start
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.server import Birth, Server
-from learnetcd.server.stepped.held_tasks import TaskAtWork, tasks_below
+from learnetcd.server.stepped.held_tasks import RunningTask, tasks_below
 from learnetcd.server.v2proxy import proxy as proxies
 from learnetcd.server.v2proxy.proxy import Proxy
 from learnetcd.server.v3.capture import capturing
@@ -266,11 +266,9 @@ class HeldCluster:
 
     async def start_proxy(self, settings: Settings) -> None:
         """Start a proxy; when this returns, it knows the members and serves clients."""
-        self.proxy = await self._nursery.start(self._stand_before_members, settings)
+        self.proxy = await self._nursery.start(self._run_proxy, settings)
 
-    async def _stand_before_members(
-        self, settings: Settings, task_status: trio.TaskStatus[Proxy]
-    ) -> None:
+    async def _run_proxy(self, settings: Settings, task_status: trio.TaskStatus[Proxy]) -> None:
         async with proxies.running(settings) as proxy:
             task_status.started(proxy)
             await trio.sleep_forever()
@@ -416,7 +414,7 @@ class HeldCluster:
         directory = Directory(settings.data_dir, settings.wal_dir)
         return segments(self._files, directory), snapshots(self._files, directory)
 
-    async def tasks_of(self, member: int) -> list[TaskAtWork]:
+    async def tasks_of(self, member: int) -> list[RunningTask]:
         """The tasks of a member; none while it is down."""
         task = self.places[member].task
         return [] if task is None else tasks_below(task)

@@ -41,7 +41,7 @@ WAITS = {
 
 
 @dataclass(frozen=True, slots=True)
-class TaskAtWork:
+class RunningTask:
     """One task."""
 
     name: str
@@ -56,12 +56,12 @@ class TaskAtWork:
     """How many identical tasks this row represents."""
 
 
-def tasks_below(task: trio.lowlevel.Task) -> list[TaskAtWork]:
+def tasks_below(task: trio.lowlevel.Task) -> list[RunningTask]:
     """A task and all that it has started, in the order of the tree."""
     return list(_together(_walk(task, 0)))
 
 
-def _walk(task: trio.lowlevel.Task, depth: int) -> Iterator[TaskAtWork]:
+def _walk(task: trio.lowlevel.Task, depth: int) -> Iterator[RunningTask]:
     ours, theirs = None, ""
     for frame, number in task.iter_await_frames():
         if frame.f_code.co_filename.startswith(OURS):
@@ -69,7 +69,7 @@ def _walk(task: trio.lowlevel.Task, depth: int) -> Iterator[TaskAtWork]:
         elif not theirs:
             theirs = frame.f_code.co_qualname
     name = ".".join(task.name.split(".")[-2:]).removeprefix("<locals>.")
-    yield TaskAtWork(name, depth, WAITS.get(theirs, theirs or "its turn"), *_place(ours))
+    yield RunningTask(name, depth, WAITS.get(theirs, theirs or "its turn"), *_place(ours))
     for nursery in task.child_nurseries:
         for child in sorted(nursery.child_tasks, key=_order):
             yield from _walk(child, depth + 1)
@@ -87,12 +87,12 @@ def _place(ours: tuple[FrameType, int] | None) -> tuple[str, str]:
     return f"{Path(path).name}:{ours[1]}", linecache.getline(path, ours[1]).strip()
 
 
-def _together(tasks: Iterator[TaskAtWork]) -> Iterator[TaskAtWork]:
+def _together(tasks: Iterator[RunningTask]) -> Iterator[RunningTask]:
     """Merge equal neighbours into one row with a count."""
-    last: TaskAtWork | None = None
+    last: RunningTask | None = None
     for task in tasks:
         if last is not None and _is_alike(last, task):
-            last = TaskAtWork(
+            last = RunningTask(
                 task.name, task.depth, task.waits_for, task.where, task.line, last.count + 1
             )
             continue
@@ -103,5 +103,5 @@ def _together(tasks: Iterator[TaskAtWork]) -> Iterator[TaskAtWork]:
         yield last
 
 
-def _is_alike(one: TaskAtWork, other: TaskAtWork) -> bool:
+def _is_alike(one: RunningTask, other: RunningTask) -> bool:
     return (one.name, one.depth, one.where) == (other.name, other.depth, other.where)

@@ -45,9 +45,9 @@ from learnetcd.etcd.peer.streams import (
 from learnetcd.server import journal
 from learnetcd.server.http.client import (
     ClientConnection,
+    HandshakeFailed,
     HttpClient,
-    NoAnswer,
-    NotBelieved,
+    NoResponse,
     OutOfFiles,
     StreamedBody,
 )
@@ -217,7 +217,7 @@ class Link:
             await trio.sleep(PROBE_S if self.counts.round_trip.count else FIRST_PROBE_S)
             if self.connected_since is not None:
                 began = trio.current_time()
-                with suppress(NoAnswer):
+                with suppress(NoResponse):
                     await self._client.request(self.urls[0], "GET", "/raft/probing")
                     self.counts.round_trip.observe(trio.current_time() - began)
 
@@ -261,19 +261,19 @@ class Link:
             response = await self._client.request(
                 self.urls[0], "POST", path, headers, body, still_s
             )
-        except NoAnswer:
+        except NoResponse:
             self._fails()
             return False
         if response.status in REMOVED:
             self._host.was_removed()
         if response.status != 204:
-            self._was_refused(response, response.body)
+            self._was_rejected(response, response.body)
             return False
         self.counts.sent_bytes += len(body)
         self._works()
         return True
 
-    def _was_refused(self, response: HttpResponse, reason: bytes) -> None:
+    def _was_rejected(self, response: HttpResponse, reason: bytes) -> None:
         journal.warn_rarely(
             "a peer rejected the connection",
             member=name_of(self.member_id),
@@ -284,7 +284,7 @@ class Link:
             its_cluster=dict(response.headers).get(CLUSTER.lower(), "unknown"),
         )
 
-    def _log_failure(self, error: NotBelieved | OutOfFiles) -> None:
+    def _log_failure(self, error: HandshakeFailed | OutOfFiles) -> None:
         """Log a failure that needs an operator, unlike a peer that is merely down."""
         journal.warn_rarely(
             "failed to connect to a peer",
@@ -319,10 +319,10 @@ class Link:
                         await self._read(kind, connection)
                     else:
                         with trio.move_on_after(SILENCE_S):
-                            self._was_refused(head, await connection.whole_body())
-            except (NotBelieved, OutOfFiles) as error:
+                            self._was_rejected(head, await connection.read_body())
+            except (HandshakeFailed, OutOfFiles) as error:
                 self._log_failure(error)
-            except (NoAnswer, Malformed):
+            except (NoResponse, Malformed):
                 pass  # reconnect: a new stream starts at a message boundary
             self._fails()
             await trio.sleep(REDIAL_S)

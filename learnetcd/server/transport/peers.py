@@ -44,7 +44,7 @@ from learnetcd.etcd.disk.errors import DataRefused
 from learnetcd.etcd.peer.endpoints import Attachment, Delivery, Endpoints, Parcel
 from learnetcd.etcd.peer.handshake import CLUSTER, FROM, PEER_URLS, Caller, Local, id_of, introduced
 from learnetcd.server import journal
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.http.connection import Stream
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.transport.link import Link, Sink
@@ -116,13 +116,13 @@ class Peers:
         """Handle a request from a peer."""
         caller = Caller(request.headers, self._local)
         self._meet(caller)
-        if link := self._links.get(id_of(caller.said(FROM)) or NO_MEMBER):
+        if link := self._links.get(id_of(caller.header(FROM)) or NO_MEMBER):
             link.counts.received_bytes += len(request.body)
         answered = self._endpoints.handle(request)
         match answered:
             case HttpResponse():
                 if answered.status == 412:
-                    log_refused_member(request, answered)
+                    log_rejected_peer(request, answered)
                 return answered
             case Submission():
                 return answered
@@ -147,9 +147,9 @@ class Peers:
         snapshot = install.snapshot
         try:
             v3 = self._driver.storage.take_database(snapshot.index, delivery.database)
-        except DataRefused as trouble:
-            journal.warn_rarely("rejected a snapshot", reason=str(trouble))
-            return partial(responses.refusal, 400, str(trouble))
+        except DataRefused as error:
+            journal.warn_rarely("rejected a snapshot", reason=str(error))
+            return partial(responses.refusal, 400, str(error))
 
         def go_on() -> HttpResponse:
             used = None if v3.is_new else v3
@@ -216,12 +216,12 @@ class Peers:
         since = None if link is None else link.connected_since
         return 0.0 if since is None else trio.current_time() - since
 
-    async def ask_leader(self, path: str, body: bytes = b"") -> HttpResponse | None:
+    async def forward_to_leader(self, path: str, body: bytes = b"") -> HttpResponse | None:
         """Forward a request to the leader, returning None if it cannot be reached."""
         leader = self._driver.member.raft.leader
         headers = {"Content-Type": "application/protobuf"}
         for url in self._links[leader].urls if leader in self._links else ():
-            with suppress(NoAnswer):
+            with suppress(NoResponse):
                 return await self._client.request(url, "POST", path, headers, body)
         return None
 
@@ -234,14 +234,14 @@ class Peers:
         others = [one for one in cluster.members(self._driver.member.store) if self._is_other(one)]
         versions = [""] * len(others)
 
-        async def ask(place: int, urls: tuple[str, ...]) -> None:
+        async def fetch_version(place: int, urls: tuple[str, ...]) -> None:
             versions[place] = await self._version_at(urls)
 
         async with (
             trio.open_nursery() as nursery
         ):  # all at once, so that a silent one delays no other
             for place, other in enumerate(others):
-                nursery.start_soon(ask, place, other.peer_urls)
+                nursery.start_soon(fetch_version, place, other.peer_urls)
         return versions
 
     def _is_other(self, member: ClusterMember) -> bool:
@@ -249,7 +249,7 @@ class Peers:
 
     async def _version_at(self, urls: tuple[str, ...]) -> str:
         for url in urls:
-            with suppress(NoAnswer):
+            with suppress(NoResponse):
                 if spoken := version_in(await self._client.request(url, "GET", "/version")):
                     return spoken
         return ""
@@ -287,7 +287,7 @@ class Peers:
         )
 
 
-def log_refused_member(request: HttpRequest, answered: HttpResponse) -> None:
+def log_rejected_peer(request: HttpRequest, answered: HttpResponse) -> None:
     """Log contact from another cluster's member, which indicates a misconfigured address."""
     journal.warn_rarely(
         "rejected a peer",

@@ -32,10 +32,10 @@ from learnetcd.etcd.disk.directory import PRIVATE_FOLDER
 from learnetcd.etcd.disk.real_files import open_privately
 from learnetcd.server import journal
 from learnetcd.server.bootstrap.discovery import wait_for_cluster
-from learnetcd.server.bootstrap.preflight import ask
+from learnetcd.server.bootstrap.preflight import fetch_cluster
 from learnetcd.server.bootstrap.srv import members_from_srv
 from learnetcd.server.data_directory import proxy_folder
-from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.http.client import NoResponse
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.secure.tls import Tls
 from learnetcd.server.secure.tls_settings import peers_files
@@ -102,8 +102,10 @@ class Director:
     async def _current_members(self) -> tuple[ClusterMember, ...]:
         for url in self._peer_urls:
             try:
-                _, members = await ask(url, TIMEOUT_S, self._settings.peer_routes, self._tls)
-            except NoAnswer as error:
+                _, members = await fetch_cluster(
+                    url, TIMEOUT_S, self._settings.peer_routes, self._tls
+                )
+            except NoResponse as error:
                 journal.warn_rarely("a member returned no endpoints", url=url, why=str(error))
             else:
                 # A member that was started alone by mistake knows no endpoints.

@@ -40,11 +40,11 @@ from learnetcd.core.store import event_json
 from learnetcd.etcd.api import cors, responses, target
 from learnetcd.etcd.api.http import Headers, HttpRequest, HttpResponse
 from learnetcd.server import journal
-from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.http.client import NoResponse
 from learnetcd.server.http.connection import Connection, Stream
-from learnetcd.server.http.response_reader import AnswerReader
+from learnetcd.server.http.response_reader import ResponseReader
 from learnetcd.server.http.server import HttpServer
-from learnetcd.server.notify import tell_systemd_ready
+from learnetcd.server.notify import notify_systemd_ready
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.secure.tls import Tls
 from learnetcd.server.secure.tls_settings import clients_files, peers_files, secured
@@ -156,7 +156,7 @@ class Passage:
         self._proxy.under_way[self] = None
         self._endpoints = self._proxy.director.endpoints()
         if self._endpoints:
-            self._ask_next()
+            self._try_next_endpoint()
         else:
             self._fail(503, "httpproxy: zero endpoints currently available")
 
@@ -168,7 +168,7 @@ class Passage:
 
     # -- to a member --------------------------------------------------------------------------
 
-    def _ask_next(self) -> None:
+    def _try_next_endpoint(self) -> None:
         """Try the next endpoint, reusing an idle connection if there is one."""
         if self._tried == len(self._endpoints):
             self._give_up()
@@ -177,20 +177,20 @@ class Passage:
         self._tried += 1
         upstream = self._proxy.upstreams.idle(url)
         if upstream is not None:
-            self._ask(upstream)
+            self._send_request(upstream)
         else:
             self._proxy.server.nursery.start_soon(self._connect, url)
 
     async def _connect(self, url: str) -> None:
         try:
             upstream = await self._proxy.upstreams.connect(url)
-        except NoAnswer as error:
+        except NoResponse as error:
             self._proxy.director.failed(url, str(error))
             if self._is_wanted:
-                self._ask_next()
+                self._try_next_endpoint()
             return
         if self._is_wanted:
-            self._ask(upstream)
+            self._send_request(upstream)
         else:
             self._proxy.upstreams.keep(upstream)
 
@@ -199,10 +199,10 @@ class Passage:
         """Whether the client is still there."""
         return self in self._proxy.under_way
 
-    def _ask(self, upstream: Upstream) -> None:
+    def _send_request(self, upstream: Upstream) -> None:
         self._upstream = upstream
         data = request_for_member(self.request, self.client.address, upstream.host)
-        upstream.ask(self.request.method, data, self)
+        upstream.send_request(self.request.method, data, self)
 
     def failed(self, why: str) -> None:
         """Handle a missing or incomplete response from the member."""
@@ -212,7 +212,7 @@ class Passage:
             return
         self._proxy.director.failed(self.endpoint, why)
         if self.request.method in {"GET", "HEAD"}:
-            self._ask_next()
+            self._try_next_endpoint()
         else:
             self._give_up()  # it may have arrived, so a retry could apply it twice
 
@@ -220,37 +220,37 @@ class Passage:
         number = len(self._endpoints)
         self._fail(502, f"httpproxy: unable to get response from {number} endpoint(s)")
 
-    def _fail(self, status: int, words: str) -> None:
-        self.client.respond(responses.message(status, words).plus(self._own))
+    def _fail(self, status: int, message: str) -> None:
+        self.client.respond(responses.message(status, message).plus(self._own))
 
     # -- and back -----------------------------------------------------------------------------
 
-    def answer_arrived(self, answer: AnswerReader) -> None:
+    def on_response_data(self, response: ResponseReader) -> None:
         """Forward the response: streamed if its length is unknown, otherwise all at once."""
-        if answer.is_complete:
+        if response.is_complete:
             self._upstream = None
-        elif not answer.has_head:
+        elif not response.has_head:
             return
-        if self._has_begun or not (answer.is_complete or answer.length is not None):
-            self._pass_on(answer)
+        if self._has_begun or not (response.is_complete or response.length is not None):
+            self._pass_on(response)
             return
-        self._body.append(answer.taken())
-        if answer.is_complete:
-            body = bytes(answer.length or 0) if answer.has_no_body else b"".join(self._body)
-            self.client.respond(self._response(answer, body))
+        self._body.append(response.taken())
+        if response.is_complete:
+            body = bytes(response.length or 0) if response.has_no_body else b"".join(self._body)
+            self.client.respond(self._response(response, body))
 
-    def _response(self, answer: AnswerReader, body: bytes = b"") -> HttpResponse:
-        return HttpResponse(answer.status, self._own, body, headers_for_client(answer.lines))
+    def _response(self, response: ResponseReader, body: bytes = b"") -> HttpResponse:
+        return HttpResponse(response.status, self._own, body, headers_for_client(response.lines))
 
-    def _pass_on(self, answer: AnswerReader) -> None:
+    def _pass_on(self, response: ResponseReader) -> None:
         """Forward what has arrived."""
         if not self._has_begun:
             self._has_begun = True
-            self.client.begin(self._response(answer))
-        piece = answer.taken()
+            self.client.begin(self._response(response))
+        piece = response.taken()
         if piece:
             self.client.write(piece)
-        if answer.is_complete and not self.client.is_closed:
+        if response.is_complete and not self.client.is_closed:
             self.client.finish()
 
 
@@ -295,7 +295,7 @@ async def serve(settings: Settings) -> int:
     async with running(secured(settings)) as proxy:
         with trio.open_signal_receiver(*ENDINGS) as signals:
             journal.info("proxy: ready to serve client requests", urls=settings.listen_client_urls)
-            tell_systemd_ready()
+            notify_systemd_ready()
             async for number in signals:
                 ended_by = number
                 break

@@ -32,9 +32,9 @@ import httptools
 import trio
 
 from learnetcd.server.http.buffered_socket import READ_BYTES
-from learnetcd.server.http.client import PORTS, NoAnswer, not_connected, within
+from learnetcd.server.http.client import PORTS, NoResponse, not_connected, within
 from learnetcd.server.http.connection import Connection
-from learnetcd.server.http.response_reader import AnswerReader
+from learnetcd.server.http.response_reader import ResponseReader
 from learnetcd.server.http.server import HttpServer
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.secure.tls import NotTrusted, SecuredSocket, Tls, client_context
@@ -44,13 +44,13 @@ MOST_IDLE = 128
 """The maximum number of idle connections kept per member."""
 
 
-class Asker(Protocol):
+class Requester(Protocol):
     """A forwarded request, as its connection sees it."""
 
     client: Connection
     """The client that sent it."""
 
-    def answer_arrived(self, answer: AnswerReader) -> None:
+    def on_response_data(self, response: ResponseReader) -> None:
         """Called when more of the response has arrived."""
 
     def failed(self, why: str) -> None:
@@ -75,7 +75,7 @@ class Upstreams:
         return idle.pop() if idle else None
 
     async def connect(self, url: str) -> Upstream:
-        """A new connection; `NoAnswer` if the member is down, or is not trusted."""
+        """A new connection; `NoResponse` if the member is down, or is not trusted."""
         with within(self.dial_s):
             return Upstream(url, await connected(url, self._tls), self)
 
@@ -110,8 +110,16 @@ class Upstream:
 
     # fmt: off
     __slots__ = (
-        "_answer", "_asker", "_is_listening", "_limit", "_pool", "_rest", "_socket", "host",
-        "is_closed", "url",
+        "_is_listening",
+        "_limit",
+        "_pool",
+        "_requester",
+        "_respond",
+        "_rest",
+        "_socket",
+        "host",
+        "is_closed",
+        "url",
     )
     # fmt: on
 
@@ -122,8 +130,8 @@ class Upstream:
         self.is_closed = False
         self._pool = pool
         self._socket = connected
-        self._asker: Asker | None = None
-        self._answer: AnswerReader
+        self._requester: Requester | None = None
+        self._respond: ResponseReader
         """The response to the current request, so far."""
         self._rest = b""
         """The part of the request that the socket has not taken yet."""
@@ -134,19 +142,19 @@ class Upstream:
         if pool.read_s < math.inf:
             pool.server.nursery.start_soon(self._wait_for_silence)
 
-    def ask(self, method: str, question: bytes, asker: Asker) -> None:
-        """Send a request. `asker` receives the response, or the reason for failure."""
-        self._asker, self._answer = asker, AnswerReader(method)
+    def send_request(self, method: str, request: bytes, requester: Requester) -> None:
+        """Send a request. `requester` receives the response, or the reason for failure."""
+        self._requester, self._respond = requester, ResponseReader(method)
         self._limit_silence(self._pool.read_s)
         try:
-            sent = self._socket.send(question)
+            sent = self._socket.send(request)
         except BlockingIOError:
             sent = 0
         except OSError as error:
             self._fail(str(error))
             return
-        if sent < len(question):
-            self._rest = question[sent:]
+        if sent < len(request):
+            self._rest = request[sent:]
             self._pool.server.nursery.start_soon(self._send_rest)
 
     async def _send_rest(self) -> None:
@@ -161,7 +169,7 @@ class Upstream:
                         continue
         except trio.ClosedResourceError:
             return  # `close` was called
-        except (OSError, NoAnswer) as error:
+        except (OSError, NoResponse) as error:
             self._fail(str(error))
 
     # -- reading ------------------------------------------------------------------------------
@@ -179,10 +187,10 @@ class Upstream:
         """Read the bytes that have arrived; called by the poller."""
         if self.is_closed:
             return  # by a call earlier in this round
-        asker = self._asker
-        if asker is not None and asker.client.unsent:
+        requester = self._requester
+        if requester is not None and requester.client.unsent:
             self._stop_reading()
-            self._pool.server.nursery.start_soon(self._wait_for, asker.client)
+            self._pool.server.nursery.start_soon(self._wait_for, requester.client)
             return
         try:
             data = self._socket.recv(READ_BYTES)
@@ -191,10 +199,10 @@ class Upstream:
         except OSError as error:
             self._fail(str(error))
             return
-        if asker is None:
+        if requester is None:
             self.close()  # the member has closed it, or sends bytes without a request
         elif data:
-            self._take(data, asker)
+            self._take(data, requester)
         else:
             self._fail("the connection closed before the response was complete")
 
@@ -206,24 +214,24 @@ class Upstream:
             self._limit_silence(self._pool.read_s)
             self._listen()
 
-    def _take(self, data: bytes, asker: Asker) -> None:
-        answer = self._answer
+    def _take(self, data: bytes, requester: Requester) -> None:
+        response = self._respond
         try:
-            answer.feed(data)
+            response.feed(data)
         except httptools.HttpParserError as error:
             self._fail(f"the response is not HTTP: {error}")
             return
-        if answer.is_complete:
+        if response.is_complete:
             self._settle()  # first, because the client's next request may come at once
         else:
             self._limit_silence(self._pool.read_s)
-        asker.answer_arrived(answer)
+        requester.on_response_data(response)
 
     def _settle(self) -> None:
         """Release the connection after a complete response."""
-        self._asker = None
+        self._requester = None
         self._limit_silence(math.inf)
-        if self._answer.keeps_alive and not self._rest:
+        if self._respond.keeps_alive and not self._rest:
             self._pool.keep(self)
         else:
             self.close()
@@ -243,16 +251,16 @@ class Upstream:
             self._fail(f"no response within {self._pool.read_s:g} s")
 
     def _fail(self, why: str) -> None:
-        asker = self._asker
+        requester = self._requester
         self.close()
-        if asker is not None:
-            asker.failed(why)
+        if requester is not None:
+            requester.failed(why)
 
     def close(self) -> None:
         """Close at once; the asker is not called any more."""
         if self.is_closed:
             return
-        self.is_closed, self._asker, self._rest = True, None, b""
+        self.is_closed, self._requester, self._rest = True, None, b""
         self._limit.cancel()
         self._pool.forget(self)
         self._stop_reading()
@@ -261,7 +269,7 @@ class Upstream:
 
 
 async def connected(url: str, tls: Tls) -> socket.socket:
-    """Connect to a member; `NoAnswer` if it is down, or is not trusted."""
+    """Connect to a member; `NoResponse` if it is down, or is not trusted."""
     parts = urlsplit(url)
     host = parts.hostname or ""
     try:  # a member may advertise a bad address
@@ -276,13 +284,13 @@ async def connected(url: str, tls: Tls) -> socket.socket:
         secured = SecuredSocket(plain, client_context(tls.files), host)
     except (OSError, ValueError) as error:
         plain.close()
-        raise NoAnswer(f"TLS handshake failed: {why(error)}") from error
+        raise NoResponse(f"TLS handshake failed: {why(error)}") from error
     try:
-        await secured.shake_hands()
+        await secured.run_handshake()
         tls.check_names(secured.certificate())
     except (OSError, NotTrusted) as error:
         secured.close()
-        raise NoAnswer(f"TLS handshake failed: {why(error)}") from error
+        raise NoResponse(f"TLS handshake failed: {why(error)}") from error
     except BaseException:
         secured.close()
         raise

@@ -34,7 +34,7 @@ from learnetcd.etcd.api.server_info import Passwords
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Callers
-from learnetcd.server.v3.member_requests import ask
+from learnetcd.server.v3.member_requests import execute
 
 TOKEN_LETTERS = 16
 
@@ -63,7 +63,7 @@ class AccountService:
             self._passwords.hashed, request.password, limiter=self._workers
         )
         request = replace(request, hashedPassword=b64encode(hashed.encode()).decode())
-        return await ask(self._driver, request, await self._callers.of(call))
+        return await execute(self._driver, request, await self._callers.of(call))
 
     async def authenticate(self, call: Call) -> Message:
         """Exchange a password for a token."""
@@ -73,14 +73,14 @@ class AccountService:
             revision = await self._check(request)
             chosen = "".join(secrets.choice(ascii_letters) for _ in range(TOKEN_LETTERS))
             wanted = InternalAuthenticateRequest(request.name, simple_token=chosen)
-            answer = await ask(self._driver, wanted)
+            response = await execute(self._driver, wanted)
             if self._driver.member.v3.store.accounts.revision == revision:
-                return answer
+                return response
 
     async def _check(self, request: AuthenticateRequest) -> int:
         """Verify a password, and return the auth revision that it was checked against."""
         # Any linearizable read will do: once it returns, this member's accounts are up to date.
-        await ask(self._driver, RangeRequest(b"\0"), Caller(ROOT, FIRST_REVISION))
+        await execute(self._driver, RangeRequest(b"\0"), Caller(ROOT, FIRST_REVISION))
         accounts = self._driver.member.v3.store.accounts
         revision = accounts.revision
         accounts.log_in(request.name)

@@ -47,7 +47,7 @@ class Call(ABC):
         """Wait for the next request. Return None once the client has finished sending."""
 
     @abstractmethod
-    async def send(self, answer: Message) -> None:
+    async def send(self, response: Message) -> None:
         """Send one response of a stream, waiting until the client can accept it."""
 
     @abstractmethod

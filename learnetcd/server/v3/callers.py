@@ -29,7 +29,7 @@ from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import INVALID_TOKEN, Refused
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.v3.call import Call
-from learnetcd.server.v3.member_requests import ask
+from learnetcd.server.v3.member_requests import execute
 
 INDEX = re.compile(r"\.([0-9]{1,20})$", re.ASCII)
 
@@ -47,9 +47,9 @@ class Client:
         """The client's identity at the current auth revision."""
         return access.known_as(self.driver.member.v3.store.accounts, self.user)
 
-    async def ask(self, message: Message) -> Message:
+    async def execute(self, message: Message) -> Message:
         """Submit a request as this client, raising `Refused` if it fails."""
-        return await ask(self.driver, message, self.caller)
+        return await execute(self.driver, message, self.caller)
 
 
 class Callers:

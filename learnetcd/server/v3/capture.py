@@ -11,7 +11,7 @@ from functools import partial
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.server.http.capture import Capture
 from learnetcd.server.v3.call import Call, Handler
-from learnetcd.server.waiting_client import ON_QUESTION
+from learnetcd.server.waiting_client import LOCAL_CLIENT_HOOK
 
 SECRETS = ("authorization", "token")
 """Headers that hold credentials, redacted because the screen may be shown to a whole room."""
@@ -28,5 +28,5 @@ async def _handle(capture: Capture, handler: Handler, call: Call) -> Message | N
             name: "(not shown)" if name in SECRETS else value
             for name, value in call.metadata.items()
         }
-        ON_QUESTION.set(lambda request_id, _: capture.note_call(request_id, headers))
+        LOCAL_CLIENT_HOOK.set(lambda request_id, _: capture.note_call(request_id, headers))
     return await handler(call)

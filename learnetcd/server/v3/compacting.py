@@ -16,7 +16,7 @@ from learnetcd.server import journal
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.options.retention import Retention, retention_of
 from learnetcd.server.options.settings import Settings
-from learnetcd.server.v3.member_requests import ask
+from learnetcd.server.v3.member_requests import execute
 
 
 async def keep_compacting(driver: MemberDriver, settings: Settings) -> None:
@@ -35,7 +35,7 @@ async def compact(driver: MemberDriver, retention: Retention, revision: int) -> 
     store = driver.member.v3.store
     if revision > store.keys.compact_revision:
         try:
-            await ask(driver, CompactionRequest(revision), as_root(store.accounts))
+            await execute(driver, CompactionRequest(revision), as_root(store.accounts))
         except Refused as refused:
             journal.warn("auto-compaction failed", revision=revision, reason=str(refused))
             return

@@ -38,7 +38,7 @@ from learnetcd.server.http.server import HttpServer
 from learnetcd.server.pacing import pace
 from learnetcd.server.v3.call import Call, read_aside, status_of
 from learnetcd.server.v3.service import Service
-from learnetcd.server.waiting_client import ON_QUESTION
+from learnetcd.server.waiting_client import LOCAL_CLIENT_HOOK
 
 METADATA = "grpc-metadata-"
 """Headers with this prefix are passed to the handler as metadata."""
@@ -141,15 +141,15 @@ class JsonCall(Call):
     def begin(self, connection: Connection) -> None:
         """Start the handler."""
         self._connection = connection
-        self._server.nursery.start_soon(self._answer)
+        self._server.nursery.start_soon(self._respond)
 
     def leave(self, connection: Connection) -> None:
         """The response is complete, or the client has left."""
         self._scope.cancel()
 
-    async def _answer(self) -> None:
+    async def _respond(self) -> None:
         if self.explaining is not None:
-            ON_QUESTION.set(self._begin_story)
+            LOCAL_CLIENT_HOOK.set(self._begin_story)
         status, began = None, trio.current_time()
         self._counts.started += 1
         with self._scope:
@@ -174,19 +174,19 @@ class JsonCall(Call):
     async def _handle(self) -> None:
         await read_aside(self._read, self._body, self._server.slow_workers)
         self._counts.note_received(len(self._body), len(self._requests))
-        answer = await self._service.handlers[self._method.path](self)
-        if answer is not None and is_large(answer):
-            await self._stream(answer)
-        elif answer is not None:
-            self._response = to_json(answer).encode()
+        response = await self._service.handlers[self._method.path](self)
+        if response is not None and is_large(response):
+            await self._stream(response)
+        elif response is not None:
+            self._response = to_json(response).encode()
             self._counts.note_sent(len(self._response))
 
-    async def _stream(self, answer: Message) -> None:
+    async def _stream(self, response: Message) -> None:
         """Send the only response of a call while it is being encoded."""
         self._end_stories()
         self._begin_once()
         size = 0
-        for piece in json_pieces(answer):
+        for piece in json_pieces(response):
             self._connection.write(piece)
             size += len(piece)
             await self._connection.taken()
@@ -239,22 +239,22 @@ class JsonCall(Call):
             await trio.lowlevel.checkpoint()
         return self._requests.popleft() if self._requests else None
 
-    async def send(self, answer: Message) -> None:
+    async def send(self, response: Message) -> None:
         """Send one response line, and wait for the client to accept it."""
-        if is_large(answer):
-            await self._send_large(answer)
+        if is_large(response):
+            await self._send_large(response)
             return
-        line = f'{{"result":{to_json(answer)}}}\n'.encode()
+        line = f'{{"result":{to_json(response)}}}\n'.encode()
         self._begin_once()
         self._connection.write(line)
         self._counts.note_sent(len(line))
         await self._connection.taken()
         await pace()
 
-    async def _send_large(self, answer: Message) -> None:
+    async def _send_large(self, response: Message) -> None:
         """Send a long line as one chunk, too: some clients parse each chunk by itself."""
         parts = [b'{"result":']
-        for piece in json_pieces(answer):
+        for piece in json_pieces(response):
             parts.append(piece)
             await pace()
         parts.append(b"}\n")

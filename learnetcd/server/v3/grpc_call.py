@@ -109,8 +109,8 @@ class GrpcCall(Call):
         try:
             return self.method.request.decode(data)
         except Malformed as error:
-            said = UNREADABLE_IN_STREAM if self.method.many else UNREADABLE
-            raise Refused(Status(Code.INTERNAL, f"{said} {error}")) from None
+            message = UNREADABLE_IN_STREAM if self.method.many else UNREADABLE
+            raise Refused(Status(Code.INTERNAL, f"{message} {error}")) from None
 
     def receive(self, received: DataReceived) -> None:
         """Buffer part of a request."""
@@ -128,24 +128,24 @@ class GrpcCall(Call):
 
     # -- answers ------------------------------------------------------------------------------
 
-    async def send(self, answer: Message) -> None:
+    async def send(self, response: Message) -> None:
         """Send one response of a stream, waiting until the client can accept it."""
-        await self.write(answer)
+        await self.write(response)
         self._connection.flush()
 
-    async def write(self, answer: Message) -> None:
+    async def write(self, response: Message) -> None:
         """Like `send`, but the final bytes are sent only by the next `flush`."""
-        if is_large(answer):
-            await self._write_large(answer)
+        if is_large(response):
+            await self._write_large(response)
             return
-        data = answer.encode()
+        data = response.encode()
         await self._connection.write(self, framed(data))
         self.counts.note_sent(len(data))
 
-    async def _write_large(self, answer: Message) -> None:
+    async def _write_large(self, response: Message) -> None:
         """Encode and write a response in pieces, so that the member keeps working."""
         pieces: list[bytes] = []
-        for _ in encode_into(pieces, answer):
+        for _ in encode_into(pieces, response):
             await pace()
         size = sum(map(len, pieces))
         for piece in (HEAD.pack(0, size), *pieces):

@@ -151,13 +151,13 @@ class GrpcConnection:
                 method, counts = METHODS[path], service.counts[path]
                 call = GrpcCall(self, stream_id, method, headers, service.largest_message, counts)
                 call.has_client_finished = opened.is_last
-                job = partial(self._answer, call, service.handlers[path])
+                job = partial(self._respond, call, service.handlers[path])
                 call.scope = self._server.tasks.start_soon(job, seconds)
                 self.calls[stream_id] = call
         except Refused as refused:
             self._finish(stream_id, refused.status)
 
-    async def _answer(self, call: GrpcCall, handler: Handler) -> None:
+    async def _respond(self, call: GrpcCall, handler: Handler) -> None:
         """Run a call's handler until it finishes, the client leaves or the deadline passes."""
         status = None
         began = trio.current_time()
@@ -171,9 +171,9 @@ class GrpcConnection:
             self._conclude(call, status)
 
     async def _handle(self, call: GrpcCall, handler: Handler) -> None:
-        answer = await handler(call)
-        if answer is not None:
-            await call.write(answer)
+        response = await handler(call)
+        if response is not None:
+            await call.write(response)
 
     def _conclude(self, call: GrpcCall, status: Status | None) -> None:
         """Remove a call, and send its status if the client is still there."""

@@ -96,8 +96,8 @@ class V3Api:
         self._led: set[Call] = set()
         """Streams that must end if the leader is lost."""
         handlers: dict[str, Handler] = {
-            **dict.fromkeys(OF_THE_MEMBER, self._ask),
-            **dict.fromkeys(("KV/Range", "KV/Txn"), self._ask_and_count_reads),
+            **dict.fromkeys(OF_THE_MEMBER, self._execute),
+            **dict.fromkeys(("KV/Range", "KV/Txn"), self._execute_and_count_reads),
             "KV/Compact": partial(compact, driver, self._callers),
             "Watch/Watch": partial(watch, driver, self._callers, progress_s=progress_s),
             "Lease/LeaseKeepAlive": partial(keep_alive, driver, peers),
@@ -122,19 +122,19 @@ class V3Api:
             "v3lockpb.Lock/Unlock": partial(lock_service.unlock, self._callers),
             "v3electionpb.Election/Campaign": partial(lock_service.campaign, self._callers),
             "v3electionpb.Election/Proclaim": partial(lock_service.proclaim, self._callers),
-            "v3electionpb.Election/Leader": partial(lock_service.tell_leader, self._callers),
+            "v3electionpb.Election/Leader": partial(lock_service.get_leader, self._callers),
             "v3electionpb.Election/Observe": partial(lock_service.observe, self._callers),
             "v3electionpb.Election/Resign": partial(lock_service.resign, self._callers),
         }
         self.handlers: dict[str, Handler] = {
-            path_of(name): partial(self._answer, name, handler)
+            path_of(name): partial(self._respond, name, handler)
             for name, handler in handlers.items()
         }
         """By path."""
 
     # -- before each call ---------------------------------------------------------------------
 
-    async def _answer(self, name: str, handler: Handler, call: Call) -> Message | None:
+    async def _respond(self, name: str, handler: Handler, call: Call) -> Message | None:
         """Run a call's handler, if this member may serve it."""
         member = self._driver.member
         if name not in FOR_LEARNERS and state.is_learner(member):
@@ -160,8 +160,8 @@ class V3Api:
         except Refused as refused:
             if not name.startswith("Maintenance/"):
                 raise
-            said = refused.status.message.replace("etcdserver:", "auth:")
-            raise Refused(Status(Code.UNKNOWN, said)) from None
+            message = refused.status.message.replace("etcdserver:", "auth:")
+            raise Refused(Status(Code.UNKNOWN, message)) from None
 
     async def end_streams_without_leader(self) -> None:
         """End `hasleader` streams whenever the leader stays missing, until cancelled."""
@@ -179,17 +179,17 @@ class V3Api:
 
     # -- calls --------------------------------------------------------------------------------
 
-    async def _ask_and_count_reads(self, call: Call) -> Message:
-        response = await self._ask(call)
+    async def _execute_and_count_reads(self, call: Call) -> Message:
+        response = await self._execute(call)
         self._driver.meters.store.note_served(response)
         return response
 
-    async def _ask(self, call: Call) -> Message:
+    async def _execute(self, call: Call) -> Message:
         request = await call.request()
         is_fresh = isinstance(request, RangeRequest) and not request.serializable
         if is_fresh and state.is_learner(self._driver.member):
             raise Refused(NOT_FOR_LEARNERS)
-        return await self._large_reads.ask(request, await self._callers.of(call))
+        return await self._large_reads.execute(request, await self._callers.of(call))
 
 
 def has_leader_or_is_late(until_ms: int, member: Member) -> bool:

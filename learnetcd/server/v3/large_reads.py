@@ -29,7 +29,7 @@ from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import Refused
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
 from learnetcd.server.member_driver import MemberDriver
-from learnetcd.server.v3.member_requests import ask
+from learnetcd.server.v3.member_requests import execute
 
 READERS = 2
 """Threads for large reads. They share one interpreter, so more would only slow the member down."""
@@ -45,7 +45,7 @@ class LargeReads:
         self._driver = driver
         self._readers = trio.CapacityLimiter(READERS)
 
-    async def ask(self, message: Message, caller: Caller) -> Message:
+    async def execute(self, message: Message, caller: Caller) -> Message:
         """Return the response to any member request, raising `Refused` if it fails."""
         driver = self._driver
         if isinstance(message, RangeRequest | TxnRequest) and is_large(driver.member, message):
@@ -53,7 +53,7 @@ class LargeReads:
                 return await self._read(message, caller)
             if v3_clients.names_a_revision(message):
                 await self._on_fork(message, caller, lambda store: store.check_txn(message))
-        return await ask(driver, message, caller)
+        return await execute(driver, message, caller)
 
     async def _read(self, message: RangeRequest | TxnRequest, caller: Caller) -> Message:
         request = V3Request(message, caller)
@@ -72,7 +72,7 @@ class LargeReads:
         await trio.to_thread.run_sync(check, message, member.config.max_txn_ops)
         key = next(one.key for one in work.operations(message) if isinstance(one, RangeRequest))
         one_key = RangeRequest(key, serializable=v3_clients.may_be_old(message), count_only=True)
-        await ask(self._driver, one_key, caller)
+        await execute(self._driver, one_key, caller)
         return await trio.to_thread.run_sync(
             read, member.v3.store.fork(), limiter=self._readers, abandon_on_cancel=True
         )

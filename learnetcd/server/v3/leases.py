@@ -29,14 +29,14 @@ from learnetcd.core.wire.rpcpb.lease import (
     LeaseTimeToLiveRequest,
 )
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.etcd.peer.leases import Question, told_by, written
+from learnetcd.etcd.peer.leases import LeaseRequest, parse_leader_response, written
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.transport.peers import Peers
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Callers
-from learnetcd.server.v3.member_requests import ask
+from learnetcd.server.v3.member_requests import execute
 
-ASK_AGAIN_S = 0.05
+RETRY_S = 0.05
 
 
 async def keep_alive(driver: MemberDriver, peers: Peers, call: Call) -> None:
@@ -58,24 +58,24 @@ async def time_to_live(driver: MemberDriver, peers: Peers, callers: Callers, cal
     return await by_the_leader(driver, peers, request)
 
 
-async def by_the_leader(driver: MemberDriver, peers: Peers, question: Question) -> Message:
+async def by_the_leader(driver: MemberDriver, peers: Peers, request: LeaseRequest) -> Message:
     """Serve a request here or at the leader. Raise `Refused` if that times out."""
     with trio.move_on_after(driver.member.config.request_timeout_ms / 1000):
         while True:
             try:
-                return await ask(driver, question)
+                return await execute(driver, request)
             except Refused as refused:
                 if refused.status != NOT_LEADER:
                     raise
-            response = await forward(driver, peers, question)
-            told = None if response is None else told_by(response, question)
-            if told is not None:
-                return replace(told, header=header(driver.member))
-            await trio.sleep(ASK_AGAIN_S)
+            response = await forward(driver, peers, request)
+            decoded = None if response is None else parse_leader_response(response, request)
+            if decoded is not None:
+                return replace(decoded, header=header(driver.member))
+            await trio.sleep(RETRY_S)
     raise Refused(NO_LEADER if driver.member.raft.leader == NO_MEMBER else TIMEOUT)
 
 
-async def forward(driver: MemberDriver, peers: Peers, question: Question) -> HttpResponse | None:
+async def forward(driver: MemberDriver, peers: Peers, request: LeaseRequest) -> HttpResponse | None:
     """Forward to the leader, giving up if it changes: a frozen one could outlast the lease."""
     leader, response = driver.member.raft.leader, None
 
@@ -85,6 +85,6 @@ async def forward(driver: MemberDriver, peers: Peers, question: Question) -> Htt
 
     async with trio.open_nursery() as nursery:
         nursery.start_soon(give_up_when_deposed)
-        response = await peers.ask_leader(*written(question))
+        response = await peers.forward_to_leader(*written(request))
         nursery.cancel_scope.cancel()
     return response

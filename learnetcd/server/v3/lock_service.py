@@ -46,7 +46,7 @@ from learnetcd.core.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequ
 from learnetcd.etcd.v3.lock_queue import Candidates, created_at, everyone
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Callers, Client
-from learnetcd.server.v3.lock_waiters import answer_to, join, wait_to_be_first
+from learnetcd.server.v3.lock_waiters import join, response_to, wait_to_be_first
 from learnetcd.server.v3.member_watch import events_after
 
 SESSION_EXPIRED = Status(Code.UNKNOWN, "mutex: session is expired")
@@ -89,8 +89,8 @@ async def unlock(client: Client, call: Call) -> Message:
     """Release a lock."""
     request = await call.request()
     assert isinstance(request, UnlockRequest), f"unexpected request: {request}"
-    answer = await answer_to(client, DeleteRangeRequest(request.key), DeleteRangeResponse)
-    return UnlockResponse(answer.header)
+    response = await response_to(client, DeleteRangeRequest(request.key), DeleteRangeResponse)
+    return UnlockResponse(response.header)
 
 
 # -- the service Election ---------------------------------------------------------------------
@@ -117,18 +117,18 @@ async def proclaim(client: Client, call: Call) -> Message:
     request = await call.request()
     assert isinstance(request, ProclaimRequest), f"unexpected request: {request}"
     leader = required(request.leader)
-    answer = await change(client, leader, PutRequest(leader.key, request.value, leader.lease))
-    return ProclaimResponse(answer.header)
+    response = await change(client, leader, PutRequest(leader.key, request.value, leader.lease))
+    return ProclaimResponse(response.header)
 
 
 async def change(client: Client, leader: LeaderKey, put: PutRequest) -> TxnResponse:
     """Update the leader's key, if it still exists."""
     condition = created_at(leader.key, leader.rev)
     request = TxnRequest((condition,), (RequestOp(request_put=put),))
-    answer = await answer_to(client, request, TxnResponse)
-    if not answer.succeeded:
+    response = await response_to(client, request, TxnResponse)
+    if not response.succeeded:
         raise Refused(NOT_LEADER)
-    return answer
+    return response
 
 
 @without_codes
@@ -139,8 +139,8 @@ async def resign(client: Client, call: Call) -> Message:
     leader = required(request.leader)
     delete = RequestOp(request_delete_range=DeleteRangeRequest(leader.key))
     condition = created_at(leader.key, leader.rev)
-    answer = await answer_to(client, TxnRequest((condition,), (delete,)), TxnResponse)
-    return ResignResponse(answer.header)
+    response = await response_to(client, TxnRequest((condition,), (delete,)), TxnResponse)
+    return ResignResponse(response.header)
 
 
 def required(leader: LeaderKey | None) -> LeaderKey:
@@ -151,20 +151,20 @@ def required(leader: LeaderKey | None) -> LeaderKey:
 
 
 @without_codes
-async def tell_leader(client: Client, call: Call) -> Message:
+async def get_leader(client: Client, call: Call) -> Message:
     """Return the current leader."""
     request = await call.request()
     assert isinstance(request, LeaderRequest), f"unexpected request: {request}"
-    answer = await leader_of(client, request)
-    if answer.kv is None:
+    response = await leader_of(client, request)
+    if response.kv is None:
         raise Refused(NO_LEADER)
-    return answer
+    return response
 
 
 async def leader_of(client: Client, request: LeaderRequest) -> LeaderResponse:
     """Read the key of the leader."""
-    answer = await answer_to(client, everyone(request.name, limit=1), RangeResponse)
-    return LeaderResponse(answer.header, next(iter(answer.kvs), None))
+    response = await response_to(client, everyone(request.name, limit=1), RangeResponse)
+    return LeaderResponse(response.header, next(iter(response.kvs), None))
 
 
 @without_codes
@@ -174,7 +174,7 @@ async def observe(client: Client, call: Call) -> None:
     assert isinstance(request, LeaderRequest), f"unexpected request: {request}"
     driver, queue, sent = client.driver, everyone(request.name), None
     while True:  # again only if the events that the client needs next were compacted
-        found = await answer_to(client, queue, RangeResponse)
+        found = await response_to(client, queue, RangeResponse)
         assert found.header is not None, "a range has a header"
         candidates, seen = Candidates(found.kvs), found.header.revision
         if candidates.leader not in (None, sent):

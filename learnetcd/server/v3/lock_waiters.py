@@ -47,7 +47,7 @@ from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.v3.callers import Client
 from learnetcd.server.v3.member_requests import response_in
 from learnetcd.server.v3.member_watch import events_after
-from learnetcd.server.waiting_client import ON_QUESTION, Question
+from learnetcd.server.waiting_client import LOCAL_CLIENT_HOOK, LocalClient
 
 TTL_S = 60
 """The TTL of the lease that a client gets if it names none."""
@@ -75,14 +75,14 @@ class Place:
 async def join(client: Client, name: bytes, lease: int, value: bytes = b"") -> Place:
     """Put a client at the end of a queue, or take over the place that its lease has there."""
     if not lease:
-        lease = (await answer_to(client, LeaseGrantRequest(TTL_S), LeaseGrantResponse)).ID
+        lease = (await response_to(client, LeaseGrantRequest(TTL_S), LeaseGrantResponse)).ID
     while True:
         place = await Joining(client, name, lease).place(value)
         if place.may_withdraw or not is_withdrawable(client.driver, place):
             return place
         touch = RequestOp(request_put=PutRequest(place.kv.key, lease=lease, ignore_value=True))
         condition = lock_queue.created_at(place.kv.key, place.kv.create_revision)
-        if (await answer_to(client, TxnRequest((condition,), (touch,)), TxnResponse)).succeeded:
+        if (await response_to(client, TxnRequest((condition,), (touch,)), TxnResponse)).succeeded:
             return place
 
 
@@ -131,7 +131,7 @@ async def still_exists(client: Client, place: Place) -> bool:
     """Read the client's key linearizably: a lagging member may not know that its lease expired."""
     while True:
         try:
-            found = await answer_to(client, RangeRequest(place.kv.key), RangeResponse)
+            found = await response_to(client, RangeRequest(place.kv.key), RangeResponse)
             return any(kv.create_revision == place.kv.create_revision for kv in found.kvs)
         except Refused as refused:
             if refused.status.code is not Code.UNAVAILABLE:
@@ -139,9 +139,9 @@ async def still_exists(client: Client, place: Place) -> bool:
         await trio.sleep(RETRY_S)
 
 
-async def answer_to(client: Client, request: Message, response: type[Some]) -> Some:
+async def response_to(client: Client, request: Message, response: type[Some]) -> Some:
     """Submit a request, and check that the response has the expected type."""
-    answer = await client.ask(request)
+    answer = await client.execute(request)
     assert isinstance(answer, response), f"expected a {response.__name__}, found {answer}"
     return answer
 
@@ -149,7 +149,7 @@ async def answer_to(client: Client, request: Message, response: type[Some]) -> S
 # -- abandoned calls --------------------------------------------------------------------------
 
 
-class Joining(Question):
+class Joining(LocalClient):
     """The transaction that creates a key. It outlives its call, so that the key can be removed."""
 
     def __init__(self, client: Client, name: bytes, lease: int) -> None:
@@ -165,7 +165,7 @@ class Joining(Question):
         driver = self._client.driver
         request = V3Request(lock_queue.join(self._name, self._lease, value), self._client.caller)
         request_id = driver.next_request_id()
-        ON_QUESTION.get()(request_id, request)
+        LOCAL_CLIENT_HOOK.get()(request_id, request)
         driver.submit(request_id, request, self)
         try:
             await self.answered.wait()
@@ -199,7 +199,7 @@ def withdraw(driver: MemberDriver, place: Place) -> None:
         Withdrawal(driver, place.kv).propose()
 
 
-class Withdrawal(Question):
+class Withdrawal(LocalClient):
     """The deletion of an unchanged key. It is idempotent, and so it can be retried."""
 
     def __init__(self, driver: MemberDriver, kv: KeyValue) -> None:

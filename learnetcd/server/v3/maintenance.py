@@ -47,7 +47,7 @@ from learnetcd.etcd.v3 import state
 from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.v3.call import Call
 from learnetcd.server.v3.callers import Callers
-from learnetcd.server.v3.member_requests import ask
+from learnetcd.server.v3.member_requests import execute
 
 TRANSFER_TIMEOUT = Status(
     Code.UNKNOWN, "etcdserver: request timed out, leader transfer took too long"
@@ -65,8 +65,8 @@ async def hash_keys(driver: MemberDriver, call: Call) -> Message:
     request = await call.request()
     assert isinstance(request, HashKVRequest), f"unexpected request: {request}"
     keys = driver.member.v3.store.keys.fork()
-    answer = await trio.to_thread.run_sync(hash_kv, keys, request.revision)
-    return replace(answer, header=header(driver.member, keys.revision))
+    response = await trio.to_thread.run_sync(hash_kv, keys, request.revision)
+    return replace(response, header=header(driver.member, keys.revision))
 
 
 async def hash_all(driver: MemberDriver, call: Call) -> Message:
@@ -81,7 +81,7 @@ async def compact(driver: MemberDriver, callers: Callers, call: Call) -> Message
     """Discard old revisions. With `physical`, respond once they have left the database."""
     request = await call.request()
     assert isinstance(request, CompactionRequest), f"{request} is not a compaction"
-    response = await ask(driver, request, await callers.of(call))
+    response = await execute(driver, request, await callers.of(call))
     if request.physical:
         await driver.database.save()
     return response

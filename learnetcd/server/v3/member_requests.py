@@ -21,11 +21,11 @@ from learnetcd.etcd.api.meters import Meters
 from learnetcd.server.member_driver import MemberDriver
 
 
-async def ask(driver: MemberDriver, message: Message, caller: Caller = NOBODY) -> Message:
+async def execute(driver: MemberDriver, message: Message, caller: Caller = NOBODY) -> Message:
     """Submit a request and wait for its response, raising `Refused` if it fails."""
     answer = None
     try:
-        answer = await driver.ask(V3Request(cast("Logged | Unlogged", message), caller))
+        answer = await driver.execute(V3Request(cast("Logged | Unlogged", message), caller))
     finally:  # also if the client has left
         if answer is None or answer.outcome is Outcome.UNKNOWN:
             count_failure(driver.meters, message)

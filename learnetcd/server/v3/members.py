@@ -23,7 +23,7 @@ from learnetcd.server.member_driver import MemberDriver
 from learnetcd.server.transport.peers import Peers
 from learnetcd.server.v3.call import Call
 
-ASK_AGAIN_S = 0.05
+RETRY_S = 0.05
 
 
 async def list_members(driver: MemberDriver, call: Call) -> Message:
@@ -36,15 +36,15 @@ async def change_members(driver: MemberDriver, facts: Facts, call: Call) -> Mess
     """Add, remove or update a member."""
     request = await call.request()
     kind, about = membership.wanted(driver.member, facts, request)
-    await carry_out(driver, change_of(kind, about))
+    await propose_change(driver, change_of(kind, about))
     return membership.response(driver.member, request, about)
 
 
-async def carry_out(driver: MemberDriver, change: MembershipRequest) -> None:
+async def propose_change(driver: MemberDriver, change: MembershipRequest) -> None:
     """Propose a membership change, raising `Refused` if it fails."""
-    answer = await driver.ask(change)
-    if answer.outcome is not Outcome.DONE:
-        raise Refused(membership.refusal(answer))
+    response = await driver.execute(change)
+    if response.outcome is not Outcome.DONE:
+        raise Refused(membership.refusal(response))
 
 
 async def promote(driver: MemberDriver, peers: Peers, call: Call) -> Message:
@@ -55,13 +55,13 @@ async def promote(driver: MemberDriver, peers: Peers, call: Call) -> Message:
         while True:
             unsafe = unsafe_to_promote(driver.member, request.ID)
             if unsafe is None:
-                await carry_out(driver, promotion.promotion_of(request.ID))
+                await propose_change(driver, promotion.promotion_of(request.ID))
             elif unsafe == NOT_LEADER:
-                response = await peers.ask_leader(f"{promotion.PREFIX}{request.ID}")
-                unsafe = NOT_LEADER if response is None else promotion.refusal_in(response)
+                response = await peers.forward_to_leader(f"{promotion.PREFIX}{request.ID}")
+                unsafe = NOT_LEADER if response is None else promotion.error_in(response)
             if unsafe is None:
                 return membership.response(driver.member, request, ClusterMember(request.ID))
             if unsafe != NOT_LEADER:
                 raise Refused(unsafe)
-            await trio.sleep(ASK_AGAIN_S)
+            await trio.sleep(RETRY_S)
     raise Refused(TIMEOUT)

@@ -116,7 +116,7 @@ class WatchStream:
         try:
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(self._take_requests, nursery.cancel_scope)
-                nursery.start_soon(self._keep_telling_progress)
+                nursery.start_soon(self._keep_notifying_progress)
                 await self._keep_sending()
         finally:
             with trio.CancelScope(shield=True):
@@ -175,7 +175,7 @@ class WatchStream:
     def refuse(self, reason: str, watch_id: int = NO_WATCHER) -> None:
         """Reject a new watcher, or cancel an existing one that may not continue."""
         is_new = watch_id == NO_WATCHER
-        self._say(
+        self._send_stream_response(
             WatchResponse(watch_id=watch_id, created=is_new, canceled=True, cancel_reason=reason)
         )
 
@@ -183,7 +183,7 @@ class WatchStream:
         watcher = self._watchers.pop(watch_id, None)
         if watcher is not None:
             watcher.leave()
-            self._say(WatchResponse(watch_id=watch_id, canceled=True))
+            self._send_stream_response(WatchResponse(watch_id=watch_id, canceled=True))
 
     def forget(self, watch_id: int) -> None:
         """A watcher has ended."""
@@ -206,10 +206,10 @@ class WatchStream:
         self._unsent.append(response)
         self._wake()
 
-    def _say(self, response: WatchResponse) -> None:
+    def _send_stream_response(self, response: WatchResponse) -> None:
         """Send a stream-level response once the member has supplied its header."""
         request = V3Request(WatchProgressRequest())
-        self.driver.submit(self.driver.next_request_id(), request, Speaker(self, response))
+        self.driver.submit(self.driver.next_request_id(), request, HeaderStamper(self, response))
 
     def put_own(self, response: WatchResponse) -> None:
         """Queue a stream-level response, unless it is a progress notification that is premature."""
@@ -243,7 +243,7 @@ class WatchStream:
                     await pace()
             if self._owes_progress and not self._unsent and self._has_caught_up():
                 self._owes_progress = False
-                self._say(WatchResponse(watch_id=NO_WATCHER))
+                self._send_stream_response(WatchResponse(watch_id=NO_WATCHER))
             if not self._unsent:
                 self._has_work = trio.Event()
                 with trio.move_on_after(RECHECK_S if self._owes_progress else math.inf):
@@ -268,13 +268,13 @@ class WatchStream:
 
     # -- progress -----------------------------------------------------------------------------
 
-    async def _keep_telling_progress(self) -> None:
+    async def _keep_notifying_progress(self) -> None:
         while True:
             await trio.sleep(self._progress_s)
             for watcher in list(self._watchers.values()):
                 is_quiet = watcher.is_synced and not watcher.is_busy
                 if is_quiet and watcher.request.progress_notify:
-                    self._say(WatchResponse(watch_id=watcher.id))
+                    self._send_stream_response(WatchResponse(watch_id=watcher.id))
                 watcher.is_busy = False
                 await pace()
 
@@ -353,7 +353,7 @@ class Watcher:
             self.leave()
 
 
-class Speaker:
+class HeaderStamper:
     """Adds the member's current header to a stream-level response, and sends it."""
 
     def __init__(self, stream: WatchStream, response: WatchResponse) -> None:
@@ -363,9 +363,9 @@ class Speaker:
 
     def replied(self, answer: Answer) -> None:
         """Send the response."""
-        told = response_in(answer)
-        assert isinstance(told, WatchResponse), f"{told} has no revision"
-        self._stream.put_own(replace(self._response, header=told.header))
+        response = response_in(answer)
+        assert isinstance(response, WatchResponse), f"{response} has no revision"
+        self._stream.put_own(replace(self._response, header=response.header))
 
     def notified(self, event: Event | None, done: bool) -> None:
         """Never called, because this is not a watch."""

@@ -76,7 +76,7 @@ class AttachedSession(ReadOnlySession):
         self._looks: deque[Look] = deque(maxlen=MOST_LOOKS)
         """The status of all members after some of the events."""
         self._thread = ClusterThread(self._attachment)
-        self._thread.do(self._attachment.until_asked)
+        self._thread.do(self._attachment.wait_until_polled)
         self._catch_up()
         if all(place.trouble for place in self._attachment.places):
             self.close()

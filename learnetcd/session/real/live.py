@@ -31,7 +31,7 @@ from pathlib import Path
 
 from learnetcd.core.member.member import Member
 from learnetcd.errors import UserError
-from learnetcd.server.local.temporary_folder import LentFolder
+from learnetcd.server.local.temporary_folder import TemporaryFolder
 from learnetcd.server.server import config_of
 from learnetcd.server.stepped.cluster_thread import ClusterThread
 from learnetcd.server.stepped.held_cluster import HeldCluster
@@ -75,9 +75,9 @@ class LiveSession(LiveStepping):
         """Start members in `folder` or a temporary directory, optionally with a proxy."""
         self._scene = scene
         """The initial scene (see `real_scene`)."""
-        self._lent: LentFolder | None = None
+        self._lent: TemporaryFolder | None = None
         if folder is None:
-            self._lent = LentFolder()
+            self._lent = TemporaryFolder()
             folder = self._lent.path
         self.folder = Path(folder)
         self._at_the_door = []
@@ -156,7 +156,7 @@ class LiveSession(LiveStepping):
     def _give_back_folder(self) -> None:
         lent, self._lent = self._lent, None
         if lent is not None:
-            lent.give_back()
+            lent.release_and_remove()
 
     @property
     def is_live(self) -> bool:

@@ -19,7 +19,7 @@ from urllib.parse import urlencode
 import trio
 
 from learnetcd.core.member.request import KeyRequest, Method, ReadKind
-from learnetcd.server.http.client import HttpClient, NoAnswer, NotAsked
+from learnetcd.server.http.client import HttpClient, NoResponse, NotConnected
 from learnetcd.simulator.histories.history import Operation
 from learnetcd.verification.fault_injection.client_history import (
     WRITES,
@@ -64,10 +64,10 @@ class TestClient:
         url, (method, path, body) = self.chance.choice(self.urls), as_http(request)
         try:
             answer = await client.request(url, method, path, FORM, body)
-        except NotAsked:
+        except NotConnected:
             await trio.sleep(LOST_S)
             return None
-        except NoAnswer:
+        except NoResponse:
             self.unanswered(request, called)
             return None
         if answer.status >= 500:

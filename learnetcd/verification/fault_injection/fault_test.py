@@ -22,7 +22,7 @@ import trio
 
 from learnetcd.core.member.request import KeyRequest, Method
 from learnetcd.etcd.api.http import HttpResponse
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.local.local_member import Address, free_ports, url_of
 from learnetcd.simulator.histories.history import Judged
 from learnetcd.verification.fault_injection import faults, final_checks
@@ -145,7 +145,7 @@ class FaultTest:
         self._addresses = addresses
         self._members = Members(folder, addresses, client, etcds)
         named = zip(self._members.all, addresses, strict=True)
-        network = Network({one.name: where.told_url for one, where in named}, chance)
+        network = Network({one.name: where.public_url for one, where in named}, chance)
         self.trial = Trial(self._members, network, chance, lambda: len(self.history.acknowledged))
 
     async def run(self, seconds: float, enough: Enough) -> FaultTestResult:
@@ -176,7 +176,7 @@ class FaultTest:
     def _begin(self, nursery: trio.Nursery) -> None:
         """Start the relays and watchers."""
         for one, where in zip(self._members.all, self._addresses, strict=True):
-            port, target = (port_of(url) for url in (where.told_url, where.peer_url))
+            port, target = (port_of(url) for url in (where.public_url, where.peer_url))
             nursery.start_soon(self.trial.network.relay, one.name, port, target)
         for number in range(1, CHAINS + 1):
             chance = Random(f"{self._seed} watcher {number}")
@@ -273,7 +273,7 @@ class FaultTest:
         """Read a store, retrying because responses can time out on a busy machine."""
         url = one.member.client_url
         while True:
-            with suppress(NoAnswer):
+            with suppress(NoResponse):
                 answer = await self._client.request(url, "GET", f"/v2/keys{path}")
                 if answer.status == 200:
                     return answer

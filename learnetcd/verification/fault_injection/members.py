@@ -16,7 +16,7 @@ from pathlib import Path
 
 import trio
 
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.local.local_member import (
     ETCD,
     Address,
@@ -159,7 +159,7 @@ class Members:
             while one.runs:
                 try:
                     await self._client.request(one.member.client_url, "GET", "/version")
-                except NoAnswer:
+                except NoResponse:
                     await trio.sleep(0.05)
                 else:
                     return
@@ -183,7 +183,7 @@ class Members:
     async def _leads(self, one: MemberProcess) -> bool:
         try:
             said = await self._client.request(one.member.client_url, "GET", "/v2/stats/self")
-        except NoAnswer:
+        except NoResponse:
             return False
         return said.status == 200 and json.loads(said.body)["state"] == LEADS
 

@@ -17,7 +17,7 @@ from random import Random
 import trio
 
 from learnetcd.core.store.errors import EVENT_INDEX_CLEARED
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.verification.fault_injection.client_history import ClientHistory, Seen
 from learnetcd.verification.fault_injection.clients import ROOT
 from learnetcd.verification.fault_injection.members import PromiseBroken
@@ -37,7 +37,7 @@ async def watch_in_a_chain(
             path = f"/v2/keys{ROOT}?wait=true&recursive=true&waitIndex={since}"
             try:
                 answer = await client.request(chance.choice(urls), "GET", path)
-            except NoAnswer:
+            except NoResponse:
                 await trio.sleep(PAUSE_S)
                 continue
             if answer.status >= 500 or not answer.body.strip():
@@ -66,6 +66,6 @@ async def watch_a_stream(urls: Sequence[str], history: ClientHistory, chance: Ra
                     while piece := await connection.piece():
                         *events, rest = (rest + piece).split(b"\n")
                         seen += [history.saw(json.loads(event)) for event in events]
-            except NoAnswer:
+            except NoResponse:
                 pass
             await trio.sleep(PAUSE_S)

@@ -54,7 +54,7 @@ ACCOUNTS = (
         (
             Edit(
                 "etcd.api.credentials",
-                "        now = still_there(member.store, known)  # looking",
+                "        now = reload_user(member.store, known)  # looking",
                 "        now = known  # looking",
             ),
         ),

@@ -92,7 +92,7 @@ def read_host(text: str, number: int) -> Host:
         for one in settings.initial_cluster:
             advertised = settings.initial_advertise_peer_urls
             if one.name == settings.name and {*one.peer_urls} != {*advertised}:
-                raise preflight.two_addresses(one, advertised)
+                raise preflight.addresses_differ_error(one, advertised)
         return Host(settings.name, settings, preflight.new_cluster(settings))
     except UserError as error:
         return Host(place, trouble=f"It does not start. {error}")

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from learnetcd.core.member.request import KeyRequest, Method, ReadKind, WatchRequest
 from learnetcd.ctl import line as ctl_line
 from learnetcd.ctl.client import EndpointClient
-from learnetcd.ctl.failures import Trouble
+from learnetcd.ctl.failures import RequestError
 from learnetcd.etcd.api import request_lines
 from learnetcd.etcd.api.form import form_of
 from learnetcd.etcd.api.keys import request_of
@@ -74,12 +74,12 @@ def asked_by(words: list[str], monkeypatch: pytest.MonkeyPatch):
 
     def ask(self: EndpointClient, request):
         if request.path == "/v2/members":
-            raise Trouble("no server is asked here")
+            raise RequestError("no server is asked here")
         raise Asked(request)
 
-    monkeypatch.setattr(EndpointClient, "ask", ask)
+    monkeypatch.setattr(EndpointClient, "send_request", ask)
     with pytest.raises(Asked) as found:
-        ctl_line.carry_out(words)
+        ctl_line.execute(words)
     return found.value.args[0]
 
 

@@ -16,7 +16,7 @@ from learnetcd.errors import UserError
 from learnetcd.server.bootstrap import discovery, srv
 from learnetcd.server.bootstrap.discovery import register_and_wait
 from learnetcd.server.bootstrap.preflight import find_cluster
-from learnetcd.server.http.client import HttpClient, NotAsked
+from learnetcd.server.http.client import HttpClient, NotConnected
 from learnetcd.server.http.forward_proxy import read_proxy
 from learnetcd.server.options.settings import InitialMember, Settings
 from learnetcd.server.secure.tls import Tls, TlsFiles
@@ -188,7 +188,9 @@ def test_what_is_encrypted_goes_through_a_proxy_unread():
 
     with forwarding() as proxy:
         assert trio.run(ask, False, proxy) == "0"
-        with pytest.RaisesGroup(NotAsked, allow_unwrapped=True, flatten_subgroups=True) as refused:
+        with pytest.RaisesGroup(
+            NotConnected, allow_unwrapped=True, flatten_subgroups=True
+        ) as refused:
             trio.run(ask, True, proxy)
     assert "403" in repr(refused.value)
 

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from learnetcd.server.http.response_reader import AnswerReader
+from learnetcd.server.http.response_reader import ResponseReader
 
 HEAD = b"HTTP/1.1 200 OK\r\nX-Etcd-Index:  7 \r\nEmpty:\r\n"
 ANSWERS = [
@@ -20,7 +20,7 @@ ANSWERS = [
 @given(st.sampled_from(ANSWERS), st.lists(st.integers(1, 150)))
 def test_however_an_answer_is_cut_it_is_read_alike(answer, cuts):
     said, length, keeps_alive = answer
-    reader = AnswerReader("GET")
+    reader = ResponseReader("GET")
     places = sorted({0, len(said), *(cut for cut in cuts if cut < len(said))})
     body = b""
     for begin, end in pairwise(places):
@@ -34,7 +34,7 @@ def test_however_an_answer_is_cut_it_is_read_alike(answer, cuts):
 
 
 def test_the_answer_to_a_head_ends_with_its_head():
-    reader = AnswerReader("HEAD")
+    reader = ResponseReader("HEAD")
     reader.feed(b"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n")
     assert (reader.is_complete, reader.length, reader.taken()) == (True, 5, b"")
 
@@ -45,7 +45,7 @@ def test_the_answer_to_a_head_ends_with_its_head():
 )
 def test_an_answer_without_a_length_ends_with_its_connection(framing, is_whole):
     """RFC 9112 §6.3."""
-    reader = AnswerReader("GET")
+    reader = ResponseReader("GET")
     reader.feed(HEAD + framing + b"\r\n" + (b"5\r\nvalue" if b"chunked" in framing else b"value"))
     assert not reader.is_complete
     assert reader.end() is is_whole
@@ -55,4 +55,4 @@ def test_an_answer_without_a_length_ends_with_its_connection(framing, is_whole):
 
 def test_what_is_no_answer_is_said():
     with pytest.raises(httptools.HttpParserError):
-        AnswerReader("GET").feed(b"GET / HTTP/1.1\r\n\r\n")
+        ResponseReader("GET").feed(b"GET / HTTP/1.1\r\n\r\n")

@@ -7,15 +7,15 @@ import tempfile
 
 import pytest
 
-from learnetcd.server.local.temporary_folder import LentFolder
+from learnetcd.server.local.temporary_folder import TemporaryFolder
 
 LEND_AND_WAIT = """
-from learnetcd.server.local.temporary_folder import LentFolder
-lent = LentFolder()
+from learnetcd.server.local.temporary_folder import TemporaryFolder
+lent = TemporaryFolder()
 (lent.path / "S1").mkdir()
 print(lent.path, flush=True)
 input()
-lent.give_back()
+lent.release_and_remove()
 """
 
 
@@ -42,9 +42,9 @@ def another(temporary):
 
 
 def test_a_folder_that_is_given_back_is_gone(temporary):
-    lent = LentFolder()
+    lent = TemporaryFolder()
     (lent.path / "S1").mkdir()
-    lent.give_back()
+    lent.release_and_remove()
     assert list(temporary.iterdir()) == []
 
 
@@ -52,17 +52,17 @@ def test_the_folder_of_a_killed_process_is_removed_by_the_next_process(another):
     another.kill()
     another.wait()
     assert another.folder.exists()
-    LentFolder().give_back()
+    TemporaryFolder().release_and_remove()
     assert not another.folder.exists()
 
 
 def test_the_folder_of_a_process_that_lives_stays(another):
-    mine = LentFolder()
+    mine = TemporaryFolder()
     assert (another.folder / "S1").exists()
     another.communicate("\n")
     assert not another.folder.exists()
     assert mine.path.exists()
-    mine.give_back()
+    mine.release_and_remove()
 
 
 def test_what_only_looks_like_a_folder_of_ours_stays(temporary):
@@ -74,7 +74,7 @@ def test_what_only_looks_like_a_folder_of_ours_stays(temporary):
     (temporary / "learnetcd-live-link").symlink_to(elsewhere)
     (temporary / "learnetcd-live-file").touch()
     before = sorted(temporary.rglob("*"))
-    LentFolder().give_back()
+    TemporaryFolder().release_and_remove()
     assert sorted(temporary.rglob("*")) == before
 
 
@@ -89,6 +89,6 @@ def test_a_folder_that_another_sweeps_away_before_it_is_locked_is_made_again(mon
 
     mkdtemp = tempfile.mkdtemp
     monkeypatch.setattr(tempfile, "mkdtemp", swept)
-    lent = LentFolder()
+    lent = TemporaryFolder()
     assert str(lent.path) == made[1]
-    lent.give_back()
+    lent.release_and_remove()

@@ -20,9 +20,9 @@ from learnetcd.server.observe import trace_stream
 from learnetcd.server.observe.trace_stream import (
     MOST_UNSENT_PIECES,
     MOST_WATCHERS,
+    Formatters,
     Watcher,
-    Words,
-    refusal_of_pages,
+    reject_browser_request,
 )
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.server import Server
@@ -92,7 +92,7 @@ def watched(folder: Path, test: Callable[[Watching], Awaitable[None]], **setting
                     pass
             await test(watching)
 
-    with_server(folder, beside, words=Words(plain_sentence, status_of), **settings)
+    with_server(folder, beside, formatters=Formatters(plain_sentence, status_of), **settings)
 
 
 # --- watching -----------------------------------------------------------------------------------
@@ -158,7 +158,7 @@ def test_no_page_of_the_web_may_watch(tmp_path: Path):
 )
 def test_a_request_with_a_foreign_host_name_is_refused(host: str, may: bool):
     settings = Settings(host_whitelist=("infra0",))
-    refusal = refusal_of_pages(
+    refusal = reject_browser_request(
         HttpRequest("GET", "/debug/trace", "", {"host": host}, b""), settings
     )
     assert (refusal is None) == may

@@ -11,7 +11,7 @@ from learnetcd.errors import UserError
 from learnetcd.server.options.retention import HOUR_MS, ByRevision, ByTime, retention_of
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.server import Server
-from learnetcd.server.v3.member_requests import ask
+from learnetcd.server.v3.member_requests import execute
 from tests.processes import TIMEOUT_S
 from tests.server.test_server import with_server
 
@@ -96,11 +96,11 @@ def test_the_leader_forgets_the_past_by_itself(
     async def test(server: Server) -> None:
         driver = server.driver
         for number in range(5):
-            await ask(driver, PutRequest(b"a", b"%d" % number))
+            await execute(driver, PutRequest(b"a", b"%d" % number))
         with trio.fail_after(TIMEOUT_S):
             await driver.until(lambda member: member.v3.store.keys.compact_revision >= 3)
         with pytest.raises(Refused) as refused:
-            await ask(driver, RangeRequest(b"a", revision=2))
+            await execute(driver, RangeRequest(b"a", revision=2))
         assert refused.value.status == COMPACTED
         assert mode == "periodic" or driver.member.v3.store.keys.compact_revision == 3
 

@@ -41,7 +41,7 @@ class Wire:
                 is_done = True
             self.theirs.send(self.outgoing.read())
             self.secured._take()
-            self.secured._has_shaken_hands()
+            self.secured._try_handshake()
             self.read_some()
 
     def read_some(self) -> bytes:

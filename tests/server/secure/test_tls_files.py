@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import NameOID
 
 from learnetcd.errors import UserError
-from learnetcd.server.http.client import NoAnswer
+from learnetcd.server.http.client import NoResponse
 from learnetcd.server.options.settings import Settings
 from learnetcd.server.secure import certificates, tls_errors, tls_settings
 from learnetcd.server.secure.certificates import Signed, make_authority, make_certificate
@@ -159,11 +159,11 @@ def test_files_that_fit_no_more_when_they_are_read_again_are_named(tmp_path: Pat
 
     async def test(server: Running) -> None:
         key.write_bytes(other)
-        with pytest.raises(NoAnswer):
+        with pytest.raises(NoResponse):
             await server.ask(files(trusted_ca_file=file("ca")))
         assert said == [f"the key in {key} does not match the certificate in {file('server')}"]
         key.unlink()
-        with pytest.raises(NoAnswer):
+        with pytest.raises(NoResponse):
             await server.ask(files(trusted_ca_file=file("ca")))
         assert said[1:] == [f"cannot read {key}: No such file or directory"]
         key.write_bytes(fitting)

@@ -8,7 +8,7 @@ from contextlib import suppress
 import pytest
 import trio
 
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.secure import tls_errors
 from learnetcd.server.secure.tls import Tls, TlsFiles
 from tests.certificates import context
@@ -144,7 +144,7 @@ def test_the_journal_says_in_a_sentence_why_a_handshake_failed(shown, reason, mo
     async def test(server: Running) -> None:
         url = server.url if shown else server.url.replace("https", "http")
         async with HttpClient(10, tls=Tls(shown or files())) as client:
-            with pytest.raises(NoAnswer):
+            with pytest.raises(NoResponse):
                 await client.request(url, "GET", "/")
         while not said:  # noqa: ASYNC110  # the server may be a moment behind
             await trio.sleep(0.01)

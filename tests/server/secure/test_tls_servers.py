@@ -3,7 +3,7 @@
 import pytest
 import trio
 
-from learnetcd.server.http.client import HttpClient, NotAsked, NotBelieved
+from learnetcd.server.http.client import HandshakeFailed, HttpClient, NotConnected
 from learnetcd.server.secure.tls import Tls, TlsFiles
 from tests.server.secured_server import Running, beside, file, files, running
 
@@ -12,7 +12,7 @@ from tests.server.secured_server import Running, beside, file, files, running
 def test_a_client_sends_nothing_to_a_server_whose_certificate_is_not_that_of_the_host(theirs: str):
     async def run() -> None:
         async with running(files(theirs)) as server:
-            with pytest.raises(NotAsked, match="TLS handshake failed"):
+            with pytest.raises(NotConnected, match="TLS handshake failed"):
                 await server.ask(TlsFiles(trusted_ca_file=file("ca")))
 
     trio.run(run)
@@ -24,7 +24,7 @@ def test_a_client_sends_nothing_to_a_server_whose_certificate_is_not_that_of_the
 def test_a_member_sends_nothing_to_a_server_without_the_demanded_name(demanded):
     async def run() -> None:
         async with running(files("peer")) as server:
-            with pytest.raises(NotBelieved, match="its certificate is "):
+            with pytest.raises(HandshakeFailed, match="its certificate is "):
                 await server.ask(TlsFiles(trusted_ca_file=file("ca"), **demanded))
 
     trio.run(run)
@@ -37,7 +37,7 @@ def test_a_way_does_not_change_whose_certificate_counts():
             shown = Tls(TlsFiles(trusted_ca_file=file("ca")))
             async with HttpClient(10, [(url, server.url)], shown) as client:
                 assert (await client.request(url, "GET", "/")).status == 200
-                with pytest.raises(NotAsked):
+                with pytest.raises(NotConnected):
                     await client.request(server.url, "GET", "/")
 
     trio.run(run)
@@ -53,7 +53,7 @@ def test_a_client_with_plain_http_is_not_taken_for_a_member():
             listeners = await nursery.start(trio.serve_tcp, talk, 0)
             port = listeners[0].socket.getsockname()[1]
             async with HttpClient(10, tls=Tls(TlsFiles(trusted_ca_file=file("ca")))) as client:
-                with pytest.raises(NotAsked, match="TLS handshake failed"):
+                with pytest.raises(NotConnected, match="TLS handshake failed"):
                     await client.request(f"https://127.0.0.1:{port}", "GET", "/")
             nursery.cancel_scope.cancel()
 
@@ -67,7 +67,7 @@ def test_a_bad_address_counts_as_a_member_that_is_down(url: str):
     async def test(server: Running) -> None:
         for routes in [(), [(url, server.url)]] if url == "https://.h" else [()]:
             async with HttpClient(10, routes) as client:
-                with pytest.raises(NotAsked):
+                with pytest.raises(NotConnected):
                     await client.request(url, "GET", "/version")
 
     beside(test, files())

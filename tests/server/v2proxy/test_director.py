@@ -8,7 +8,7 @@ import trio
 import trio.testing
 
 from learnetcd.errors import UserError
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.server.http.server import listen
 from learnetcd.server.local.local_member import free_ports
 from learnetcd.server.options.settings import InitialMember, Settings
@@ -140,7 +140,7 @@ def test_a_watch_that_breaks_off_is_no_reason_to_avoid_a_member(tmp_path):
         endpoints = world.director.endpoints()
         async with world.client.opened(world.url, "/endless", {}) as (head, connection):
             assert head.status == 200
-            with pytest.raises(NoAnswer):
+            with pytest.raises(NoResponse):
                 await connection.piece()
         assert world.director.endpoints() == endpoints
 

@@ -44,7 +44,7 @@ LEASE = 7
 
 async def ask(driven: Driven, message: Any) -> Any:
     with trio.fail_after(TIMEOUT_S):
-        return await LargeReads(driven.driver).ask(message, NOBODY)
+        return await LargeReads(driven.driver).execute(message, NOBODY)
 
 
 async def fill(driven: Driven) -> None:
@@ -86,7 +86,7 @@ async def next_timer(driven: Driven) -> None:
 def test_a_large_read_sees_one_revision_while_writes_continue(message):
     async def test(driven: Driven) -> None:
         await fill(driven)
-        expected = (await driven.driver.ask(V3Request(message))).response  # in one step
+        expected = (await driven.driver.execute(V3Request(message))).response  # in one step
         responses = []
 
         async def read() -> None:

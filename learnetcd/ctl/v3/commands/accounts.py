@@ -20,22 +20,22 @@ from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb import auth
 from learnetcd.core.wire.rpcpb.auth import Permission, PermissionType
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.credentials import asked_for
-from learnetcd.ctl.failures import Trouble
+from learnetcd.ctl.credentials import prompt_password
+from learnetcd.ctl.failures import RequestError
 from learnetcd.ctl.v3.commands.keys import FIRST_KEY, TO_THE_END, end_of_prefix
 from learnetcd.ctl.v3.failures import misused
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.output import in_text, print_lines, show, unsupported
 from learnetcd.text import text_to_bytes
 
 ROOT = "root"
 
 
-def ask_and_show(
+def send_and_show(
     call: Call, path: str, request: Message, response: type[Message], *simple: str
 ) -> None:
     """Send a request and print the response. `simple` holds its lines in that format."""
-    show(call, ask(call.client, f"auth/{path}", request, response), simple)
+    show(call, send_request(call.client, f"auth/{path}", request, response), simple)
 
 
 # --- on and off ---------------------------------------------------------------------------------
@@ -44,25 +44,27 @@ def ask_and_show(
 def enable(call: Call) -> None:
     """Enable authentication, first granting the root role to the root user if necessary."""
     try:
-        ask(call.client, "auth/enable", auth.AuthEnableRequest(), auth.AuthEnableResponse)
-    except Trouble as trouble:
-        if str(trouble) != "etcdserver: root user does not have root role":
+        send_request(call.client, "auth/enable", auth.AuthEnableRequest(), auth.AuthEnableResponse)
+    except RequestError as error:
+        if str(error) != "etcdserver: root user does not have root role":
             raise
         make_root(call)
-        ask(call.client, "auth/enable", auth.AuthEnableRequest(), auth.AuthEnableResponse)
+        send_request(call.client, "auth/enable", auth.AuthEnableRequest(), auth.AuthEnableResponse)
     print_lines(["Authentication Enabled"])
 
 
 def make_root(call: Call) -> None:
     """Give the user root the role root."""
-    ask(call.client, "auth/role/add", auth.AuthRoleAddRequest(ROOT), auth.AuthRoleAddResponse)
+    send_request(
+        call.client, "auth/role/add", auth.AuthRoleAddRequest(ROOT), auth.AuthRoleAddResponse
+    )
     request = auth.AuthUserGrantRoleRequest(ROOT, ROOT)
-    ask(call.client, "auth/user/grant", request, auth.AuthUserGrantRoleResponse)
+    send_request(call.client, "auth/user/grant", request, auth.AuthUserGrantRoleResponse)
 
 
 def disable(call: Call) -> None:
     """Disable authentication, which gives every client full access."""
-    ask(call.client, "auth/disable", auth.AuthDisableRequest(), auth.AuthDisableResponse)
+    send_request(call.client, "auth/disable", auth.AuthDisableRequest(), auth.AuthDisableResponse)
     print_lines(["Authentication Disabled"])
 
 
@@ -82,7 +84,7 @@ def user_add(call: Call) -> None:
     if not name:
         raise misused("empty user name is not allowed")
     request = auth.AuthUserAddRequest(name, password, auth.UserAddOptions(not has_password))
-    ask_and_show(call, "user/add", request, auth.AuthUserAddResponse, f"User {name} created")
+    send_and_show(call, "user/add", request, auth.AuthUserAddResponse, f"User {name} created")
 
 
 def user_passwd(call: Call) -> None:
@@ -90,17 +92,17 @@ def user_passwd(call: Call) -> None:
     (name,) = call.arguments
     request = auth.AuthUserChangePasswordRequest(name, new_password(call, name))
     response = auth.AuthUserChangePasswordResponse
-    ask_and_show(call, "user/changepw", request, response, "Password updated")
+    send_and_show(call, "user/changepw", request, response, "Password updated")
 
 
 def new_password(call: Call, name: str) -> str:
     """Ask for a new password; with `--interactive=false`, read a word from stdin."""
     if not call.flags.get("interactive", True):
         return "".join(sys.stdin.readline().split()[:1])
-    password = asked_for(f"Password of {name}: ")
+    password = prompt_password(f"Password of {name}: ")
     if not password:
         raise misused("empty password")
-    if asked_for(f"Type password of {name} again for confirmation: ") != password:
+    if prompt_password(f"Type password of {name} again for confirmation: ") != password:
         raise misused("given passwords are different")
     return password
 
@@ -109,35 +111,35 @@ def user_delete(call: Call) -> None:
     """Delete a user."""
     (name,) = call.arguments
     request, response = auth.AuthUserDeleteRequest(name), auth.AuthUserDeleteResponse
-    ask_and_show(call, "user/delete", request, response, f"User {name} deleted")
+    send_and_show(call, "user/delete", request, response, f"User {name} deleted")
 
 
 def user_get(call: Call) -> None:
     """Show the roles of a user; with `--detail`, the permissions of each."""
     (name,) = call.arguments
-    answer = ask(
+    response = send_request(
         call.client, "auth/user/get", auth.AuthUserGetRequest(name), auth.AuthUserGetResponse
     )
     if call.is_on("detail"):
         print_lines([f"User: {name}"])
-        for role in answer.roles:
+        for role in response.roles:
             print_lines([""])
             show_role(call, role)
         return
-    refuse_fields(call)
-    roles = "".join(f" {role}" for role in answer.roles)
-    show(call, answer, [f"User: {name}", f"Roles:{roles}"])
+    reject_fields_format(call)
+    roles = "".join(f" {role}" for role in response.roles)
+    show(call, response, [f"User: {name}", f"Roles:{roles}"])
 
 
 def user_list(call: Call) -> None:
     """Show the names of all users."""
-    refuse_fields(call)
+    reject_fields_format(call)
     request, response = auth.AuthUserListRequest(), auth.AuthUserListResponse
-    answer = ask(call.client, "auth/user/list", request, response)
-    show(call, answer, answer.users)
+    result = send_request(call.client, "auth/user/list", request, response)
+    show(call, result, result.users)
 
 
-def refuse_fields(call: Call) -> None:
+def reject_fields_format(call: Call) -> None:
     """Reject the `fields` format, which etcdctl does not support for users."""
     if call.form == "fields":
         raise unsupported(call.form)
@@ -148,7 +150,7 @@ def user_grant_role(call: Call) -> None:
     name, role = call.arguments
     request, response = auth.AuthUserGrantRoleRequest(name, role), auth.AuthUserGrantRoleResponse
     done = f"Role {role} is granted to user {name}"
-    ask_and_show(call, "user/grant", request, response, done)
+    send_and_show(call, "user/grant", request, response, done)
 
 
 def user_revoke_role(call: Call) -> None:
@@ -156,7 +158,7 @@ def user_revoke_role(call: Call) -> None:
     name, role = call.arguments
     request, response = auth.AuthUserRevokeRoleRequest(name, role), auth.AuthUserRevokeRoleResponse
     done = f"Role {role} is revoked from user {name}"
-    ask_and_show(call, "user/revoke", request, response, done)
+    send_and_show(call, "user/revoke", request, response, done)
 
 
 # --- roles --------------------------------------------------------------------------------------
@@ -166,21 +168,21 @@ def role_add(call: Call) -> None:
     """Add a role."""
     (name,) = call.arguments
     request, response = auth.AuthRoleAddRequest(name), auth.AuthRoleAddResponse
-    ask_and_show(call, "role/add", request, response, f"Role {name} created")
+    send_and_show(call, "role/add", request, response, f"Role {name} created")
 
 
 def role_delete(call: Call) -> None:
     """Delete a role."""
     (name,) = call.arguments
     request, response = auth.AuthRoleDeleteRequest(name), auth.AuthRoleDeleteResponse
-    ask_and_show(call, "role/delete", request, response, f"Role {name} deleted")
+    send_and_show(call, "role/delete", request, response, f"Role {name} deleted")
 
 
 def role_list(call: Call) -> None:
     """Show the names of all roles."""
     request, response = auth.AuthRoleListRequest(), auth.AuthRoleListResponse
-    answer = ask(call.client, "auth/role/list", request, response)
-    show(call, answer, answer.roles)
+    result = send_request(call.client, "auth/role/list", request, response)
+    show(call, result, result.roles)
 
 
 def role_get(call: Call) -> None:
@@ -191,8 +193,8 @@ def role_get(call: Call) -> None:
 def show_role(call: Call, name: str) -> None:
     """Show which keys a role may access."""
     request, response = auth.AuthRoleGetRequest(name), auth.AuthRoleGetResponse
-    answer = ask(call.client, "auth/role/get", request, response)
-    show(call, answer, lines_of_role(call, name, answer.perm))
+    result = send_request(call.client, "auth/role/get", request, response)
+    show(call, result, lines_of_role(call, name, result.perm))
 
 
 def lines_of_role(call: Call, name: str, permissions: tuple[Permission, ...]) -> Iterator[str]:
@@ -202,10 +204,10 @@ def lines_of_role(call: Call, name: str, permissions: tuple[Permission, ...]) ->
         yield f"KV {title}:"
         for one in permissions:
             if one.permType in (kind, PermissionType.READWRITE):
-                yield f"\t{range_in_words(call, one.key, one.range_end)}"
+                yield f"\t{format_range(call, one.key, one.range_end)}"
 
 
-def range_in_words(call: Call, key: bytes, end: bytes) -> str:
+def format_range(call: Call, key: bytes, end: bytes) -> str:
     """Return a range of keys: `a`, `[a, c)` or `[a, b) (prefix a)`."""
     shown = in_text(call, key)
     if not end:
@@ -230,7 +232,7 @@ def role_grant_permission(call: Call) -> None:
     permission = Permission(PermissionType[kind.upper()], *key_range(call, keys))
     request = auth.AuthRoleGrantPermissionRequest(name, permission)
     response = auth.AuthRoleGrantPermissionResponse
-    ask_and_show(call, "role/grant", request, response, f"Role {name} updated")
+    send_and_show(call, "role/grant", request, response, f"Role {name} updated")
 
 
 def role_revoke_permission(call: Call) -> None:
@@ -244,7 +246,7 @@ def role_revoke_permission(call: Call) -> None:
     request = auth.AuthRoleRevokePermissionRequest(name, key, end)
     response = auth.AuthRoleRevokePermissionResponse
     done = f"Permission of {what} is revoked from role {name}"
-    ask_and_show(call, "role/revoke", request, response, done)
+    send_and_show(call, "role/revoke", request, response, done)
 
 
 def key_range(call: Call, words: list[str]) -> tuple[bytes, bytes]:

@@ -43,11 +43,11 @@ from learnetcd.core.wire.rpcpb.values import ResponseHeader
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.exchange import Request
-from learnetcd.ctl.failures import CommandEnded, complain
+from learnetcd.ctl.failures import CommandEnded, print_error
 from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.commands.maintenance import defragment
 from learnetcd.ctl.v3.failures import BAD_FEATURE, BAD_INPUT, REFUSED, error
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.output import print_lines
 from learnetcd.text import text_to_bytes
 
@@ -72,7 +72,7 @@ def perf(call: Call) -> None:
         what = f"learnetcd ctl can check at most {WRITES_A_SECOND} writes per second"
         raise error(f"{what}: for larger loads use etcdctl", BAD_FEATURE)
     prefix = unused_prefix(call, "/etcdctl-check-perf/")
-    complain(f"Writing {WRITES_A_SECOND} keys per second for {SECONDS} s.\n")
+    print_error(f"Writing {WRITES_A_SECOND} keys per second for {SECONDS} s.\n")
     began = time.monotonic()
     due = (began + number / WRITES_A_SECOND for number in range(WRITES_A_SECOND * SECONDS))
     with cleaned_up(call, prefix):
@@ -113,7 +113,7 @@ def datascale(call: Call) -> None:
 
 def memory(client: EndpointClient) -> float:
     """Return the memory of the server, in bytes."""
-    found = MEMORY.search(client.ask(Request("GET", "/metrics")).body)
+    found = MEMORY.search(client.send_request(Request("GET", "/metrics")).body)
     if not found:
         raise error("the server does not report its memory use")
     return float(found[1])
@@ -136,7 +136,7 @@ def unused_prefix(call: Call, otherwise: str) -> bytes:
     prefix = call.text("prefix") or otherwise
     start = text_to_bytes(prefix)
     request = RangeRequest(start, keys.end_of_prefix(start), limit=1)
-    if ask(call.client, "kv/range", request, RangeResponse).kvs:
+    if send_request(call.client, "kv/range", request, RangeResponse).kvs:
         what = f"learnetcd ctl del --prefix {prefix}"
         raise error(f'prefix "{prefix}" has keys. Delete with {what} first', BAD_INPUT)
     return start
@@ -149,7 +149,7 @@ def write(call: Call, prefix: bytes, length: int, due: Iterator[float]) -> list[
     def put(client: EndpointClient) -> float:
         began = time.monotonic()
         key = prefix + os.urandom(8).hex().encode()
-        ask(client, "kv/put", PutRequest(key, value), PutResponse)
+        send_request(client, "kv/put", PutRequest(key, value), PutResponse)
         return time.monotonic() - began
 
     with ThreadPoolExecutor(CLIENTS) as clients:
@@ -171,11 +171,11 @@ def cleaned_up(call: Call, prefix: bytes) -> Iterator[None]:
         yield
     finally:
         request = DeleteRangeRequest(prefix, keys.end_of_prefix(prefix))
-        answer = ask(call.client, "kv/deleterange", request, DeleteRangeResponse)
+        response = send_request(call.client, "kv/deleterange", request, DeleteRangeResponse)
         if call.is_on("auto-compact"):
-            revision = (answer.header or ResponseHeader()).revision
+            revision = (response.header or ResponseHeader()).revision
             compaction = CompactionRequest(revision, physical=True)
-            ask(call.client, "kv/compaction", compaction, CompactionResponse)
+            send_request(call.client, "kv/compaction", compaction, CompactionResponse)
             print_lines([f"Compacted with revision {revision}"])
         if call.is_on("auto-defrag"):
             defragment(call)

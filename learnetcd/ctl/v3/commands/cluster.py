@@ -28,15 +28,15 @@ from learnetcd.ctl import endpoints
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
 from learnetcd.ctl.endpoints import BadUrl, Endpoint
-from learnetcd.ctl.failures import CommandEnded, Trouble, complain
+from learnetcd.ctl.failures import CommandEnded, RequestError, print_error
 from learnetcd.ctl.v3 import grpc
 from learnetcd.ctl.v3.failures import REFUSED, error
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.go_fields import EMPTY_LINE, Bare, Field, header, written
 from learnetcd.ctl.v3.output import as_json, show_rows
 
 
-def asked_endpoints(call: Call) -> Iterator[tuple[Endpoint, EndpointClient]]:
+def selected_endpoints(call: Call) -> Iterator[tuple[Endpoint, EndpointClient]]:
     """Yield the selected endpoints, each with a dedicated client."""
     chosen = call.settings.endpoints
     if call.is_on("cluster"):
@@ -45,9 +45,9 @@ def asked_endpoints(call: Call) -> Iterator[tuple[Endpoint, EndpointClient]]:
                 url for member in list_members(call.client).members for url in member.clientURLs
             ]
             chosen = tuple(map(endpoints.parse, urls))
-        except (Trouble, BadUrl) as trouble:
+        except (RequestError, BadUrl) as failure:
             what = "failed to fetch endpoints from etcd cluster member list"
-            raise error(f"{what}: {trouble}") from None
+            raise error(f"{what}: {failure}") from None
     for endpoint in chosen:
         client = EndpointClient(replace(call.settings, endpoints=(endpoint,)))
         client.headers, client.on_answer = call.client.headers, call.client.on_answer
@@ -56,7 +56,7 @@ def asked_endpoints(call: Call) -> Iterator[tuple[Endpoint, EndpointClient]]:
 
 def list_members(client: EndpointClient) -> MemberListResponse:
     """Fetch the member list."""
-    return ask(client, "cluster/member/list", MemberListRequest(), MemberListResponse)
+    return send_request(client, "cluster/member/list", MemberListRequest(), MemberListResponse)
 
 
 # --- their health -------------------------------------------------------------------------------
@@ -77,10 +77,10 @@ class Health:
 
 def health(call: Call) -> None:
     """Check each endpoint."""
-    found = [health_of(endpoint, client) for endpoint, client in asked_endpoints(call)]
+    found = [health_of(endpoint, client) for endpoint, client in selected_endpoints(call)]
     if call.form == "simple":
         for one in found:
-            complain(f"{one.endpoint} is {verdict(one)}\n")
+            print_error(f"{one.endpoint} is {verdict(one)}\n")
     else:
         rows = [[one.endpoint, written(not one.error), one.took, one.error] for one in found]
         fields = [field for one in found for field in health_fields(one)]
@@ -93,10 +93,10 @@ def health_of(endpoint: Endpoint, client: EndpointClient) -> Health:
     """Check one endpoint."""
     began, why = time.monotonic(), ""
     try:
-        ask(client, "kv/range", RangeRequest(b"health"), RangeResponse)
-    except Trouble as trouble:
-        if str(trouble) != "etcdserver: permission denied":  # a majority agreed on that, too
-            why = str(trouble)
+        send_request(client, "kv/range", RangeRequest(b"health"), RangeResponse)
+    except RequestError as error:
+        if str(error) != "etcdserver: permission denied":  # a majority agreed on that, too
+            why = str(error)
     return Health(str(endpoint), f"{(time.monotonic() - began) * 1000:.6f}ms", why)
 
 
@@ -131,15 +131,15 @@ def status(call: Call) -> None:
     """Show the status that each endpoint reports."""
     found: list[tuple[str, StatusResponse]] = []
     asked = 0
-    for endpoint, client in asked_endpoints(call):
+    for endpoint, client in selected_endpoints(call):
         asked += 1
         try:
-            answer = ask(client, "maintenance/status", StatusRequest(), StatusResponse)
-            found.append((str(endpoint), answer))
-        except Trouble as trouble:
-            complain(f"Failed to get the status of endpoint {endpoint} ({trouble})\n")
+            response = send_request(client, "maintenance/status", StatusRequest(), StatusResponse)
+            found.append((str(endpoint), response))
+        except RequestError as error:
+            print_error(f"Failed to get the status of endpoint {endpoint} ({error})\n")
     rows = [status_row(*one) for one in found]
-    json = [{"Endpoint": name, "Status": as_json(answer)} for name, answer in found]
+    json = [{"Endpoint": name, "Status": as_json(response)} for name, response in found]
     show_rows(call, STATUS, rows, json, [field for one in found for field in status_fields(*one)])
     if len(found) < asked:
         raise CommandEnded(REFUSED)
@@ -176,16 +176,16 @@ def hash_keys(call: Call) -> None:
     """Show each endpoint's key checksum, which reveals members whose data differs."""
     request = HashKVRequest(call.number("rev"))
     found: list[tuple[str, HashKVResponse]] = []
-    failed: Trouble | None = None
-    for endpoint, client in asked_endpoints(call):
+    failed: RequestError | None = None
+    for endpoint, client in selected_endpoints(call):
         try:
-            answer = grpc.ask(client, "Maintenance/HashKV", request, HashKVResponse)
-            found.append((str(endpoint), answer))
-        except Trouble as trouble:
-            complain(f"Failed to get the hash of endpoint {endpoint} ({trouble})\n")
-            failed = trouble
-    rows = [[endpoint, str(answer.hash)] for endpoint, answer in found]
-    json = [{"Endpoint": name, "HashKV": as_json(answer)} for name, answer in found]
+            response = grpc.send_request(client, "Maintenance/HashKV", request, HashKVResponse)
+            found.append((str(endpoint), response))
+        except RequestError as failure:
+            print_error(f"Failed to get the hash of endpoint {endpoint} ({failure})\n")
+            failed = failure
+    rows = [[endpoint, str(response.hash)] for endpoint, response in found]
+    json = [{"Endpoint": name, "HashKV": as_json(response)} for name, response in found]
     fields = [field for one in found for field in hash_fields(*one)]
     show_rows(call, ("ENDPOINT", "HASH"), rows, json, fields)
     if failed:

@@ -31,7 +31,7 @@ from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.flags import quoted
 from learnetcd.ctl.v3.failures import BAD_FEATURE, error, misused
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.numbers import lease_id
 from learnetcd.ctl.v3.output import in_text, show
 from learnetcd.text import text_to_bytes
@@ -53,8 +53,8 @@ ORDERS = {"": SortOrder.NONE, "ASCEND": SortOrder.ASCEND, "DESCEND": SortOrder.D
 
 def put(call: Call) -> None:
     """Write a key."""
-    answer = ask(call.client, "kv/put", put_request(call), PutResponse)
-    show(call, answer, lines(call, answer))
+    response = send_request(call.client, "kv/put", put_request(call), PutResponse)
+    show(call, response, lines(call, response))
 
 
 def get(call: Call) -> None:
@@ -67,16 +67,18 @@ def get(call: Call) -> None:
     if call.text("snapshot"):
         from learnetcd.ctl.v3.commands.restore import read_snapshot  # few commands need the store
 
-        answer = read_snapshot(call.text("snapshot"), request)
+        response = read_snapshot(call.text("snapshot"), request)
     else:
-        answer = ask(call.client, "kv/range", request, RangeResponse)
-    show(call, answer, lines(call, answer))
+        response = send_request(call.client, "kv/range", request, RangeResponse)
+    show(call, response, lines(call, response))
 
 
 def delete(call: Call) -> None:
     """Delete keys."""
-    answer = ask(call.client, "kv/deleterange", delete_request(call), DeleteRangeResponse)
-    show(call, answer, lines(call, answer))
+    response = send_request(
+        call.client, "kv/deleterange", delete_request(call), DeleteRangeResponse
+    )
+    show(call, response, lines(call, response))
 
 
 # --- requests -----------------------------------------------------------------------------------
@@ -169,19 +171,19 @@ def end_of_prefix(prefix: bytes) -> bytes:
 # --- what the user reads ------------------------------------------------------------------------
 
 
-def lines(call: Call, answer: Message) -> Iterator[str]:
+def lines(call: Call, response: Message) -> Iterator[str]:
     """Format a put, get or del response in the simple format."""
-    match answer:
+    match response:
         case PutResponse():
             yield "OK"
-            if answer.prev_kv:
-                yield from pair(call, answer.prev_kv)
+            if response.prev_kv:
+                yield from pair(call, response.prev_kv)
         case RangeResponse():
-            for found in answer.kvs:
+            for found in response.kvs:
                 yield from pair(call, found)
         case DeleteRangeResponse():
-            yield str(answer.deleted)
-            for found in answer.prev_kvs:
+            yield str(response.deleted)
+            for found in response.prev_kvs:
                 yield from pair(call, found)
 
 

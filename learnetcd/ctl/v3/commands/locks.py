@@ -41,13 +41,13 @@ from learnetcd.core.wire.rpcpb.watch import (
     WatchResponse,
 )
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.failures import Trouble
+from learnetcd.ctl.failures import RequestError
 from learnetcd.ctl.v3.commands import keys, watching
 from learnetcd.ctl.v3.failures import error, misused
-from learnetcd.ctl.v3.gateway import ask, listen
+from learnetcd.ctl.v3.gateway import listen, send_request
 from learnetcd.ctl.v3.go_fields import quoted
 from learnetcd.ctl.v3.output import show
-from learnetcd.ctl.v3.session import RETRY_S, Session, ask_until_answered, session
+from learnetcd.ctl.v3.session import RETRY_S, Session, send_until_response, session
 from learnetcd.ctl.v3.supervision import has_time, supervise
 from learnetcd.etcd.v3 import lock_queue
 from learnetcd.text import text_to_bytes
@@ -87,8 +87,8 @@ def run(command: Sequence[str], held: LockResponse, own: Session) -> None:
         )
     except FileNotFoundError:
         raise error(f"exec: {quoted(command[0])}: executable file not found in $PATH") from None
-    except (OSError, ValueError) as trouble:
-        raise error(getattr(trouble, "strerror", None) or str(trouble)) from None
+    except (OSError, ValueError) as failure:
+        raise error(getattr(failure, "strerror", None) or str(failure)) from None
     if not supervise(process, own):
         raise error(
             "session expired: the lock's lease could not be renewed, so the command was stopped "
@@ -103,12 +103,12 @@ def run(command: Sequence[str], held: LockResponse, own: Session) -> None:
 def hold(call: Call, key: bytes, own: Session, otherwise: str) -> None:
     """Print a key and hold it until Ctrl+C; fail with `otherwise` if the lease ends first."""
     with suppress(KeyboardInterrupt):
-        answer = ask_until_answered(
+        response = send_until_response(
             call, "kv/range", RangeRequest(key), RangeResponse, own.seconds_left
         )
-        if answer.kvs and own.seconds_left > 0:
-            show(call, answer, keys.lines(call, answer))
-        while answer.kvs and own.seconds_left > 0:
+        if response.kvs and own.seconds_left > 0:
+            show(call, response, keys.lines(call, response))
+        while response.kvs and own.seconds_left > 0:
             time.sleep(min(RETRY_S, max(own.seconds_left, 0)))
         raise error(otherwise)
 
@@ -137,25 +137,25 @@ def observe(call: Call, name: bytes) -> None:
     """Show each leader, and each of its proclamations."""
 
     def show_leader(header: ResponseHeader | None, leader: KeyValue) -> None:
-        answer = RangeResponse(header, (leader,))
-        show(call, answer, keys.lines(call, answer))
+        response = RangeResponse(header, (leader,))
+        show(call, response, keys.lines(call, response))
 
     queue, shown = lock_queue.everyone(name), None
     with suppress(KeyboardInterrupt):
         while True:  # again only if the events that are needed next were compacted
-            found = ask(call.client, "kv/range", queue, RangeResponse)
+            found = send_request(call.client, "kv/range", queue, RangeResponse)
             candidates, header = lock_queue.Candidates(found.kvs), found.header or ResponseHeader()
             if candidates.leader is not None and candidates.leader != shown:
                 shown = candidates.leader
                 show_leader(header, shown)
             request = WatchCreateRequest(queue.key, queue.range_end, header.revision + 1)
-            for answer in watching.answers(call, request):
-                if answer.compact_revision:
+            for response in watching.answers(call, request):
+                if response.compact_revision:
                     break
-                if answer.canceled:
+                if response.canceled:
                     raise error("elect: observer lost")
-                for revision, shown in candidates.follow(answer.events):
-                    show_leader(replace(answer.header or header, revision=revision), shown)
+                for revision, shown in candidates.follow(response.events):
+                    show_leader(replace(response.header or header, revision=revision), shown)
 
 
 # --- the queue ----------------------------------------------------------------------------------
@@ -167,7 +167,7 @@ def wait_for_turn(
     """Join a queue and wait to reach its head; fail with `otherwise` if the lease ends first."""
     try:
         join = lock_queue.join(name, own.lease, value)
-        kv = lock_queue.own_key(ask_until_answered(call, "kv/txn", join, TxnResponse))
+        kv = lock_queue.own_key(send_until_response(call, "kv/txn", join, TxnResponse))
         while True:
             header, ahead = look_ahead(call, name, kv, otherwise)
             if ahead is not None:
@@ -186,22 +186,22 @@ def look_ahead(
     """Read the predecessor of a client's key linearizably, if that key still exists."""
     read = RequestOp(request_range=lock_queue.predecessor(name, kv))
     request = TxnRequest((lock_queue.created_at(kv.key, kv.create_revision),), (read,))
-    answer = ask_until_answered(call, "kv/txn", request, TxnResponse)
-    if not answer.succeeded:
+    response = send_until_response(call, "kv/txn", request, TxnResponse)
+    if not response.succeeded:
         raise error(otherwise)
-    found = answer.responses[0].response_range or RangeResponse()
-    return answer.header or ResponseHeader(), next(iter(found.kvs), None)
+    found = response.responses[0].response_range or RangeResponse()
+    return response.header or ResponseHeader(), next(iter(found.kvs), None)
 
 
 def wait_for_deletion(call: Call, ahead: KeyValue, revision: int) -> None:
     """Watch a key briefly. The watch only prompts a recheck, so failures are ignored."""
     watch = WatchCreateRequest(ahead.key, start_revision=revision + 1, filters=(FilterType.NOPUT,))
-    with suppress(Trouble):
-        for answer in listen(
+    with suppress(RequestError):
+        for response in listen(
             call.client, "watch", WatchRequest(watch), WatchResponse, limit_s=WATCH_S
         ):
-            if answer.events:
+            if response.events:
                 return
-            if answer.canceled:
+            if response.canceled:
                 break
     time.sleep(RETRY_S)

@@ -24,10 +24,10 @@ from learnetcd.core.wire.rpcpb.maintenance import (
     alarm_in_words,
 )
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.failures import CommandEnded, Trouble, complain
-from learnetcd.ctl.v3.commands.cluster import asked_endpoints
+from learnetcd.ctl.failures import CommandEnded, RequestError, print_error
+from learnetcd.ctl.v3.commands.cluster import selected_endpoints
 from learnetcd.ctl.v3.failures import REFUSED, error
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.numbers import NotANumber, whole
 from learnetcd.ctl.v3.output import print_lines, show
 
@@ -39,7 +39,7 @@ def compaction(call: Call) -> None:
     except NotANumber as why:
         raise error(str(why)) from None
     request = CompactionRequest(revision, physical=call.is_on("physical"))
-    ask(call.client, "kv/compaction", request, CompactionResponse)
+    send_request(call.client, "kv/compaction", request, CompactionResponse)
     print_lines([f"compacted revision {revision}"])
 
 
@@ -49,12 +49,12 @@ def defragment(call: Call) -> None:
         defragment_folder(folder)
         return
     is_done = True
-    for endpoint, client in asked_endpoints(call):
+    for endpoint, client in selected_endpoints(call):
         try:
-            ask(client, "maintenance/defragment", DefragmentRequest(), DefragmentResponse)
+            send_request(client, "maintenance/defragment", DefragmentRequest(), DefragmentResponse)
             print_lines([f"Finished defragmenting etcd member[{endpoint}]"])
-        except Trouble as trouble:
-            complain(f"Failed to defragment etcd member[{endpoint}] ({trouble})\n")
+        except RequestError as error:
+            print_error(f"Failed to defragment etcd member[{endpoint}] ({error})\n")
             is_done = False
     if not is_done:
         raise CommandEnded(REFUSED)
@@ -95,9 +95,9 @@ def disarm(call: Call) -> None:
 
 def alarms(call: Call, request: AlarmRequest) -> AlarmResponse:
     """Send a request about alarms."""
-    return ask(call.client, "maintenance/alarm", request, AlarmResponse)
+    return send_request(call.client, "maintenance/alarm", request, AlarmResponse)
 
 
-def show_alarms(call: Call, answer: AlarmResponse) -> None:
+def show_alarms(call: Call, response: AlarmResponse) -> None:
     """Print alarms, each with a trailing space as in etcdctl."""
-    show(call, answer, map(alarm_in_words, answer.alarms))
+    show(call, response, map(alarm_in_words, response.alarms))

@@ -34,9 +34,9 @@ from learnetcd.core.wire.rpcpb.maintenance import (
 )
 from learnetcd.core.wire.rpcpb.values import ResponseHeader
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.v3.commands.cluster import asked_endpoints, list_members
+from learnetcd.ctl.v3.commands.cluster import list_members, selected_endpoints
 from learnetcd.ctl.v3.failures import misused
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.go_fields import quoted, written
 from learnetcd.ctl.v3.numbers import NotANumber, unsigned
 from learnetcd.ctl.v3.output import print_lines, show, table
@@ -46,12 +46,12 @@ HEADER = ("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER")
 
 def show_members(call: Call) -> None:
     """Show the members."""
-    answer = list_members(call.client)
-    rows = [row(member) for member in answer.members]
+    response = list_members(call.client)
+    rows = [row(member) for member in response.members]
     if call.form == "table":
         print_lines(table(HEADER, rows))
     else:
-        show(call, answer, map(", ".join, rows))
+        show(call, response, map(", ".join, rows))
 
 
 def row(member: Member) -> list[str]:
@@ -73,43 +73,43 @@ def add(call: Call) -> None:
     """Add a member, and print the settings needed to start it."""
     name, urls = call.arguments[0], peer_urls(call)
     request = MemberAddRequest(urls, isLearner=call.is_on("learner"))
-    answer = ask(call.client, "cluster/member/add", request, MemberAddResponse)
-    new = answer.member or Member()
+    response = send_request(call.client, "cluster/member/add", request, MemberAddResponse)
+    new = response.member or Member()
     cluster = ",".join(
         f"{name if member.ID == new.ID else member.name}={url}"
-        for member in answer.members
+        for member in response.members
         for url in member.peerURLs
     )
     lines = [
-        done(new.ID, "added to", answer.header),
+        done(new.ID, "added to", response.header),
         "",
         f"ETCD_NAME={quoted(name)}",
         f"ETCD_INITIAL_CLUSTER={quoted(cluster)}",
         f"ETCD_INITIAL_ADVERTISE_PEER_URLS={quoted(','.join(urls))}",
         'ETCD_INITIAL_CLUSTER_STATE="existing"',
     ]
-    show(call, answer, lines)
+    show(call, response, lines)
 
 
 def remove(call: Call) -> None:
     """Remove a member permanently."""
     request = MemberRemoveRequest(member_id(call))
-    answer = ask(call.client, "cluster/member/remove", request, MemberRemoveResponse)
-    show(call, answer, [done(request.ID, "removed from", answer.header)])
+    response = send_request(call.client, "cluster/member/remove", request, MemberRemoveResponse)
+    show(call, response, [done(request.ID, "removed from", response.header)])
 
 
 def update(call: Call) -> None:
     """Update a member's peer URLs."""
     request = MemberUpdateRequest(member_id(call), peer_urls(call))
-    answer = ask(call.client, "cluster/member/update", request, MemberUpdateResponse)
-    show(call, answer, [done(request.ID, "updated in", answer.header)])
+    response = send_request(call.client, "cluster/member/update", request, MemberUpdateResponse)
+    show(call, response, [done(request.ID, "updated in", response.header)])
 
 
 def promote(call: Call) -> None:
     """Promote a learner to a voting member."""
     request = MemberPromoteRequest(member_id(call))
-    answer = ask(call.client, "cluster/member/promote", request, MemberPromoteResponse)
-    show(call, answer, [done(request.ID, "promoted in", answer.header)])
+    response = send_request(call.client, "cluster/member/promote", request, MemberPromoteResponse)
+    show(call, response, [done(request.ID, "promoted in", response.header)])
 
 
 def member_id(call: Call) -> int:
@@ -142,14 +142,14 @@ def move_leader(call: Call) -> None:
         target = unsigned(call.arguments[0])
     except NotANumber as why:
         raise misused(str(why)) from None
-    for _, client in asked_endpoints(call):
-        status = ask(client, "maintenance/status", StatusRequest(), StatusResponse)
+    for _, client in selected_endpoints(call):
+        status = send_request(client, "maintenance/status", StatusRequest(), StatusResponse)
         if status.header and status.header.member_id == status.leader:
             request = MoveLeaderRequest(target)
             path = "maintenance/transfer-leadership"
-            answer = ask(client, path, request, MoveLeaderResponse)
+            response = send_request(client, path, request, MoveLeaderResponse)
             line = f"Leadership transferred from {status.leader:x} to {target:x}"
-            show(call, answer, [line])
+            show(call, response, [line])
             return
     given = " ".join(map(str, call.settings.endpoints))
     raise misused(f"no leader endpoint given at [{given}]")

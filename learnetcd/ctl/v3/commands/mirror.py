@@ -40,7 +40,7 @@ from learnetcd.ctl.credentials import Certificates
 from learnetcd.ctl.endpoints import BadUrl
 from learnetcd.ctl.v3.commands import keys, watching
 from learnetcd.ctl.v3.failures import error, misused
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.output import print_lines
 from learnetcd.ctl.v3.settings import endpoint, usable
 from learnetcd.text import text_to_bytes
@@ -64,11 +64,11 @@ def make_mirror(call: Call) -> None:
     everything = RangeRequest(prefix or keys.FIRST_KEY, keys.end_of_prefix(prefix), limit=AT_ONCE)
     revision = copy(call.client, everything, mirror)
     request = WatchCreateRequest(everything.key, everything.range_end, start_revision=revision + 1)
-    for answer in watching.answers(call, request):
-        if answer.canceled:
-            raise error(watching.why(answer))
+    for response in watching.answers(call, request):
+        if response.canceled:
+            raise error(watching.why(response))
         for _, events in groupby(
-            answer.events, lambda event: (event.kv or KeyValue()).mod_revision
+            response.events, lambda event: (event.kv or KeyValue()).mod_revision
         ):
             mirror.change(list(events))
 
@@ -80,8 +80,8 @@ def destination(call: Call) -> EndpointClient:
     is_secure = files != Certificates() or not call.flags.get("dest-insecure-transport", True)
     try:
         there = endpoint(call.arguments[0], is_secure=is_secure)
-    except BadUrl as trouble:
-        raise misused(str(trouble)) from None
+    except BadUrl as error:
+        raise misused(str(error)) from None
     return EndpointClient(replace(call.settings, endpoints=(there,), certificates=files))
 
 
@@ -89,13 +89,13 @@ def copy(client: EndpointClient, request: RangeRequest, mirror: Mirror) -> int:
     """Copy all keys at a single revision, and return that revision."""
     revision = 0
     while True:
-        answer = ask(client, "kv/range", request, RangeResponse)
-        revision = revision or (answer.header or ResponseHeader()).revision
-        for kv in answer.kvs:
+        response = send_request(client, "kv/range", request, RangeResponse)
+        revision = revision or (response.header or ResponseHeader()).revision
+        for kv in response.kvs:
             mirror.change([Event(EventType.PUT, kv)])
-        if not answer.more:
+        if not response.more:
             return revision
-        request = replace(request, key=answer.kvs[-1].key + b"\0", revision=revision)
+        request = replace(request, key=response.kvs[-1].key + b"\0", revision=revision)
 
 
 @dataclass(slots=True)
@@ -115,7 +115,7 @@ class Mirror:
         for first in range(0, len(events), MOST_OPERATIONS):
             some = events[first : first + MOST_OPERATIONS]
             request = TxnRequest(success=tuple(map(self.operation, some)))
-            ask(self.client, "kv/txn", request, TxnResponse)
+            send_request(self.client, "kv/txn", request, TxnResponse)
             self.changes += len(some)
 
     def operation(self, event: Event) -> RequestOp:

@@ -101,8 +101,8 @@ def database_in(path: str, *, is_checked: bool) -> bytes:
     try:
         with open(path, "rb") as file:
             data = file.read()
-    except OSError as trouble:
-        raise error(f"open {path}: {str(trouble.strerror).lower()}") from None
+    except OSError as failure:
+        raise error(f"open {path}: {str(failure.strerror).lower()}") from None
     length = len(data) - len(data) % BLOCK_BYTES
     database, checksum = data[:length], data[length:]
     if is_checked:

@@ -26,7 +26,7 @@ from learnetcd.core.mvcc.revision import read_revision
 from learnetcd.core.wire.rpcpb.maintenance import SnapshotRequest, SnapshotResponse
 from learnetcd.ctl.call import Call
 from learnetcd.ctl.client import EndpointClient
-from learnetcd.ctl.failures import Trouble
+from learnetcd.ctl.failures import RequestError
 from learnetcd.ctl.v3.commands.cluster import size
 from learnetcd.ctl.v3.failures import INTERRUPTED, error
 from learnetcd.ctl.v3.gateway import listen
@@ -50,11 +50,11 @@ def save(call: Call) -> None:
             file.flush()
             os.fsync(file.fileno())
         os.rename(part, path)
-    except OSError as trouble:
-        why = f"open {part}: {str(trouble.strerror).lower()}"
+    except OSError as failure:
+        why = f"open {part}: {str(failure.strerror).lower()}"
         raise error(f"could not open {part} ({why})", INTERRUPTED) from None
-    except Trouble as trouble:
-        raise error(trouble, INTERRUPTED) from None
+    except RequestError as failure:
+        raise error(failure, INTERRUPTED) from None
     finally:
         with suppress(OSError):
             os.remove(part)
@@ -62,14 +62,14 @@ def save(call: Call) -> None:
 
 
 def receive(client: EndpointClient, file: BinaryIO) -> None:
-    """Write each chunk, the last being the checksum; raise `Trouble` if data is missing."""
+    """Write each chunk, the last being the checksum; raise `RequestError` if data is missing."""
     checksum, last = sha256(), b""
-    for answer in listen(client, "maintenance/snapshot", SnapshotRequest(), SnapshotResponse):
+    for response in listen(client, "maintenance/snapshot", SnapshotRequest(), SnapshotResponse):
         checksum.update(last)
-        last = answer.blob
+        last = response.blob
         file.write(last)
     if last != checksum.digest():
-        raise Trouble("the snapshot is incomplete, because its checksum is wrong: try again")
+        raise RequestError("the snapshot is incomplete, because its checksum is wrong: try again")
 
 
 # --- status -------------------------------------------------------------------------------------

@@ -29,11 +29,11 @@ from learnetcd.core.wire.rpcpb.kv import (
     TxnResponse,
 )
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.flags import Misused
+from learnetcd.ctl.flags import UsageError
 from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.failures import BAD_INPUT, error, misused
 from learnetcd.ctl.v3.flags import parse
-from learnetcd.ctl.v3.gateway import ask
+from learnetcd.ctl.v3.gateway import send_request
 from learnetcd.ctl.v3.numbers import NotANumber, whole
 from learnetcd.ctl.v3.output import show
 from learnetcd.ctl.v3.verbs import find
@@ -63,8 +63,10 @@ def txn(call: Call) -> None:
         tuple(operation(call, line) for line in typed(call, f"{which} requests (get, put, del):"))
         for which in ("success", "failure")
     )
-    answer = ask(call.client, "kv/txn", TxnRequest(conditions, success, failure), TxnResponse)
-    show(call, answer, lines(call, answer))
+    response = send_request(
+        call.client, "kv/txn", TxnRequest(conditions, success, failure), TxnResponse
+    )
+    show(call, response, lines(call, response))
 
 
 def typed(call: Call, prompt: str) -> Iterator[str]:
@@ -80,10 +82,10 @@ def typed(call: Call, prompt: str) -> Iterator[str]:
         yield line.strip()
 
 
-def lines(call: Call, answer: TxnResponse) -> Iterator[str]:
+def lines(call: Call, response: TxnResponse) -> Iterator[str]:
     """Format the response in the simple format."""
-    yield "SUCCESS" if answer.succeeded else "FAILURE"
-    for each in answer.responses:
+    yield "SUCCESS" if response.succeeded else "FAILURE"
+    for each in response.responses:
         yield ""
         done = each.response_put or each.response_range or each.response_delete_range
         if done:
@@ -132,7 +134,7 @@ def operation(call: Call, line: str) -> RequestOp:
         raise error(f"invalid txn request: {line}", BAD_INPUT)
     try:
         flags, arguments = parse(verb.flags, rest)
-    except Misused as misuse:
+    except UsageError as misuse:
         raise error(f"invalid txn request: {line} ({misuse})", BAD_INPUT) from None
     return REQUESTS[name](replace(call, flags=flags, arguments=arguments))
 

@@ -29,8 +29,8 @@ from typing import NoReturn
 from learnetcd.core.wire.rpcpb.values import Event, KeyValue, ResponseHeader
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest, WatchRequest, WatchResponse
 from learnetcd.ctl.call import Call
-from learnetcd.ctl.failures import CommandEnded, Trouble, complain
-from learnetcd.ctl.shell import carry_out
+from learnetcd.ctl.failures import CommandEnded, RequestError, print_error
+from learnetcd.ctl.shell import execute
 from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.failures import BAD_INPUT, INTERRUPTED, REFUSED, error, misused
 from learnetcd.ctl.v3.gateway import listen
@@ -46,14 +46,14 @@ def watch(call: Call) -> None:
     """Show each change, and run the command for it if there is one."""
     if call.is_on("interactive"):
         watch_by_lines(call)
-    words, command = words_and_command(call.arguments)
-    for answer in answers(call, create_request(call, words)):
-        if answer.canceled:
-            complain(f"watch was canceled ({why(answer)})\n")
-        show(call, answer, lines(call, answer), in_json(answer))
-        for event in answer.events if command else ():
-            run(command, event, answer)
-        if answer.canceled:
+    words, command = split_keys_and_command(call.arguments)
+    for response in answers(call, create_request(call, words)):
+        if response.canceled:
+            print_error(f"watch was canceled ({why(response)})\n")
+        show(call, response, lines(call, response), in_json(response))
+        for event in response.events if command else ():
+            run(command, event, response)
+        if response.canceled:
             raise error("watch is canceled by the server", INTERRUPTED)
 
 
@@ -63,20 +63,20 @@ def watch_by_lines(call: Call) -> NoReturn:
 
     names = {flag.name for flag in GLOBAL_FLAGS}
     before = {name: value for name, value in call.said_before.items() if name in names}
-    work = partial(line.carry_out, before=before)
+    work = partial(line.execute, before=before)
     for typed in sys.stdin:
         try:
             words = shlex.split(typed)
             if words[:1] != ["watch"]:
                 raise ValueError("only support watch")
-        except ValueError as mistake:
-            complain(f"Invalid command {typed.strip()} ({mistake})\n")
+        except ValueError as problem:
+            print_error(f"Invalid command {typed.strip()} ({problem})\n")
         else:
-            Thread(target=carry_out, args=(words, work), daemon=True).start()
+            Thread(target=execute, args=(words, work), daemon=True).start()
     raise error("Error reading watch request line: EOF", BAD_INPUT)
 
 
-def words_and_command(arguments: Sequence[str]) -> tuple[Sequence[str], Sequence[str]]:
+def split_keys_and_command(arguments: Sequence[str]) -> tuple[Sequence[str], Sequence[str]]:
     """Split the arguments at `--` into the keys and the command. Variables may name the keys."""
     words, command = arguments, arguments[:0]
     if "--" in arguments:
@@ -115,13 +115,13 @@ def answers(call: Call, request: WatchCreateRequest) -> Iterator[WatchResponse]:
         was_heard = False
         wanted = WatchRequest(create_request=request)
         try:
-            for answer in listen(call.client, "watch", wanted, WatchResponse):
+            for response in listen(call.client, "watch", wanted, WatchResponse):
                 was_heard = True
-                if answer.events or answer.canceled:
-                    yield answer
-                request = replace(request, start_revision=next_revision(request, answer))
-        except Trouble as trouble:
-            is_broken = trouble.was_asked or trouble.is_connection_error
+                if response.events or response.canceled:
+                    yield response
+                request = replace(request, start_revision=next_revision(request, response))
+        except RequestError as error:
+            is_broken = error.was_asked or error.is_connection_error
             if not is_broken or (not was_heard and time.monotonic() > give_up_at):
                 raise
         if was_heard:
@@ -129,50 +129,50 @@ def answers(call: Call, request: WatchCreateRequest) -> Iterator[WatchResponse]:
         time.sleep(PAUSE_S)
 
 
-def next_revision(request: WatchCreateRequest, answer: WatchResponse) -> int:
+def next_revision(request: WatchCreateRequest, response: WatchResponse) -> int:
     """Return the first revision that the watch has not seen."""
-    if answer.events:
-        return max(event.kv.mod_revision for event in answer.events if event.kv) + 1
-    if answer.header and not request.start_revision:  # it begins now
-        return answer.header.revision + 1
+    if response.events:
+        return max(event.kv.mod_revision for event in response.events if event.kv) + 1
+    if response.header and not request.start_revision:  # it begins now
+        return response.header.revision + 1
     return request.start_revision
 
 
 # --- what the user reads ------------------------------------------------------------------------
 
 
-def lines(call: Call, answer: WatchResponse) -> Iterator[str]:
+def lines(call: Call, response: WatchResponse) -> Iterator[str]:
     """Return the events in the simple format."""
-    for event in answer.events:
+    for event in response.events:
         yield event.type.name
         if event.prev_kv:
             yield from keys.pair(call, event.prev_kv)
         yield from keys.pair(call, event.kv or KeyValue())
 
 
-def in_json(answer: WatchResponse) -> dict[str, object]:
+def in_json(response: WatchResponse) -> dict[str, object]:
     """Return the JSON form, using the field names of etcd's Go client."""
     return {
-        "Header": as_json(answer.header or ResponseHeader()),
-        "Events": [as_json(event) for event in answer.events],
-        "CompactRevision": answer.compact_revision,
-        "Canceled": answer.canceled,
-        "Created": answer.created,
+        "Header": as_json(response.header or ResponseHeader()),
+        "Events": [as_json(event) for event in response.events],
+        "CompactRevision": response.compact_revision,
+        "Canceled": response.canceled,
+        "Created": response.created,
     }
 
 
-def why(answer: WatchResponse) -> str:
+def why(response: WatchResponse) -> str:
     """Return why the member ended the watch."""
-    if answer.compact_revision:
+    if response.compact_revision:
         return "etcdserver: mvcc: required revision has been compacted"
-    return answer.cancel_reason or "etcdserver: mvcc: required revision is a future revision"
+    return response.cancel_reason or "etcdserver: mvcc: required revision is a future revision"
 
 
-def run(command: Sequence[str], event: Event, answer: WatchResponse) -> None:
+def run(command: Sequence[str], event: Event, response: WatchResponse) -> None:
     """Run the command with the event in its environment, and wait for it to finish."""
     changed = event.kv or KeyValue()
     variables = {
-        "ETCD_WATCH_REVISION": str((answer.header or ResponseHeader()).revision),
+        "ETCD_WATCH_REVISION": str((response.header or ResponseHeader()).revision),
         "ETCD_WATCH_EVENT_TYPE": f'"{event.type.name}"',
         "ETCD_WATCH_KEY": written(changed.key),
         "ETCD_WATCH_VALUE": written(changed.value),
@@ -185,8 +185,8 @@ def run(command: Sequence[str], event: Event, answer: WatchResponse) -> None:
         reason = f"exit status {failed.returncode}"
     except FileNotFoundError:
         reason = f"exec: {quoted(command[0])}: executable file not found in $PATH"
-    except (OSError, ValueError) as trouble:
-        reason = getattr(trouble, "strerror", None) or str(trouble)
+    except (OSError, ValueError) as error:
+        reason = getattr(error, "strerror", None) or str(error)
     else:
         return
     words = " ".join(map(quoted, command))

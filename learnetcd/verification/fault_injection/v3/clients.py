@@ -30,7 +30,7 @@ from learnetcd.core.wire.rpcpb.kv import (
     TxnResponse,
 )
 from learnetcd.etcd.v3.message_json import to_json
-from learnetcd.server.http.client import HttpClient, NoAnswer, NotAsked
+from learnetcd.server.http.client import HttpClient, NoResponse, NotConnected
 from learnetcd.verification.fault_injection.clients import ANSWER_S, LOST_S, TestClient
 from learnetcd.verification.fault_injection.members import PromiseBroken
 from learnetcd.verification.fault_injection.v3.history import V3Answer
@@ -134,11 +134,11 @@ class V3Client(TestClient):
                 server, "POST", f"/v3/{path}", JSON, to_json(request).encode()
             )
             return message_in(server, answer.status, answer.body, response)
-        except NotAsked:
+        except NotConnected:
             await trio.sleep(LOST_S)
         except LeaseMissing:
             pass
-        except (NoAnswer, Unknown):
+        except (NoResponse, Unknown):
             self.history.v3.open_ends += not isinstance(request, RangeRequest)
             if isinstance(request, DeleteRangeRequest):
                 self.history.v3.open_deletes[request.key] += 1

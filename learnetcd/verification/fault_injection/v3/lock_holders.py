@@ -26,7 +26,7 @@ from learnetcd.etcd.v3.message_json import to_json
 from learnetcd.recipes.lock import locked
 from learnetcd.recipes.place import Place
 from learnetcd.recipes.presence import Presence
-from learnetcd.server.http.client import HttpClient, NoAnswer
+from learnetcd.server.http.client import HttpClient, NoResponse
 from learnetcd.verification.fault_injection.clients import LOST_S, TestClient
 from learnetcd.verification.fault_injection.members import TIMEOUT_S
 from learnetcd.verification.fault_injection.v3.history import Hold
@@ -83,7 +83,7 @@ class ServiceLockHolder(LockHolder):
     async def is_granted(self, client: HttpClient, body: bytes) -> bool:
         """Call the Lock service of a random member, and abandon the call if it takes long."""
         with trio.move_on_after(self.chance.uniform(0.5, 1.5) * PATIENCE_S):
-            with suppress(NoAnswer):
+            with suppress(NoResponse):
                 url = self.chance.choice(self.urls)
                 if (await client.request(url, "POST", "/v3/lock/lock", JSON, body)).status == 200:
                     return True
