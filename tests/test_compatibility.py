@@ -81,7 +81,7 @@ def test_the_trace_of_an_earlier_server_is_shown_with_its_sources():
         events.take(json.loads(line), "Sa100", 1)
     assert [client.outcome for client in events.clients] == ["done"]
     steps = events.between(1, events.length)
-    assert steps[0].text == "Sa100 receives request c1 from a client: put x=1."
+    assert steps[0].text == "Sa100 is asked by client c1: put x=1."
     assert all(step.source for step in steps), "old module paths lead to the modules of today"
 
 

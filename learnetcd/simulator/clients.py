@@ -55,12 +55,12 @@ class ClientRecord:
         if self.answer is None:
             return "pending"
         if self.answer.outcome is not Outcome.WAITING:
-            told: str = self.answer.outcome.value
-            return told
+            outcome: str = self.answer.outcome.value
+            return outcome
         if self.watches:
             return "watching"
-        tells_once = isinstance(self.request, WatchRequest) and not self.request.stream
-        return "told" if self.notices and tells_once else "ended"
+        is_one_shot = isinstance(self.request, WatchRequest) and not self.request.stream
+        return "told" if self.notices and is_one_shot else "ended"
 
 
 class Clients(Mapping[int, ClientRecord]):
@@ -146,8 +146,8 @@ class Clients(Mapping[int, ClientRecord]):
         if place is None:
             return
         record = self._records[place]
-        told = record.notices if event is None else (*record.notices, event)
-        self._records[place] = replace(record, notices=told, watches=not done)
+        notices = record.notices if event is None else (*record.notices, event)
+        self._records[place] = replace(record, notices=notices, watches=not done)
         if done:
             del self._watching[request_id]
 

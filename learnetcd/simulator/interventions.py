@@ -94,13 +94,13 @@ def intervene(world: World, decision: Decision) -> None:
         case Drop() | Hold() | Release() | Duplicate():
             _meddle(world, decision)
         case Campaign() | SetTimer() | Transfer() | ForgetLeader() | TellUnreachable():
-            _ask(world, decision)
+            _instruct(world, decision)
         case Receive() | TellDelivered():
-            _tell_from_outside(world, decision)
+            _deliver_external(world, decision)
         case Crash() | Restart() | StartMember():
             _end_or_begin(world, decision)
         case Pause() | Resume() | HoldGate() | OpenGate() | Skew() | SlowDisk() | SlowApply():
-            _hinder(world, decision)
+            _disturb(world, decision)
         case FailDisk():
             _fail_disk(world, decision)
         case Note():
@@ -147,7 +147,7 @@ def _meddle(world: World, decision: Drop | Hold | Release | Duplicate) -> None:
             assert_never(decision)
 
 
-def _ask(
+def _instruct(
     world: World, decision: Campaign | SetTimer | Transfer | ForgetLeader | TellUnreachable
 ) -> None:
     """Give one member a command from outside the protocol."""
@@ -155,22 +155,22 @@ def _ask(
     at = machine.clock(world.now)
     match decision:
         case Campaign():
-            wish: Input = CampaignAsked(at)
+            instruction: Input = CampaignAsked(at)
         case SetTimer(_, ticks):
-            wish = ElectionTimerSet(at, ticks)
+            instruction = ElectionTimerSet(at, ticks)
         case Transfer(_, target):
-            wish = TransferAsked(at, target)
+            instruction = TransferAsked(at, target)
         case ForgetLeader():
-            wish = LeaderForgotten(at)
+            instruction = LeaderForgotten(at)
         case TellUnreachable(_, peer):
-            wish = PeerUnreachable(at, peer)
+            instruction = PeerUnreachable(at, peer)
         case _:
             assert_never(decision)
     world.happens(world.now)
-    world.feed(machine, wish)
+    world.feed(machine, instruction)
 
 
-def _tell_from_outside(world: World, decision: Receive | TellDelivered) -> None:
+def _deliver_external(world: World, decision: Receive | TellDelivered) -> None:
     """Feed a member an input concerning members outside this run."""
     machine = world.living(decision.member)
     at = machine.clock(world.now)
@@ -240,7 +240,7 @@ def _end_or_begin(world: World, decision: Crash | Restart | StartMember) -> None
             assert_never(decision)
 
 
-def _hinder(
+def _disturb(
     world: World,
     decision: Pause | Resume | HoldGate | OpenGate | Skew | SlowDisk | SlowApply,
 ) -> None:

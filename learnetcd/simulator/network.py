@@ -150,21 +150,21 @@ class Network:
         fate = (False, lost, doubled)
         self._launch(Packet(sender, receiver, number, 0, message, now, step, arrives_at, 0, *fate))
 
-    def lose_next(self, wish: LoseNext) -> None:
+    def lose_next(self, order: LoseNext) -> None:
         """Arrange for the next messages of a given kind to be dropped."""
-        self.to_lose += (wish,)
+        self.to_lose += (order,)
 
     def _is_to_lose(self, message: Message) -> bool:
         """Whether a `LoseNext` rule matches the message. If so, decrement the rule's count."""
         kind = message_kind(message).replace(" ", "-")
-        for wish in self.to_lose:
+        for order in self.to_lose:
             if (
-                wish.sender in (0, message.sender)
-                and wish.receiver in (0, message.receiver)
-                and wish.kind in ("message", kind)
+                order.sender in (0, message.sender)
+                and order.receiver in (0, message.receiver)
+                and order.kind in ("message", kind)
             ):
-                rest = (replace(wish, count=wish.count - 1),) if wish.count > 1 else ()
-                others = tuple(one for one in self.to_lose if one is not wish)
+                rest = (replace(order, count=order.count - 1),) if order.count > 1 else ()
+                others = tuple(one for one in self.to_lose if one is not order)
                 self.to_lose = rest + others
                 return True
         return False

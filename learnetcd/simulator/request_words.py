@@ -154,10 +154,10 @@ def _parse_key_request(method: Method, words: list[str]) -> KeyRequest:
 
 def parse_watch(words: list[str]) -> WatchRequest:
     """Read the words of a watch: `/x recursive stream since:7`."""
-    path, *wishes = _unquoted(words)
-    since = [wish for wish in wishes if wish.startswith("since:")]
+    path, *options = _unquoted(words)
+    since = [option for option in options if option.startswith("since:")]
     since_index = int(since[0].removeprefix("since:")) if since else 0
-    return WatchRequest(path, "recursive" in wishes, "stream" in wishes, since_index)
+    return WatchRequest(path, "recursive" in options, "stream" in options, since_index)
 
 
 def _unquoted(words: list[str]) -> list[str]:

@@ -242,4 +242,4 @@ def arrival_sentence(world: World, decision: Decision) -> str:
                 f"{member_name(member)} is down: the connection for request c{number} is refused."
             )
         case _:
-            return f"{member_name(world_queries.member_of(decision))} takes a step: no change."
+            return f"{member_name(world_queries.member_of(decision))}'s state does not change."

@@ -109,10 +109,10 @@ class Setup:
 
     def __post_init__(self) -> None:
         """Reject an invalid setup."""
-        everybody = (*self.members, *self.learners)
-        can_be = bool(self.beginnings) or within_7(everybody)  # real ids are big numbers
-        if not self.members or len(set(everybody)) < len(everybody) or not can_be:
-            raise UserError(f"Expected distinct members from S1 to S7, found {everybody}.")
+        all_members = (*self.members, *self.learners)
+        can_be = bool(self.beginnings) or within_7(all_members)  # real ids are big numbers
+        if not self.members or len(set(all_members)) < len(all_members) or not can_be:
+            raise UserError(f"Expected distinct members from S1 to S7, found {all_members}.")
         if self.profile not in PROFILES:
             raise unknown_name("profile", self.profile, PROFILES)
         if self.disks not in (VALUES, FILES):
@@ -128,7 +128,7 @@ class Setup:
         ):
             if not 0 <= low <= high:
                 raise UserError(f"Invalid delay: {low} to {high} ms. Expected 0 <= from <= to.")
-        for member in everybody:
+        for member in all_members:
             self.config(member)
 
     def with_times_of(self, other: Setup) -> Setup:

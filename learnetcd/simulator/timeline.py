@@ -277,11 +277,11 @@ class Timeline:
     def events(self, step: int) -> list[tuple[int, TraceEvent]]:
         """The trace events of that step, as (member, trace event)."""
         self.decision(step)  # it must exist
-        told: list[tuple[int, TraceEvent]] = []
+        traced: list[tuple[int, TraceEvent]] = []
         before = self.world_at(step - 1)
-        again = before.fork(tracer=lambda member, event: told.append((member, event)))
+        again = before.fork(tracer=lambda member, event: traced.append((member, event)))
         again.decide(self.decision(step))
-        return told
+        return traced
 
     def _reach(self, step: int, keep: bool = False) -> World:
         """Rebuild the world at `step` by replaying from the nearest earlier one."""

@@ -4,7 +4,7 @@ LEARNETCD_UPDATE_SCENES=1 python -m pytest tests/scenarios/test_quotes.py     re
 """
 
 import os
-from dataclasses import replace
+from dataclasses import fields, replace
 from pathlib import Path
 
 import pytest
@@ -12,12 +12,18 @@ import pytest
 import learnetcd_lectures
 import learnetcd_lessons
 from learnetcd.cli import main
+from learnetcd.core.raft.rules import SOUND
+from learnetcd.core.tracing.old_clause_names import RENAMED
+from learnetcd.simulator.decisions import LoseNext
 from learnetcd.simulator.invariants import catalogue, name_of, title_of
 from learnetcd.simulator.invariants.titles import TITLES
-from learnetcd.simulator.language import quotes
+from learnetcd.simulator.language import acts, quotes
 from learnetcd.simulator.language.library import load_scene, scene_text
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.language.scene_runner import play
+from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.words import KINDS, NAMES
+from learnetcd.simulator.world import World
 from learnetcd_lectures import lecture
 from learnetcd_lectures.rehearsal import rehearse
 
@@ -95,6 +101,45 @@ def test_an_invariant_is_found_by_its_name_and_by_its_title(name):
     text = scene_text("lease-pause") + f"! violated: {name}\n? violated {name}\n"
     assert play(parse("mine", text)).ok
     assert not play(parse("mine", f"{SCENE}! violated: {name}\n")).ok
+
+
+@pytest.mark.parametrize(
+    ("commands", "released"),
+    [
+        ("get S1 x", "= c1 refused 100"),
+        ("get S1 x", "? c1 refused"),
+        ("watch S1 x; put S1 x=1", "= c1 told set x=1"),
+        ("watch S1 x; put S1 x=1", "? told c1 and c1 told set x=1 and not forgot 1"),
+        ("v3 put S1 x=1; v3 put S1 x=2; v3 compact S1 3; settle; v3 watch S1 x revision:2",
+         "= c4 ended what was before revision 3 is forgotten"),
+        ("v3 lease S1 revoke 7", "> S1 L t1 v1 c1 [v3 end lease 7@1]"),
+        ("v3 txn S1 then put x=1", "> S1 … [v3 at once put x=1@1]"),
+        ("v3 auth S1 disable", "> S1 … [v3 switch authentication off@1]"),
+        ("v3 user S1 revoke-role ann clerk",
+         "> S1 … [v3 revoke from the user ann the role clerk@1]"),
+        ("v3 role S1 revoke-permission clerk a to c",
+         "> S1 … [v3 revoke from the role clerk a to c@1]"),
+        ("cut 1|23; put S1 x=1; drop S1>S2 append; lose next 1 vote request", "= c1 pending"),
+    ],
+)  # fmt: skip
+def test_a_line_in_the_wording_of_a_release_still_passes(commands, released):
+    result = play(parse("mine", f"claim: Old.\nstart: elect S1; {commands}; settle\n{released}\n"))
+    assert (result.mismatches, result.checked) == ([], 1)
+
+
+def test_a_clause_is_found_by_its_old_name():
+    rules = [getattr(SOUND, field.name) for field in fields(SOUND)]
+    clauses = {clause.name: rule for rule in rules for clause in rule.clauses}
+    for old, new in RENAMED.items():
+        assert clauses[new].clause(old).name == new
+        assert clauses[new].without(old) == clauses[new].without(new)
+
+
+@pytest.mark.parametrize("kind", KINDS.values())
+def test_a_message_type_can_be_typed_in_both_spellings(kind):
+    world = World(Setup())
+    old, new = (acts.parse(f"lose next 2 {name}").plan(world) for name in (kind, NAMES[kind]))
+    assert old == new == [LoseNext(0, 0, 2, kind.replace(" ", "-"))]
 
 
 def test_titles_and_names_correspond():

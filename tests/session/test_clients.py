@@ -41,4 +41,4 @@ def test_why_a_watcher_was_told_or_not(led):
     assert "no events. Status: watching." in why.title
     led.put(1, "x", "new")
     led.act("settle")
-    assert "It got: set x=new. Now: told." in led.why(Subject.client(watcher)).title
+    assert "has received set x=new. Status: notified." in led.why(Subject.client(watcher)).title

@@ -227,8 +227,8 @@ def test_demo_4_a_long_tail_needs_no_more_probes_than_a_short_one():
     cut_off = demo.session.view().step
     demo.play("H; until all committed 2 || F t2 v. c2 [x=1@1 x=B@2] · ... c2 ... · ... c2 ...")
     story = demo.session.narration(cut_off, demo.session.view().step)
-    sent = [one.text for one in story if one.text.startswith("S2 sends S1")]
-    assert sent == ["S2 sends S1 entry 2, after entry 1 of term 1; commit index 2."]
+    sent = [one.text for one in story if one.text.startswith("S2 sends AppendEntries to S1")]
+    assert sent == ["S2 sends AppendEntries to S1: entry 2, previous entry 1@1, commit index 2."]
     assert any(one.text.startswith("S1 removes entries 2 to 5:") for one in story)
 
 

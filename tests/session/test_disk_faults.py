@@ -67,8 +67,8 @@ def test_the_next_votes_are_lost_and_the_election_costs_another_term():
     session.lose_next(2, "vote")
     session.run_until("leader")
     told = [one.text for one in session.narration(1, session.view().step)]
-    assert told[0] == "The next 2 votes will be lost."
-    assert len([text for text in told if text.startswith("Lost: vote ")]) == 2
+    assert told[0] == "The next 2 RequestVote responses will be lost."
+    assert len([text for text in told if "RequestVote response" in text and "is lost" in text]) == 2
     assert max(member.term for member in session.view().members) > 1
 
 
@@ -77,8 +77,8 @@ def test_messages_can_be_lost_on_one_link_alone(led: Session):
     led.put(1, "x", "1")
     led.run_until("S2 stored 1 and S1 committed 1")
     assert led.view().members[2].last_index == 0
-    with pytest.raises(UserError, match="Did you mean 'append'"):
-        led.lose_next(1, "appendd")
+    with pytest.raises(UserError, match="Did you mean 'AppendEntries'"):
+        led.lose_next(1, "AppendEntry")
 
 
 def test_faults_are_undone_and_recorded_like_other_acts(led: Session):
@@ -101,6 +101,6 @@ def test_a_scene_has_the_same_acts(led: Session):
     led.act("lose next 1 append S1>S2")
     marks = [mark.text for mark in led.landmarks()][-3:]
     assert marks[1:] == [
-        "The next 2 votes will be lost.",
+        "The next 2 RequestVote responses will be lost.",
         "The next AppendEntries message from S1 to S2 will be lost.",
     ]

@@ -19,7 +19,7 @@ def test_without_a_leader_the_next_one_is_asked_for_and_the_run_decides():
     )
     judged = session.predict(session.prediction(), 1)
     assert (judged.is_right, judged.came_true) == (True, 1)
-    assert judged.sentence == "Correct: S2. S2 leads term 1."
+    assert judged.sentence == "Correct: S2. S2 is the leader of term 1."
     assert session.view().members[1].role == "leader"
 
 
@@ -27,7 +27,7 @@ def test_a_wrong_answer_is_told_what_came_true_and_can_be_taken_back():
     session = Session.open("first-leader")
     question = session.prediction()
     judged = session.predict(question, 0)
-    assert judged.sentence == "Incorrect: S2. S2 leads term 1."
+    assert judged.sentence == "Incorrect: S2. S2 is the leader of term 1."
     assert judged.explanation.lines[0][0] == "+"
     session.undo()
     assert session.view().step == 0
@@ -70,7 +70,7 @@ def test_a_question_that_can_not_be_decided_is_asked_once(led: Session):
     led.crash(2)
     question = led.prediction()
     assert led.predict(question, 1).sentence.startswith(
-        "Correct: none of them within 10 s. S3 does"
+        "Correct: none of them within 10 s. S3 is not"
     )
     assert led.prediction([question.key]) is None
 

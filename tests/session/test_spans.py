@@ -20,7 +20,7 @@ def test_a_message_is_followed_from_its_sender_to_its_end():
     asked = span.messages[0]
     assert (asked.link, asked.label, asked.sent_step, asked.fate) == (
         (1, 2),
-        "vote request",
+        "RequestVote",
         1,
         "delivered",
     )

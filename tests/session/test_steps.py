@@ -45,7 +45,7 @@ def test_heartbeat_timers_are_no_steps_of_their_own(led: Session):
         before = led.view()
         led.forward(Grain.MESSAGE)
         told = led.narration(before.step + 1, led.view().step)
-        assert any("took" in one.text or "heard" in one.text or one.member for one in told)
+        assert any("receives" in one.text or one.member for one in told)
         steps = [led._timeline.decision(n) for n in range(before.step + 1, led.view().step + 1)]
         assert sum(isinstance(step, Deliver) for step in steps) == 1
 
@@ -399,7 +399,7 @@ def test_an_act_ahead_is_a_change_of_its_own(led: Session):
     led.seek(start)
     reached = led.next_change()
     assert reached.came_true
-    assert reached.sentence.startswith("Cut 1|23: ")
+    assert reached.sentence.startswith("A network partition")
     assert led.view().walls == "1|23"
 
 

@@ -18,7 +18,7 @@ def test_a_letter_answers_and_the_run_judges():
     assert "There is no leader. Which member will be the next leader?" in seen
     assert "B  S2" in seen
     seen = teach(plain(), "A b")
-    assert "Correct: S2. S2 leads term 1." in seen
+    assert "Correct: S2. S2 is the leader of term 1." in seen
     assert "1 of 1 correct" in seen
     seen = teach(plain(), "A C")
     assert "Incorrect: S2." in seen

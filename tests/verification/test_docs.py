@@ -11,7 +11,7 @@ PAGE = (ROOT / "docs" / "verification.md").read_text(encoding="utf-8")
 
 @pytest.mark.parametrize("one", catalogue(), ids=lambda one: one.id)
 def test_every_invariant_is_on_the_page(one):
-    assert f"| {one.id} | {one.name} | {one.sentence} | {one.citation} |" in PAGE
+    assert f"| {one.id} | {one.title} | {one.sentence} | {one.citation} |" in PAGE
 
 
 @pytest.mark.parametrize("name", BROKEN_RULES)

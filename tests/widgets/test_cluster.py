@@ -95,7 +95,7 @@ def test_the_v3_store_is_asked_seen_and_explained_as_in_the_terminal():
     assert "S1: revision 4" in words(cluster, "v3")
     assert "last transaction: else branch" in words(cluster, "v3")
     tell(cluster, target="client 4")
-    assert "the version of x is 3, not equal to 0" in words(cluster, "why")
+    assert "the version of x is 3, which is not equal to 0" in words(cluster, "why")
     tell(cluster, target="revision 1 3")
     assert "a read of x returns this value at revision 3" in words(cluster, "why")
     cluster.close()
@@ -121,7 +121,7 @@ def test_faults_and_reads_can_be_typed(c: Cluster):
     c.put(2, "x", "1")
     c.run_until("answered 1")
     assert "index: 1, after" in str(c.compare_reads("S2", "x"))
-    assert "The next 2 appends will be lost." in str(c.lose_next(2, "append"))
+    assert "The next 2 AppendEntries messages will be lost." in str(c.lose_next(2, "append"))
     assert "full" in str(c.fail_disk(1, "full"))
 
 
@@ -228,7 +228,7 @@ def test_each_key_of_the_table_means_something_or_is_left_to_the_browser():
 def test_keys_and_buttons_step(c: Cluster):
     tell(c, key="n")
     assert c.view().step > 0
-    assert "vote request" in words(c, "flight")
+    assert "RequestVote" in words(c, "flight")
     assert words(c, "next").startswith("▸deliver RequestVote")
     step = c.view().step
     tell(c, target="choice 0")

@@ -154,7 +154,7 @@ def watch(member: Member, request_id: int, request: WatchRequest, effects: list[
     effects.append(Reply(request_id, waits))
     member.trace(WatchBegan(request_id, request))
     if event is not None:
-        watching.tell_one(member, request_id, event, effects, done=not request.stream)
+        watching.notify_watcher(member, request_id, event, effects, done=not request.stream)
 
 
 def forget(member: Member, request_id: int) -> None:

@@ -104,10 +104,10 @@ class KeyRequest:
 
     def __str__(self) -> str:
         """Describe the request: `put /x=1`, `get /x (quorum)`, `put /x=2 (prev_value 1)`."""
-        words = ", ".join(f"{name} {value}" for name, value in self.options.items())
-        return f"{self._plainly()} ({words})" if words else self._plainly()
+        options = ", ".join(f"{name} {value}" for name, value in self.options.items())
+        return f"{self._without_options()} ({options})" if options else self._plainly()
 
-    def _plainly(self) -> str:
+    def _without_options(self) -> str:
         match self.method:
             case Method.PUT | Method.POST:
                 return f"{self.method.value.lower()} {self.key}={self.value}"
@@ -153,9 +153,9 @@ class WatchRequest:
     def __str__(self) -> str:
         """Describe the request: `watch /x`, `watch /x (recursive, stream, since 7)`."""
         named = {"recursive": self.recursive, "stream": self.stream}
-        words = [name for name, is_so in named.items() if is_so]
-        words += [f"since {self.since_index}"] if self.since_index else []
-        return f"watch {self.key} ({', '.join(words)})" if words else f"watch {self.key}"
+        options = [name for name, is_so in named.items() if is_so]
+        options += [f"since {self.since_index}"] if self.since_index else []
+        return f"watch {self.key} ({', '.join(options)})" if options else f"watch {self.key}"
 
 
 @fast_dataclass(frozen=True, slots=True)

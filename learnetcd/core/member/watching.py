@@ -59,10 +59,10 @@ def notify_watchers(member: Member, event: Event, before: Directory, effects: li
         shown = namespace.event_outside(event)
         for notice in notices:
             done = notice.watcher_id not in member.watchers
-            tell_one(member, notice.watcher_id, shown, effects, done=done)
+            notify_watcher(member, notice.watcher_id, shown, effects, done=done)
 
 
-def tell_one(
+def notify_watcher(
     member: Member, watcher_id: int, event: Event, effects: list[Effect], *, done: bool
 ) -> None:
     """Notify one watcher. The event must already use client keys."""
@@ -100,7 +100,11 @@ def catch_one_up(member: Member, watcher: Watcher, since_index: int, effects: li
         if not watcher.stream:
             member.watchers.cancel(watcher.id)
         shown = namespace.event_outside(event)
-        tell_one(member, watcher.id, shown, effects, done=not watcher.stream)
+        notify_watcher(member, watcher.id, shown, effects, done=not watcher.stream)
         if not watcher.stream:
             return
         since_index = event.node.modified_index + 1
+
+
+tell_one = notify_watcher
+"""The old name, which the traces of earlier servers contain."""

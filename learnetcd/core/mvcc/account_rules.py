@@ -178,11 +178,11 @@ class GrantedFacts:
     is_granted: bool
 
 
-def _revoke(kind: str, asks: str) -> Rule[GrantedFacts]:
+def _revoke(kind: str, method: str) -> Rule[GrantedFacts]:
     return Rule(
         name=f"revoke a {kind}",
         source=f"learnetcd.core.mvcc.accounts:Accounts.revoke_{kind}",
-        citation=f"etcd 3.4 auth/store.go, {asks}",
+        citation=f"etcd 3.4 auth/store.go, {method}",
         clauses=(
             Clause(
                 f"{kind} is granted",
@@ -246,7 +246,7 @@ class AccessFacts:
     """Whether the user exists and has roles that grant access to these keys."""
 
 
-def _wish(facts: AccessFacts) -> str:
+def _access(facts: AccessFacts) -> str:
     """Describe the requested access, such as `read a to c`."""
     low, high = facts.keys
     to = " and all later keys" if high is None else f" to {shown(high)}"
@@ -274,9 +274,9 @@ ACCESS: Rule[AccessFacts] = Rule(
         Clause(
             "a role opens the keys",
             lambda facts: facts.is_open,
-            lambda facts: f"{printable(facts.caller.name)} may {_wish(facts)}",
+            lambda facts: f"{printable(facts.caller.name)} may {_access(facts)}",
             lambda facts: (
-                f"no role of {printable(facts.caller.name) or 'the client'} lets it {_wish(facts)}"
+                f"no role of {printable(facts.caller.name) or 'the client'} may {_access(facts)}"
             ),
         ),
     ),

@@ -62,17 +62,17 @@ def check(
         for branch in (request.success, request.failure):
             check_intervals(branch)
         return
-    refuse_if(not request.key, KEY_NOT_PROVIDED)
+    reject_if(not request.key, KEY_NOT_PROVIDED)
     if isinstance(request, RangeRequest):
         # An unknown enum value is decoded as a plain integer.
         known = isinstance(request.sort_target, SortTarget)
-        refuse_if(not (known and isinstance(request.sort_order, SortOrder)), INVALID_SORT)
+        reject_if(not (known and isinstance(request.sort_order, SortOrder)), INVALID_SORT)
     elif isinstance(request, PutRequest):
-        refuse_if(request.ignore_value and bool(request.value), VALUE_PROVIDED)
-        refuse_if(request.ignore_lease and bool(request.lease), LEASE_PROVIDED)
+        reject_if(request.ignore_value and bool(request.value), VALUE_PROVIDED)
+        reject_if(request.ignore_lease and bool(request.lease), LEASE_PROVIDED)
 
 
-def refuse_if(wrong: bool, status: Status) -> None:
+def reject_if(wrong: bool, status: Status) -> None:
     """Raise `Refused` with this status if `wrong` is true."""
     if wrong:
         raise Refused(status)
@@ -81,8 +81,8 @@ def refuse_if(wrong: bool, status: Status) -> None:
 def check_operations(request: TxnRequest, most_operations: int) -> None:
     """Validate each operation and the number of operations."""
     longest = max(map(len, (request.compare, request.success, request.failure)))
-    refuse_if(longest > most_operations, TOO_MANY_OPERATIONS)
-    refuse_if(not all(compare.key for compare in request.compare), KEY_NOT_PROVIDED)
+    reject_if(longest > most_operations, TOO_MANY_OPERATIONS)
+    reject_if(not all(compare.key for compare in request.compare), KEY_NOT_PROVIDED)
     for operation in (*request.success, *request.failure):
         if operation.request_txn is not None:
             check_operations(operation.request_txn, most_operations - longest)
@@ -99,13 +99,13 @@ def check_account(request: Message) -> None:
         case AuthRoleGrantPermissionRequest(perm=None):
             raise Refused(PERMISSION_NOT_GIVEN)
         case AuthUserAddRequest(name=name) | AuthRoleAddRequest(name=name):
-            refuse_if(len(name.encode("utf-8", "surrogateescape")) > LONGEST_NAME, LONG_NAME)
+            reject_if(len(name.encode("utf-8", "surrogateescape")) > LONGEST_NAME, LONG_NAME)
 
 
 def check_alarm(request: AlarmRequest) -> None:
     """Raise `Refused` for a request to activate an alarm with no member and no type."""
     is_empty = not (request.memberID or request.alarm)
-    refuse_if(request.action == AlarmAction.ACTIVATE and is_empty, EMPTY_ALARM)
+    reject_if(request.action == AlarmAction.ACTIVATE and is_empty, EMPTY_ALARM)
 
 
 # --- each key once ------------------------------------------------------------------------------
@@ -137,10 +137,10 @@ def check_intervals(operations: tuple[RequestOp, ...]) -> tuple[set[bytes], list
 
 def add(put: set[bytes], keys: set[bytes], deleted: list[KeyRange]) -> None:
     """Add keys to `put`, rejecting any that are already put or deleted."""
-    refuse_if(not put.isdisjoint(keys), DUPLICATE_KEY)
+    reject_if(not put.isdisjoint(keys), DUPLICATE_KEY)
     in_order = sorted(keys)
     for low, high in deleted:
         first = bisect_left(in_order, low)
         is_deleted = first < len(in_order) and (high is None or in_order[first] < high)
-        refuse_if(is_deleted, DUPLICATE_KEY)
+        reject_if(is_deleted, DUPLICATE_KEY)
     put |= keys

@@ -257,8 +257,8 @@ class Mvcc:
     def digest(self) -> str:
         """Hash the contents. Equal contents produce the same digest on every machine."""
         leases = [(one.ID, one.TTL) for one in self.leases.all()]
-        told = f"{self.keys.digest()} {leases} {self.alarms} {self.accounts.content()}"
-        return blake2b(told.encode(), digest_size=16).hexdigest()
+        contents = f"{self.keys.digest()} {leases} {self.alarms} {self.accounts.content()}"
+        return blake2b(contents.encode(), digest_size=16).hexdigest()
 
     def fork(self) -> Mvcc:
         """Return a copy-on-write fork, which is cheap even with many keys."""

@@ -46,8 +46,8 @@ LONGEST_SHOWN = 60
 
 def shown(text: bytes) -> str:
     """Format a key or value for use in a sentence."""
-    words = printable(text[:LONGEST_SHOWN].decode("utf-8", "backslashreplace")) or '""'
-    return f"{words}..." if len(text) > LONGEST_SHOWN else words
+    short = printable(text[:LONGEST_SHOWN].decode("utf-8", "backslashreplace")) or '""'
+    return f"{short}..." if len(text) > LONGEST_SHOWN else short
 
 
 # --- revisions ----------------------------------------------------------------------------------
@@ -72,8 +72,8 @@ IN_THE_PAST: Clause[RevisionFacts] = Clause(
 ABOVE_COMPACTION: Clause[RevisionFacts] = Clause(
     "revision is above the last compaction",
     lambda facts: facts.revision > facts.compacted,
-    lambda facts: f"revision {facts.revision} is after the last compaction ({facts.compacted})",
-    lambda facts: f"revision {facts.revision} is not after the last compaction ({facts.compacted})",
+    lambda facts: f"revision {facts.revision} has not been compacted yet",
+    lambda facts: f"the history is already compacted up to revision {facts.compacted}",
 )
 
 READ_AT: Rule[RevisionFacts] = Rule(
@@ -85,7 +85,7 @@ READ_AT: Rule[RevisionFacts] = Rule(
         Clause(
             "revision is not compacted",
             lambda facts: facts.revision >= facts.compacted,
-            lambda facts: f"the history goes back to revision {facts.compacted}",
+            lambda facts: f"revision {facts.revision} is still in the history",
             lambda facts: f"the history before revision {facts.compacted} was compacted",
         ),
     ),
@@ -278,7 +278,7 @@ def _compared(compare: Compare, kv: KeyValue) -> tuple[Any, Any]:
     return found, getattr(compare, name) or type(found)()
 
 
-def _comparison_in_words(facts: CompareFacts) -> str:
+def _describe_comparison(facts: CompareFacts) -> str:
     compare = facts.compare
     key = shown(compare.key)
     target = TARGETS[compare.target][0] if compare.target in TARGETS else "nothing"
@@ -302,7 +302,7 @@ COMPARE: Rule[CompareFacts] = Rule(
     source="learnetcd.core.mvcc.transaction:choose",
     citation="etcd 3.4 etcdserver/apply.go, applyCompare and compareKV",
     clauses=(
-        Clause("comparison holds", _comparison_holds, _comparison_in_words, _comparison_in_words),
+        Clause("comparison holds", _comparison_holds, _describe_comparison, _describe_comparison),
     ),
 )
 

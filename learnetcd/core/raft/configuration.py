@@ -372,14 +372,14 @@ def members_in_words(configuration: Configuration, name: Callable[[int], str] = 
     def listed(members: tuple[int, ...]) -> str:
         return " ".join(name(member) for member in members)
 
-    words = listed(configuration.voters) or "no voters"
+    text = listed(configuration.voters) or "no voters"
     if configuration.outgoing:
-        words += f" jointly with {listed(configuration.outgoing)}"
+        text += f" jointly with {listed(configuration.outgoing)}"
     if configuration.learners:
-        words += f", learner {listed(configuration.learners)}"
+        text += f", learner {listed(configuration.learners)}"
     if configuration.learners_next:
-        words += f", then learner {listed(configuration.learners_next)}"
-    return words
+        text += f", then learner {listed(configuration.learners_next)}"
+    return text
 
 
 def describe(change: ConfigChange, name: Callable[[int], str] = short_name) -> str:
@@ -387,9 +387,9 @@ def describe(change: ConfigChange, name: Callable[[int], str] = short_name) -> s
     if change.leaves_joint:
         return "leave the joint configuration"
     parts = [f"{one.kind.value} {name(one.member)}" for one in change.changes if one.member != 0]
-    words = ", ".join(parts) or "no change"
+    text = ", ".join(parts) or "no change"
     if change.transition is Transition.JOINT_IMPLICIT:
-        return f"{words}, using joint consensus"
+        return f"{text}, using joint consensus"
     if change.transition is Transition.JOINT_EXPLICIT:
-        return f"{words}, using joint consensus until told to leave it"
-    return words
+        return f"{text}, using joint consensus until told to leave it"
+    return text

@@ -103,7 +103,7 @@ def lead_new_configuration(raft: Raft, leader: Leader) -> None:
         if raft.config.step_down_on_removal:
             election.become_follower(raft, raft.term, NO_MEMBER)
         return  # Raft §6: until it steps down, it leads a cluster that it is not part of
-    if not replication.commit_and_tell(raft):
+    if not replication.commit_and_broadcast(raft):
         for member, _ in replication.others(raft):
             replication.send_append(raft, member, even_if_empty=False)
     # A smaller quorum may already have confirmed a read, and no further response may come.

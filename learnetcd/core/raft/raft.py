@@ -301,7 +301,7 @@ class Raft:
                 if election.follow(self, message.sender):
                     compaction.accept_snapshot(self, message)
             case TimeoutNow():
-                transfer.stand_now(self)
+                transfer.campaign_now(self)
             case ForwardTransfer():
                 transfer.transfer(self, message.target)
             case _:
@@ -313,8 +313,8 @@ class Raft:
         # depose a healthy leader just by having a higher term.
         if not isinstance(message, RequestVote | RequestPreVote) or message.transfer:
             return False
-        heard_lately = self.election_elapsed < self.config.election_ticks
-        return self.config.check_quorum and self.leader != NO_MEMBER and heard_lately
+        recently_heard = self.election_elapsed < self.config.election_ticks
+        return self.config.check_quorum and self.leader != NO_MEMBER and recently_heard
 
     def answer_old_term(self, message: Message) -> None:
         """Reject or ignore a message from an older term.

@@ -218,7 +218,7 @@ def append_entries(raft: Raft, append: AppendEntries) -> None:
     log, leader = raft.log, append.sender
     verdict = raft.config.rules.accept_append.verdict(append_facts(raft, append))
     if not verdict.allowed:
-        refuse_append(raft, append, verdict)
+        reject_append(raft, append, verdict)
         return
     last_new = append.previous_index + len(append.entries)
     position = first_to_write(raft, append.entries)
@@ -272,7 +272,7 @@ def first_to_write(raft: Raft, entries: Sequence[Entry]) -> int:
     return len(entries)
 
 
-def refuse_append(raft: Raft, append: AppendEntries, verdict: Verdict[AppendFacts]) -> None:
+def reject_append(raft: Raft, append: AppendEntries, verdict: Verdict[AppendFacts]) -> None:
     """Reject an append, with a hint about where the logs might match."""
     start = min(append.previous_index, raft.log.last_index)
     hint_index, hint_term = raft.log.last_index_not_after(start, append.previous_term)
@@ -350,7 +350,7 @@ def agreed(raft: Raft, reply: AppendEntriesReply, progress: Progress) -> None:
     elif progress.match_index + 1 >= raft.log.first_index:
         # Any acknowledgment that reaches the leader's log will do, not just the snapshot's.
         change_mode(raft, member, progress, Mode.REPLICATE, "it no longer needs a snapshot")
-    if not commit_and_tell(raft) and member != raft.id and can_bump_commit(raft, progress):
+    if not commit_and_broadcast(raft) and member != raft.id and can_bump_commit(raft, progress):
         send_append(raft, member)
     if member != raft.id:
         while send_append(raft, member, even_if_empty=False):
@@ -424,7 +424,7 @@ def commit_facts(raft: Raft, index: int) -> CommitFacts:
     )
 
 
-def commit_and_tell(raft: Raft) -> bool:
+def commit_and_broadcast(raft: Raft) -> bool:
     """Advance and broadcast the commit index. Return False if it did not change."""
     if not (raft.config.parts.advance_commit or advance_commit)(raft):
         return False

@@ -82,7 +82,7 @@ def abort_transfer(raft: Raft) -> None:
         raft.role.transfer_target = NO_MEMBER
 
 
-def stand_now(raft: Raft) -> None:
+def campaign_now(raft: Raft) -> None:
     """Handle TimeoutNow: start an election immediately, skipping the pre-vote."""
     if isinstance(raft.role, Follower):
         election.start_election(raft, "it received TimeoutNow", transfer=True)

@@ -145,10 +145,10 @@ class WatcherHub:
         # etcd reports a removal once for each removed node, and again as it does any other event. A
         # stream therefore receives the removal of its own key twice.
         for gone in self._watched_and_gone(event, before):
-            notices += self._tell(gone, event, all_of_them=True)
+            notices += self._notify(gone, event, all_of_them=True)
         for watched in on_the_way_to(key):
             if watched == key or not is_hidden_from(watched, key):
-                notices += self._tell(watched, event, all_of_them=watched == key)
+                notices += self._notify(watched, event, all_of_them=watched == key)
         return notices
 
     def _watched_and_gone(self, event: Event, before: Directory) -> list[str]:
@@ -159,7 +159,7 @@ class WatcherHub:
             return sorted((one for one in watched if find(before, one) is not None), reverse=True)
         return [key] if event.is_removal else []
 
-    def _tell(self, key: str, event: Event, *, all_of_them: bool) -> list[Notice]:
+    def _notify(self, key: str, event: Event, *, all_of_them: bool) -> list[Notice]:
         """Notify the watchers of `key`: either all of them or only the recursive ones."""
         notified = [
             watcher

@@ -94,7 +94,7 @@ class WatchBegan(TraceEvent):
 class WatcherTold(TraceEvent):
     """A watcher was notified of an event."""
 
-    source: ClassVar[str] = "learnetcd.core.member.watching:tell_one"
+    source: ClassVar[str] = "learnetcd.core.member.watching:notify_watcher"
     citation: ClassVar[str] = "etcd v2: a watch returns one event, unless it is a stream"
     request_id: int
     action: str

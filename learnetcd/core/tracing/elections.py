@@ -114,7 +114,7 @@ class VoteCounted(TraceEvent):
         voter = name(self.voter)
         what = "its own vote" if voter == me else f"{voter}'s vote"
         what = what if self.granted else f"a rejection from {voter}"
-        return f"{me} counts {what}: it has {count(self.votes, 'vote')} and needs {self.needed}."
+        return f"{me} counts {what}: {count(self.votes, 'vote')} so far, {self.needed} needed."
 
 
 @fast_dataclass(slots=True)

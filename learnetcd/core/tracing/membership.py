@@ -109,5 +109,5 @@ class ReadIndexGiven(TraceEvent):
     verdict: Verdict[Any]
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        whose = "its own read" if name(self.member) == me else f"{name(self.member)}'s read"
-        return f"{me} gives {whose} the read index {self.read_index}: {self.verdict.because()}."
+        reader = "its own read" if name(self.member) == me else name(self.member)
+        return f"{me} confirms read index {self.read_index} for {reader}: {self.verdict.because()}."

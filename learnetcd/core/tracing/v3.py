@@ -108,7 +108,7 @@ class LeaseEnded(TraceEvent):
         lease = id_text(self.lease)
         if not self.keys:
             return f"{me} revokes lease {lease}, which has no keys."
-        keys = in_words(self.keys)
+        keys = f"{'keys' if self.keys[1:] else 'key'} {in_words(self.keys)}"
         return f"{me} revokes lease {lease} and deletes {keys} at revision {self.revision}."
 
 
@@ -116,7 +116,7 @@ class LeaseEnded(TraceEvent):
 class V3WatcherTold(TraceEvent):
     """A notification was sent to a v3 watcher."""
 
-    source: ClassVar[str] = "learnetcd.core.member.api_v3.v3_watching:tell_one"
+    source: ClassVar[str] = "learnetcd.core.member.api_v3.v3_watching:notify_watcher"
     citation: ClassVar[str] = "etcd 3.4 mvcc/watchable_store.go, notify"
     request_id: int
     told: str

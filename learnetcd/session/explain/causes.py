@@ -1,7 +1,7 @@
 """Causes: the chain of steps that led to a trace sentence, back to the action that started it.
 
     S3 becomes the leader of term 2 with votes from S1 and S3.
-      step 41: S3 counts S1's vote: it has 2 votes and needs 2.
+      step 41: S3 counts S1's vote: 2 votes so far, 2 needed.
       step 39: S1 completes an fsync ...
       step 37: S1 votes for S3 in term 2 ...
       step 35: S3 starts an election for term 2: its election timer expired.

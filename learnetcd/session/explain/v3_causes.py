@@ -73,7 +73,7 @@ def how_it_was_answered(
         yield "+", f"its entry is committed, and {me} has applied it", "Raft §5.3"
     elif isinstance(message, LeaseKeepAliveRequest | LeaseTimeToLiveRequest):
         yield "+", "the leader responds from memory, without a log entry", LESSOR
-        if says_no_lease(answer.response):
+        if is_missing_lease(answer.response):
             lease = id_text(message.ID)
             yield (
                 "-",
@@ -91,7 +91,7 @@ def how_it_was_answered(
         yield "+", text, "Thesis §6.4"
 
 
-def says_no_lease(response: Message | None) -> bool:
+def is_missing_lease(response: Message | None) -> bool:
     """Whether a keep-alive or TTL response means that the lease does not exist."""
     return (isinstance(response, LeaseKeepAliveResponse) and response.TTL == 0) or (
         isinstance(response, LeaseTimeToLiveResponse) and response.grantedTTL == 0

@@ -71,7 +71,11 @@ def _why_follower(raft: Raft) -> Explanation:
         return Explanation(f"{me} is a learner: it receives the log, but never starts an election.")
     if raft.leader != NO_MEMBER:
         lines: tuple[Line, ...] = (
-            ("+", f"it heard from {member_name(raft.leader)} {_lately(raft)}", ELECTION),
+            (
+                "+",
+                f"it heard from {member_name(raft.leader)} {_time_since_contact(raft)}",
+                ELECTION,
+            ),
         )
         title = f"{me} follows {member_name(raft.leader)}, the leader of term {raft.term}."
         return Explanation(title, lines)
@@ -90,7 +94,7 @@ def _why_follower(raft: Raft) -> Explanation:
     )
 
 
-def _lately(raft: Raft) -> str:
+def _time_since_contact(raft: Raft) -> str:
     """The time since the election timer was reset."""
     ticks = raft.election_elapsed
     return f"{count(ticks, 'tick')} ago" if ticks else "less than a tick ago"
@@ -185,8 +189,12 @@ def why_not_vote(world: World, voter: int, candidate: int = NO_MEMBER) -> Explan
         return Explanation(f"{me} does not vote for {whom}.", (("-", late, "Raft §5.1"),))
     verdict = _vote_verdict(world, voter, asker)
     if verdict is None:
-        lately = f"{member_name(raft.leader)} {_lately(raft)}"
-        heard = ("-", f"it heard from {lately}, so it ignores candidates", "Raft §6; Thesis §4.2.3")
+        contact = f"{member_name(raft.leader)} {_time_since_contact(raft)}"
+        heard = (
+            "-",
+            f"it heard from {contact}, so it ignores candidates",
+            "Raft §6; Thesis §4.2.3",
+        )
         return Explanation(f"{me} does not vote for {whom}.", (heard,))
     if verdict.allowed:
         title = f"{me} would vote for {whom} in term {term} if it were asked now."

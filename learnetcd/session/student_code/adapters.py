@@ -158,7 +158,7 @@ def follower_part(ask: Ask) -> Callable[[Raft, AppendEntries], None]:
         else:
             refused = answered_rule(ACCEPT_APPEND, "append_entries", lambda _: False)
             facts = replication.append_facts(raft, message)
-            replication.refuse_append(raft, message, refused.verdict(facts))
+            replication.reject_append(raft, message, refused.verdict(facts))
 
     return append
 

@@ -33,7 +33,7 @@ from learnetcd.simulator.invariants.v3 import (
     first_wanted,
     key_without_its_lease,
     revisions_since,
-    wrongly_told,
+    wrong_notifications,
 )
 
 KEPT = 200
@@ -66,7 +66,7 @@ class SameContent(Invariant):
         """Compare a store with the others at this index."""
         self.checked += 1
         index, content = step.member.applied_index, step.member.store.digest()
-        if whose := first_with_another(self.contents, index, content, step.id):
+        if whose := conflicting_member(self.contents, index, content, step.id):
             return f"its store at entry {index} differs from {whose}"
         return self._check_v3(step)
 
@@ -77,7 +77,7 @@ class SameContent(Invariant):
             return ""
         self.seen[step.id] = store.consistent_index, store.revision
         for number, content in revisions_since(store, revision):
-            if whose := first_with_another(self.revisions, number, content, step.id):
+            if whose := conflicting_member(self.revisions, number, content, step.id):
                 return f"its v3 store at revision {number} differs from {whose}"
         return key_without_its_lease(store)
 
@@ -86,7 +86,7 @@ class SameContent(Invariant):
         self.seen.pop(member, None)
 
 
-def first_with_another(
+def conflicting_member(
     contents: dict[int, tuple[str, int]], number: int, content: str, member: int
 ) -> str:
     """Describe the member that previously had different contents at `number`, or return ""."""
@@ -134,7 +134,7 @@ class CompleteWatches(Invariant):
             self.checked += 1
             event = history.event(index)
             for watcher in watchers:
-                if concerns(watcher, event) and not was_told(step.notices, watcher, index):
+                if concerns(watcher, event) and not was_notified(step.notices, watcher, index):
                     key = outside(watcher.key)
                     return f"it did not notify watcher {watcher.id} of event {index} on {key}"
         return ""
@@ -148,7 +148,7 @@ class CompleteWatches(Invariant):
             # A member that limits the work of a step may deliver the rest in later steps.
             last = keys.revision if step.member.config.step_work == UNLIMITED else seen
             after[watcher.id] = max(first, last + 1)
-            if found := wrongly_told(step, watcher, first, keys, last):
+            if found := wrong_notifications(step, watcher, first, keys, last):
                 return found
         return ""
 
@@ -165,7 +165,7 @@ def concerns(watcher: Watcher, event: Event) -> bool:
     return at_the_key and index >= watcher.since_index
 
 
-def was_told(notices: tuple[NotifyWatcher, ...], watcher: Watcher, index: int) -> bool:
+def was_notified(notices: tuple[NotifyWatcher, ...], watcher: Watcher, index: int) -> bool:
     """Whether a stream got the event; any other watcher must be gone after it."""
-    told = [notice.event for notice in notices if notice.request_id == watcher.id]
-    return watcher.stream and any(one and one.node.modified_index == index for one in told)
+    notified = [notice.event for notice in notices if notice.request_id == watcher.id]
+    return watcher.stream and any(one and one.node.modified_index == index for one in notified)

@@ -60,9 +60,9 @@ def first_wanted(step: Step, keys: KeySpace) -> int:
     return keys.revision + 1
 
 
-def wrongly_told(step: Step, watcher: Watcher, first: int, keys: KeySpace, last: int) -> str:
+def wrong_notifications(step: Step, watcher: Watcher, first: int, keys: KeySpace, last: int) -> str:
     """Describe any mismatch between this step's notifications and revisions `first` to `last`."""
-    told = [
+    notified = [
         (event.type, event.kv)
         for notice in step.v3_notices
         if notice.request_id == watcher.id
@@ -71,10 +71,10 @@ def wrongly_told(step: Step, watcher: Watcher, first: int, keys: KeySpace, last:
     records = keys.changes(first, last)
     changes = (event_of(record) for record in records if record.kv.key in watcher.keys)
     wanted = [(event.type, event.kv) for event in changes if event.type not in watcher.unwanted]
-    if told == wanted:
+    if notified == wanted:
         return ""
     return (
-        f"it notified watcher {watcher.id} of {revisions_in(told)} instead of "
+        f"it notified watcher {watcher.id} of {revisions_in(notified)} instead of "
         f"{revisions_in(wanted)}"
     )
 

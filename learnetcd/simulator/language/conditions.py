@@ -109,7 +109,7 @@ def _always(test: Test) -> Callable[[re.Match[str]], Test]:
 
 
 MEMBER = r"(?P<member>S\d{1,20})"
-SOMEBODY = r"(?:(?:(?P<member>S\d{1,20})|(?P<all>all)) )?"
+SUBJECT = r"(?:(?:(?P<member>S\d{1,20})|(?P<all>all)) )?"
 NUMBER = r"(?P<number>\d+)"
 ROLES = "leader|candidate|pre-candidate|follower|down"
 OUTCOMES = "done|rejected|refused|unknown|pending|watching|notified|told|ended"
@@ -140,18 +140,18 @@ OF_MEMBERS = (
     Form("S2 is candidate", f"S2 has this role: {ROLES.replace('|', ', ')}",
          f"{MEMBER} (?:is )?(?:an? |the )?(?P<role>{ROLES})", _role),
     Form("term 4", "any member has reached term 4 (S2 term 4: only S2; all term 4: all)",
-         f"{SOMEBODY}term {NUMBER}", lambda found: _of_member(found, queries.term)),
+         f"{SUBJECT}term {NUMBER}", lambda found: _of_member(found, queries.term)),
     Form("stored 5", "any member's log has reached entry 5 (also with S2 or all)",
-         f"{SOMEBODY}stored {NUMBER}", lambda found: _of_member(found, queries.last_index)),
+         f"{SUBJECT}stored {NUMBER}", lambda found: _of_member(found, queries.last_index)),
     Form("committed 5", "any member knows that entry 5 is committed (also with S2 or all)",
-         f"{SOMEBODY}committed {NUMBER}", lambda found: _of_member(found, queries.commit_index)),
+         f"{SUBJECT}committed {NUMBER}", lambda found: _of_member(found, queries.commit_index)),
     Form("applied 5", "any member has applied entry 5 (also with S2 or all)",
-         f"{SOMEBODY}applied {NUMBER}", lambda found: _of_member(found, queries.applied_index)),
+         f"{SUBJECT}applied {NUMBER}", lambda found: _of_member(found, queries.applied_index)),
     Form("compacted 5", "any member has compacted its log up to entry 5 (also with S2 or all)",
-         f"{SOMEBODY}(?:compacted|forgot) {NUMBER}",
+         f"{SUBJECT}(?:compacted|forgot) {NUMBER}",
          lambda found: _of_member(found, queries.last_compacted)),
     Form("etcd index 5", "any member's v2 store has had 5 changes (also with S2 or all)",
-         f"{SOMEBODY}etcd index {NUMBER}", lambda found: _of_member(found, queries.etcd_index)),
+         f"{SUBJECT}etcd index {NUMBER}", lambda found: _of_member(found, queries.etcd_index)),
     Form("S3 applied x=1", "x has the value 1 in S3's v2 store",
          f"{MEMBER} applied /?(?P<key>[^= ]+)=(?P<value>.*)", _applied_value),
     Form("S3 applied v3 x=1", "x has the value 1 in S3's v3 store",

@@ -150,9 +150,9 @@ def nobody(runner: SceneRunner, line: Line | None, trouble: str) -> None:
 
 def play(scene: Scene, watch: Watch = nobody) -> Result:
     """Play a scene from its start to its last line, and compare."""
-    (runner, trouble), result = begin(scene, watch), Result(scene)
-    if trouble:
-        result.mismatches.append(Mismatch(Line(0, "", "start:"), (trouble,)))
+    (runner, error_text), result = begin(scene, watch), Result(scene)
+    if error_text:
+        result.mismatches.append(Mismatch(Line(0, "", "start:"), (error_text,)))
         result.updated = list(scene.source)
         return result
     lines = {line.number: line for line in scene.body}
@@ -172,19 +172,19 @@ def improvise(scene: Scene, watch: Watch = nobody) -> Result:
     """Run as many of a scene's commands as possible in another setup, ignoring expectations."""
     runner, _ = begin(scene, watch)
     for line in scene.body:
-        trouble = _try(runner, line.act, scene.grain) if line.act else ""
+        error_text = _try(runner, line.act, scene.grain) if line.act else ""
         if not line.is_expected:
-            watch(runner, line, trouble)
+            watch(runner, line, error_text)
     return Result(scene, runner.decisions)
 
 
 def begin(scene: Scene, watch: Watch = nobody) -> tuple[SceneRunner, str]:
     """Build a scene's world and run its `start` commands. Return the runner and any errors."""
     runner = SceneRunner(scene.setup)
-    troubles = [_try(runner, act, scene.grain) for act in scene.start]
-    trouble = " ".join(trouble for trouble in troubles if trouble)
-    watch(runner, None, trouble)
-    return runner, trouble
+    errors = [_try(runner, act, scene.grain) for act in scene.start]
+    error_text = " ".join(filter(None, errors))
+    watch(runner, None, error_text)
+    return runner, error_text
 
 
 def _try(runner: SceneRunner, act: Act, grain: Grain) -> str:
@@ -200,11 +200,11 @@ def _try(runner: SceneRunner, act: Act, grain: Grain) -> str:
 def _play_line(runner: SceneRunner, line: Line, result: Result, watch: Watch) -> list[str]:
     """Run a command or check an expected line. On a mismatch, return the corrected lines."""
     if not line.is_expected:
-        trouble = _try(runner, line.act, result.scene.grain) if line.act else ""
-        if trouble:
-            result.mismatches.append(Mismatch(line, (trouble,)))
+        error_text = _try(runner, line.act, result.scene.grain) if line.act else ""
+        if error_text:
+            result.mismatches.append(Mismatch(line, (error_text,)))
             result.stopped = True
-        watch(runner, line, trouble)
+        watch(runner, line, error_text)
         return []
     result.checked += 1
     found = compare(runner, line)

@@ -172,8 +172,8 @@ ELECTIONS = (
                 "    elif has_unapplied_change(raft):\n"
                 "        # etcd #7280: a member that has not applied a committed change counts a "
                 "wrong quorum.\n"
-                '        raft.trace(ElectionNotStarted("a committed change of members is not '
-                'applied yet"))\n',
+                '        raft.trace(ElectionNotStarted("it has not applied a committed '
+                'membership change"))\n',
                 "",
             ),
         ),
@@ -536,7 +536,7 @@ DISKS = (
             Edit(
                 "core.raft.compaction",
                 "    if snapshot.index <= log.commit_index:\n"
-                '        reason = f"all up to {log.commit_index} is committed here"\n'
+                '        reason = f"it has committed up to entry {log.commit_index}"\n'
                 "    elif not snapshot",
                 "    if not snapshot",
             ),
@@ -555,7 +555,7 @@ DISKS = (
                 "        # Figure 13, step 6: what follows the snapshot's last entry may be "
                 "acknowledged; keep it.\n"
                 "        replication.learn_commit(raft, snapshot.index)\n"
-                '        reason = "the log has its last entry already"\n',
+                '        reason = "its log already has that entry"\n',
                 "",
             ),
         ),

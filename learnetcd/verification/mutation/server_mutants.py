@@ -176,7 +176,7 @@ CLUSTERS = (
         (
             Edit(
                 "core.raft.raft",
-                "return self.config.check_quorum and self.leader != NO_MEMBER and heard_lately",
+                "return self.config.check_quorum and self.leader != NO_MEMBER and recently_heard",
                 "return False",
             ),
         ),

@@ -160,7 +160,7 @@ V3_MUTANTS = (
         (
             Edit(
                 "core.mvcc.checks",
-                "    refuse_if(not put.isdisjoint(keys), DUPLICATE_KEY)\n",
+                "    reject_if(not put.isdisjoint(keys), DUPLICATE_KEY)\n",
                 "",
             ),
         ),

@@ -128,7 +128,7 @@ def test_what_is_not_listed_is_not_told_and_neither_is_its_answer(request_: Any)
             told = line(as_json(heard(event), sentence))
             assert b"hunter2" not in told
             assert b"/2/users" not in told
-    assert b"refused" in line(as_json(heard(RequestAnswered(1, PUT, answer))))
+    assert b"rejected" in line(as_json(heard(RequestAnswered(1, PUT, answer))))
 
 
 def test_a_value_of_a_million_bytes_makes_no_line_of_a_million():

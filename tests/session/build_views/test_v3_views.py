@@ -113,8 +113,8 @@ def test_the_last_transaction_shows_which_comparison_failed(led: Session):
     store = asked(led, "txn S2 if version(x)=1 and value(x)=2 then put x=3 else get x")
     assert store.branch == "else"
     assert store.comparisons == (
-        (True, "the version of x is 1, equal to 1"),
-        (False, "the value of x is 1, not equal to 2"),
+        (True, "the version of x is 1, which is equal to 1"),
+        (False, "the value of x is 1, which is not equal to 2"),
     )
 
 
@@ -124,11 +124,11 @@ def test_the_last_transaction_shows_which_comparison_failed(led: Session):
 def test_a_transaction_says_why_it_took_its_branch(led: Session):
     asked(led, "txn S2 if version(x)=0 then put x=1", "txn S3 if version(x)=0 then put x=2")
     assert why(led, client(led, 0))[1:3] == [
-        "+ there is no x, so its version counts as 0, equal to 0",
+        "+ x does not exist, so its version counts as 0, which is equal to 0",
         "  all comparisons are true, so the transaction took its then branch",
     ]
     assert why(led, client(led))[1:3] == [
-        "- the version of x is 1, not equal to 0",
+        "- the version of x is 1, which is not equal to 0",
         "  a comparison is false, so the transaction took its else branch",
     ]
 
@@ -155,7 +155,7 @@ def test_two_transactions_that_are_applied_in_one_step_are_told_apart(led: Sessi
     ("line", "reason"),
     [
         ("put S1 x=1 lease:9", "- lease 9 does not exist"),
-        ("compact S1 7", "- revision 7 is above 1, the current one"),
+        ("compact S1 7", "- revision 7 is in the future (current: 1)"),
         ("txn S1 then put x=1, put x=2", "- a transaction is a single revision, so it "
          "can write a key only once"),
         ("lease S2 keep-alive 7", "- only the leader tracks the TTLs of leases"),

@@ -104,7 +104,9 @@ def test_an_entry_that_conflicts_will_be_removed():
     session.heal()
     session.run_until("S1 is follower")
     session.crash(1)
-    assert session.why_not(Subject.entry(1, 2)).title == ("S1 is down; its disk holds x=A@1 at 2.")
+    assert session.why_not(Subject.entry(1, 2)).title == (
+        "S1 is down. Its disk has x=A@1 at index 2."
+    )
     session.restart(1)
     assert sentences(session.why_not(Subject.entry(1, 2))) == [
         f"- the leader, S{leader}, has x=B@2 at that index, so this will be removed"
@@ -220,7 +222,7 @@ def test_why_somebody_leads():
     session.run_until("S2 leads")
     found = session.why(Subject.role(2))
     assert found.title == "S2 is the leader of term 1."
-    assert sentences(found) == ["+ votes of S1, S2 in term 1; the quorum is 2"]
+    assert sentences(found) == ["+ S1 and S2 voted for it in term 1 (2 needed)"]
 
 
 def test_why_a_candidate_does_not_lead_yet():
@@ -229,9 +231,9 @@ def test_why_a_candidate_does_not_lead_yet():
     found = session.why_not(Subject.role(1))
     assert found.title == "S1 is not the leader yet: it has 1 of 2 votes in term 1."
     assert sentences(found) == [
-        "  S2 has not answered yet",
-        "  S3 has not answered yet",
-        "+ its own: yes",
+        "  S2 has not responded yet",
+        "  S3 has not responded yet",
+        "+ it voted for itself",
     ]
 
 
@@ -308,7 +310,7 @@ def test_a_message_says_who_sent_it_and_what_it_will_do():
     told = sentences(found)
     assert any("if it arrives now: S1 votes for S2 in term 1" in one for one in told)
     session.cut("2>1")
-    assert sentences(session.why(Subject.message(2, 1, 1)))[-1].startswith("- its link is cut")
+    assert sentences(session.why(Subject.message(2, 1, 1)))[-1].startswith("- it will be lost")
 
 
 def test_a_message_shows_the_bytes_in_which_real_members_would_send_it():
@@ -331,7 +333,7 @@ def test_a_timer_says_when_it_fires_and_what_sets_it_back(led: Session):
     found = led.why(Subject.timer(2))
     assert "will start an election in" in found.title
     assert any("resets the timer" in one for one in sentences(found))
-    assert "sends heartbeats" in led.why(Subject.timer(1)).title
+    assert "next heartbeats" in led.why(Subject.timer(1)).title
 
 
 def test_a_local_read_says_that_it_may_be_old():

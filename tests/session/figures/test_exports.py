@@ -99,8 +99,8 @@ def test_what_was_drawn_is_written_where_it_was_wished_for(
         (["--as", "shiviz", "--picture", "now"], "shiviz exports a log of all events"),
         (["--as", "cast", "--picture", "now"], "--picture does not apply to a cast"),
         (
-            ["--picture", "causes", "--of", "x"],
-            "No event in these steps matches 'x'",
+            ["--picture", "causes", "--of", "xyz"],
+            "No event in these steps matches 'xyz'",
         ),
     ],
 )

@@ -66,7 +66,7 @@ What led to step 5
 
 
 def test_who_leads_was_caused_by_the_votes_that_it_counted():
-    text = cause_graph(causes_of(played("first-leader"), "S2 leads")).text
+    text = cause_graph(causes_of(played("first-leader"), "S2 becomes the leader")).text
     heads = re.sub(r"^(  step .*?): .*", r"\1", text, flags=re.MULTILINE)
     assert heads == WHY_S2_LEADS
     assert "  step 5, 1122 ms, S2: S2 counts S1's vote: it has 2 votes and needs 2." in text

@@ -89,5 +89,5 @@ def test_a_picture_that_nobody_could_read_is_refused():
 def test_where_only_ascii_can_be_written_the_lanes_are_still_there():
     streams.make_usable()
     text = space_time(played("first-leader").span(1, 25)).text.encode("ascii", "in-ascii").decode()
-    assert "     3    1110    F<---:    |    S2->S1 vote request" in text
+    assert "     3    1110    F<---:    |    S2->S1 RequestVote" in text
     assert "?" not in text

@@ -63,7 +63,7 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
         member.v3.on_applied(result)
     leases.note(member, request, result)
     if not isinstance(result, Refused):
-        tell_of_tokens(request, result, effects)
+        report_tokens(request, result, effects)
     if command.request_id in member.waiting and v3_clients.is_over_quota(member, written):
         # A committed write takes effect on every member. Only later writes can be prevented.
         v3_clients.raise_alarm(member)
@@ -72,7 +72,7 @@ def finish(member: Member, entry: Entry, execution: Execution, effects: list[Eff
     v3_watching.notify(member, effects)
 
 
-def tell_of_tokens(request: Message, answer: Message | None, effects: list[Effect]) -> None:
+def report_tokens(request: Message, answer: Message | None, effects: list[Effect]) -> None:
     """Tell the driver which auth tokens to accept or invalidate. Each server tracks them."""
     match request:
         case InternalAuthenticateRequest():

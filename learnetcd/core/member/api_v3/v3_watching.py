@@ -70,7 +70,7 @@ def notify(member: Member, effects: list[Effect]) -> None:
     """Notify watchers of the store's latest changes."""
     watchers = member.v3.watchers
     for notice in watchers.notify(member.v3.store.keys):
-        tell_one(member, notice, effects)
+        notify_watcher(member, notice, effects)
 
 
 def catch_up(member: Member, effects: list[Effect]) -> None:
@@ -78,10 +78,10 @@ def catch_up(member: Member, effects: list[Effect]) -> None:
     watchers = member.v3.watchers
     while watchers.some_are_behind and watchers.budget > 0:
         for notice in watchers.catch_up(member.v3.store.keys):
-            tell_one(member, notice, effects)
+            notify_watcher(member, notice, effects)
 
 
-def tell_one(member: Member, notice: Notice, effects: list[Effect]) -> None:
+def notify_watcher(member: Member, notice: Notice, effects: list[Effect]) -> None:
     """Send a notice to its client."""
     if not notice.events:  # its start revision was compacted; compact_revision may be 0
         # etcd 3.4 leaves the revision unset here.
@@ -94,3 +94,7 @@ def tell_one(member: Member, notice: Notice, effects: list[Effect]) -> None:
     effects.append(NotifyV3Watcher(notice.watcher_id, response, is_over))
     if member.tracer is not discard:  # the description costs more than the notice
         member.trace(V3WatcherTold(notice.watcher_id, response_in_words(response)))
+
+
+tell_one = notify_watcher
+"""The old name, which the traces of earlier servers contain."""
