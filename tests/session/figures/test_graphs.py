@@ -69,7 +69,7 @@ def test_who_leads_was_caused_by_the_votes_that_it_counted():
     text = cause_graph(causes_of(played("first-leader"), "S2 becomes the leader")).text
     heads = re.sub(r"^(  step .*?): .*", r"\1", text, flags=re.MULTILINE)
     assert heads == WHY_S2_LEADS
-    assert "  step 5, 1122 ms, S2: S2 counts S1's vote: it has 2 votes and needs 2." in text
+    assert "  step 5, 1122 ms, S2: S2 counts S1's vote: 2 votes so far, 2 needed." in text
 
 
 def test_a_commit_was_caused_by_what_was_counted_and_each_cause_lies_before_its_effect():
