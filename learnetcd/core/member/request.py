@@ -105,7 +105,7 @@ class KeyRequest:
     def __str__(self) -> str:
         """Describe the request: `put /x=1`, `get /x (quorum)`, `put /x=2 (prev_value 1)`."""
         options = ", ".join(f"{name} {value}" for name, value in self.options.items())
-        return f"{self._without_options()} ({options})" if options else self._plainly()
+        return f"{self._without_options()} ({options})" if options else self._without_options()
 
     def _without_options(self) -> str:
         match self.method:

@@ -38,8 +38,10 @@ class ElectionStarted(TraceEvent):
     needed: int
 
     def sentence(self, me: str, name: Name = member_name) -> str:
-        what = "a pre-vote" if self.pre_vote else "an election"
-        return f"{me} starts {what} for term {self.term}: {self.reason}."
+        if self.pre_vote:
+            return f"{me} starts a pre-vote for term {self.term}: {self.reason}."
+        sends = " and sends RequestVote" if self.needed > 1 else ""
+        return f"{me} starts an election for term {self.term}{sends}: {self.reason}."
 
 
 @fast_dataclass(slots=True)
