@@ -18,7 +18,7 @@ from learnetcd.simulator.decisions import LoseNext
 from learnetcd.simulator.invariants import catalogue, name_of, title_of
 from learnetcd.simulator.invariants.titles import TITLES
 from learnetcd.simulator.language import acts, quotes
-from learnetcd.simulator.language.library import load_scene, scene_text
+from learnetcd.simulator.language.library import FOLDER, load_scene, scene_text
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.language.scene_runner import play
 from learnetcd.simulator.setup import Setup
@@ -39,8 +39,11 @@ def with_quotes(paths):
 CHAPTER_SCENES = with_quotes(Path(learnetcd_lessons.__file__).parent.glob("**/scenes/*.txt"))
 LECTURES = with_quotes(Path(learnetcd_lectures.__file__).parent.glob("**/*.txt"))
 
+SHIPPED = [Path(str(FOLDER / "first-leader.txt")), *CHAPTER_SCENES, *LECTURES]
+"""`test_scenes.py` checks the library. One of its scenes keeps this list from being empty."""
 
-@pytest.mark.parametrize("path", CHAPTER_SCENES + LECTURES, ids=lambda path: path.stem)
+
+@pytest.mark.parametrize("path", SHIPPED, ids=lambda path: path.stem)
 def test_a_shipped_file_quotes_the_trace_exactly(path):
     if path in LECTURES:
         stale = rehearse(lecture.parse(path.stem, path.read_text(encoding="utf-8"))).stale_quotes

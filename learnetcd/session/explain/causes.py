@@ -4,7 +4,7 @@
       step 41: S3 counts S1's vote: 2 votes so far, 2 needed.
       step 39: S1 completes an fsync ...
       step 37: S1 votes for S3 in term 2 ...
-      step 35: S3 starts an election for term 2: its election timer expired.
+      step 35: S3 starts an election for term 2 and sends RequestVote: its election timer expired.
 
 Every decision follows from an earlier step: a delivery from the step that sent the message, a sync
 from the step that wrote the record, and a timeout from the step that set the timer. The world

@@ -51,10 +51,10 @@ def _similarity(quoted: str, sentence: str) -> float:
     """Score a sentence. Rewording keeps the subject, and the members and numbers mentioned."""
     old = _stems(re.sub(r"\w+", lambda word: TRACE_WORDS.get(word[0], word[0]), quoted))
     new = _stems(sentence)
-    facts = ([word for word in words if re.search(r"\d", word)] for words in (old, new))
+    old_facts, new_facts = ([word for word in one if re.search(r"\d", word)] for one in (old, new))
     shared = {*old} & {*new}
     overlap = len(shared) / len({*old, ""}) + len(shared) / len({*new, ""})
-    return (old[:1] == new[:1]) + SequenceMatcher(None, *facts).ratio() / 2 + overlap
+    return (old[:1] == new[:1]) + SequenceMatcher(None, old_facts, new_facts).ratio() / 2 + overlap
 
 
 def _stems(sentence: str) -> list[str]:
