@@ -370,6 +370,10 @@ RENAMED: dict[str, dict[str, str]] = {
         "Verdict": "LinearizabilityResult",
     },
     "simulator.live_recorder": {"Tape": "LiveRecorder"},
+    "simulator.world_queries": {
+        "last_forgotten": "last_compacted",
+        "times_told": "notification_count",
+    },
     "simulator.language.scene_runner": {"Stage": "SceneRunner"},
     "session.real.attached_replay": {"RetoldSession": "AttachedReplay"},
     "session.actions": {"Acting": "Actions"},

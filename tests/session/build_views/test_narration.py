@@ -168,4 +168,6 @@ def test_a_candidate_says_why_it_stands():
     session.time_out(1)
     told = [one.text for one in session.narration(1, session.view().step)]
     assert "S1 becomes a candidate in term 1." in told
-    assert "S1 starts an election for term 1 and sends RequestVote: it was forced to time out." in told
+    assert (
+        "S1 starts an election for term 1 and sends RequestVote: it was forced to time out." in told
+    )
