@@ -75,7 +75,9 @@ class Notebook:
         is_news = progress.note(id_, verdict)
         if is_news:
             progress.save()
-            session.save(folder.path_of(self.here, id_).with_suffix(RECORDING))
+            path = folder.path_of(self.here, id_).with_suffix(RECORDING)
+            path.parent.mkdir(exist_ok=True)  # the folder may be older than this chapter
+            session.save(path)
         return is_news
 
 
