@@ -219,7 +219,7 @@ def test_a_server_that_is_no_etcd_is_not_asked_for_ever(status, page):
         ):
             began = trio.current_time()
             with pytest.raises(
-                NobodyAnswered, match=rf"http://[ab] is no etcd .* answers {status}"
+                NobodyAnswered, match=rf"http://[ab] does not serve .* with {status}"
             ):
                 await ask()
             assert trio.current_time() == began

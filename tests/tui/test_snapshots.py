@@ -96,7 +96,7 @@ def test_arrow_keys_go_back_through_the_past_of_a_key():
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 @pytest.mark.parametrize(
     ("keys", "name"),
-    [(["f1"], "keys"), (["F"], "profiles"), (["ctrl+p", *"chosen"], "palette")],
+    [(["f1"], "keys"), (["F"], "profiles"), (["ctrl+p", *"selected"], "palette")],
 )
 def test_what_lies_over_the_panes(keys: list[str], name: str, size: tuple[int, int]):
     app = Application(Controller(Session.open()))
