@@ -295,7 +295,7 @@ def grain_of(name: Grain | str) -> Grain:
         return name
     names = [grain.name.lower() for grain in Grain]
     if name not in names:
-        raise unknown_name("grain", text(name, "A step size"), names)
+        raise unknown_name("step size", text(name, "A step size"), names)
     return Grain[name.upper()]
 
 

@@ -57,7 +57,7 @@ def test_a_list_in_which_something_is_missing_or_too_much_is_noticed():
 
 def test_a_name_that_is_not_the_index_is_noticed():
     odd = Seen(11, "create", NAMES[1], "q1")
-    assert found([], [odd]) == [f"event 11 made the key {NAMES[1]}"]
+    assert found([], [odd]) == [f"event 11 created the key {NAMES[1]}"]
 
 
 def test_a_key_that_is_taken_twice_is_noticed():

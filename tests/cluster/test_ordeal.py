@@ -42,7 +42,7 @@ def test_what_is_found_is_said_and_the_journals_stay(capsys, monkeypatch, tmp_pa
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     assert main(["check", "cluster"]) == 1
     said = capsys.readouterr().out
-    assert "1 of 0 histories are unknown" in said
+    assert "1 of 0 histories are undecided" in said
     assert "lost: x" in said
     assert "No acknowledged write was lost" not in said
     assert len(list(tmp_path.glob("learnetcd-fault-test-*"))) == 1

@@ -85,7 +85,7 @@ def test_until_a_condition_holds_the_members_are_seen_to_run_and_space_stops_the
             assert not app.controller.running
             app.controller.do("until", "S1 applied q=1")
             await appears(app, pilot, "RUNNING")
-            assert "Until S1 applied q=1: space stops it." in screen_text(app)
+            assert "Running until S1 applied q=1. Press space to stop." in screen_text(app)
             app.take_key("space", " ")
             step = session.view().step
             await pilot.pause(0.2)
@@ -243,7 +243,7 @@ def test_a_terminal_that_takes_nothing_does_not_hold_up_the_cluster(folder, tmp_
         (("--live", "--ca-file", "/a.pem"), "--ca-file requires --attach"),
         (("--attach", "127.0.0.1:2379"), "expects a URL such as http://127.0.0.1:2379"),
         (("--attach", "http://[::1"), "expects a URL such as http://127.0.0.1:2379"),
-        (("--attach", "http://127.0.0.1:1"), "http://127.0.0.1:1 can't be watched"),
+        (("--attach", "http://127.0.0.1:1"), "Cannot attach to http://127.0.0.1:1"),
     ],
 )
 def test_what_does_not_go_together_is_one_sentence(capsys, monkeypatch, tmp_path, words, said):

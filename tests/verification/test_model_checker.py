@@ -154,7 +154,7 @@ def test_only_leaders_get_requests():
 # -- finding -------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("bounds", [Bounds(), None], ids=["level by level", "at random"])
+@pytest.mark.parametrize("bounds", [Bounds(), None], ids=["breadth-first", "at random"])
 def test_nothing_is_found_while_all_rules_are_on(bounds: Bounds | None):
     one = searched(Setup(), 1_500, bounds)
     assert one.found is None

@@ -384,9 +384,9 @@ def written_by_nobody(batches):
         ([([(1, 2), (2, 1)], None)], "entry 2@1 follows an entry with the higher term 2"),
         ([([(1, 0)], None)], "entry 1@0 has no term"),
         ([([(1, 1)], (2, 0, 1)), ([(1, 2)], None)], "overwrites a committed entry"),
-        ([([(1, 1)], (2, 0, 1)), ([], (1, 0, 1))], "term 1 follows term 2"),
-        ([([(1, 1)], (2, 0, 1)), ([], (2, 0, 0))], "commit index 0 follows 1"),
-        ([([], (2, 1, 0)), ([], (2, 3, 0))], "a vote for 3 follows one for 1"),
+        ([([(1, 1)], (2, 0, 1)), ([], (1, 0, 1))], "the term decreases from 2 to 1"),
+        ([([(1, 1)], (2, 0, 1)), ([], (2, 0, 0))], "the commit index decreases from 1 to 0"),
+        ([([], (2, 1, 0)), ([], (2, 3, 0))], "the vote changes from 1 to 3"),
         ([([(1, 1)], (1, 0, 2))], "the commit index is 2, but the log ends at 1"),
     ],
 )

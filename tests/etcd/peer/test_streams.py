@@ -104,7 +104,7 @@ def test_an_append_that_does_not_go_on_from_the_last_one_is_in_full():
         ),
         (
             b"\x01" + to_number(1) + to_number(6) + bytes.fromhex("080010031805"),
-            "entry 5@3 came, entry 1 was due",
+            "expected entry 1, found entry 5@3",
         ),
     ],
 )

@@ -237,7 +237,7 @@ def test_a_disk_that_nobody_can_start_from_is_shown_all_the_same(led: Session):
     for _ in range(60):
         led.forward()
     told = led.view().members[1].after_crash()
-    assert told == "cannot restart: a vote for 0 follows one for 1"
+    assert told == "cannot restart: the vote changes from 1 to 0 within one term"
     led.crash(2)
     assert (led.view().members[1].role, led.view().members[1].term) == ("down", 1)
 

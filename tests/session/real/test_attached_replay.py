@@ -93,7 +93,7 @@ def test_the_one_thing_that_can_happen_next_is_the_next_sentence():
 
 def test_what_goes_beyond_what_was_told_is_one_sentence():
     session = replay()
-    with pytest.raises(UserError, match="holds only events and status reports"):
+    with pytest.raises(UserError, match="has only events and status reports"):
         session.full()
     controller = Controller(session)
     for act, words in (
@@ -101,7 +101,7 @@ def test_what_goes_beyond_what_was_told_is_one_sentence():
         *(("undo", ""), ("more", "hold synced"), ("more", "open synced"), ("export", "share.code")),
     ):
         controller.do(act, words)
-        assert "holds only events and status reports" in controller.notice, (act, words)
+        assert "has only events and status reports" in controller.notice, (act, words)
 
 
 def test_no_key_of_the_screen_is_a_mistake(tmp_path, monkeypatch):

@@ -124,8 +124,8 @@ def test_an_older_snapshot_does_not_replace_a_newer_one():
         ),
         ((Entry(1, 1), HardState(1, 0, 2)), "the commit index is 2, but the log ends at 1"),
         ((Entry(1, 1), HardState(1, 0, 1), Entry(1, 2)), "overwrites a committed entry"),
-        ((HardState(2, 1), HardState(2, 3)), "a vote for 3 follows one for 1"),
-        ((HardState(2), HardState(1)), "term 1 follows term 2"),
+        ((HardState(2, 1), HardState(2, 3)), "the vote changes from 1 to 3"),
+        ((HardState(2), HardState(1)), "the term decreases from 2 to 1"),
     ],
 )
 def test_recovery_refuses_what_no_member_can_have_written(records, reason):
