@@ -12,6 +12,7 @@ something that the class asks about.
 
 from __future__ import annotations
 
+import re
 import webbrowser
 from time import monotonic, time
 
@@ -34,8 +35,8 @@ THROUGH = ("q", "t", *LEAVES)
 STEPS = ("full_stop", "n", "N", "space", "e", "m")
 """Keys that advance the cluster. They stop at the lecture's questions."""
 
-PAGE_WIDTH = 60
-"""The line width of the notes on the lecturer's page."""
+PAGE_WIDTH = 600
+"""The line width of the notes on the lecturer's page: so wide that only the browser wraps them."""
 
 PAGES = ("pagedown", "pageup")
 """Keys that every clicker has. They always navigate the lecture or return to it."""
@@ -294,7 +295,9 @@ class Presenter(Application):
         """Show the notes on the lecturer's own page, too."""
         presentation = self.presentation
         lines = notes(presentation.rehearsed, presentation.record, PAGE_WIDTH, time)
-        presentation.room.notes("\n".join(line.text.rstrip() for line in lines))
+        presentation.room.notes(
+            "\n".join(re.sub(" {3,}", "   ", one.text.rstrip()) for one in lines)
+        )
 
     def do_quit(self) -> None:
         """Quit immediately, since the lecture can be resumed."""

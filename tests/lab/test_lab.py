@@ -127,7 +127,7 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
 
     # The same cell again: other members, at the same ports, for the first ones were ended.
     run_cell(page, 2)
-    expect(page.locator(".jp-Cell").nth(2)).to_contain_text("[5]:")
+    expect(page.locator(".jp-Cell").nth(2)).to_contain_text("[6]:")
     expect(page.locator(".le-stage").nth(1).get_by_role("alert")).to_contain_text("Real members")
 
     assert set(WRONG) <= {"[anywidget] Failed to initialize model."}

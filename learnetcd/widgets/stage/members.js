@@ -72,7 +72,8 @@ function disc(moment, member) {
       ]),
     voted && isElecting
       ? tag(fitted(layout.isLarge ? vote.replace("voted ", "") : vote, 112), radius + 8, "vote")
-      : member.timer_ms !== null && tag(`${member.timer_ms} ms`, radius + 8, "milliseconds"),
+      : member.timer_ms !== null &&
+        tag(`${member.timer_ms.toLocaleString("en-US")} ms`, radius + 8, "milliseconds"),
   ]);
 }
 

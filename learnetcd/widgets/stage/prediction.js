@@ -39,7 +39,7 @@ export class Predictions {
     this.#options.replaceChildren(
       ...options.map((option, index) => {
         const choice = button("", () => this.#answer(index));
-        choice.append(...withCode(option.text));
+        choice.append(html("b", {}, `${String.fromCharCode(65 + index)} `), ...withCode(option.text));
         return choice;
       }),
     );
