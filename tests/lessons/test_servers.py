@@ -53,7 +53,7 @@ def test_etcdctl_uses_the_v3_api_unless_told_otherwise():
 
 def test_a_server_that_can_not_start_is_told_with_its_last_line():
     with Servers("learnetcd serve --name m1 --election-timeout 1") as servers:
-        assert "m1 has ended: " in servers.wait(lambda: str(servers.ask(0, "/version")))
+        assert "m1 exited: " in servers.wait(lambda: str(servers.ask(0, "/version")))
 
 
 # --- real files -----------------------------------------------------------------------------------
@@ -77,7 +77,7 @@ def test_files_are_spoilt_after_the_commands_of_the_exercise():
     """What servers do with commands that help is tested by the solutions of the chapters."""
     before = f"{member()}learnetcd ctl set lesson kept\nstop m1"
     with Servers(member(), before, damage) as servers:
-        assert "m1 has ended" in servers.wait(lambda: "it runs")
+        assert "m1 exited" in servers.wait(lambda: "it runs")
 
 
 def test_the_first_command_that_fails_is_told():

@@ -58,7 +58,7 @@ def lint(chapter: Chapter) -> list[str]:
         *(complaint for quiz in chapter.quizzes for complaint in _quiz(quiz)),
         *(complaint for one in chapter.exercises for complaint in _exercise(chapter, one)),
     ]
-    if is_shipped(chapter.package) and "## Key terms" in chapter.text("lesson.md"):
+    if is_shipped(chapter.package):
         found += house_rules.violations(chapter)
     return [f"chapter {chapter.number}, {complaint}" for complaint in found]
 

@@ -172,7 +172,7 @@ class Servers:
         while True:
             for server in self.running:
                 if server.process.poll() is not None:
-                    return f"{server.name} has ended: {self._ports.as_written(server.last_line())}"
+                    return f"{server.name} exited: {self._ports.as_written(server.last_line())}"
             try:
                 if all(is_itself(server) for server in self.running):
                     return check()
