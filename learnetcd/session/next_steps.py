@@ -1,6 +1,6 @@
 """Choices: descriptions of everything that can happen next.
 
-    deliver append S1→S2 (3)          in 12 ms
+    deliver S1→S2 AppendEntries (3)        in 12 ms
     S1 disk: sync 1 record            in 2 ms
     S3 election timer                 in 640 ms
 
@@ -69,7 +69,7 @@ def _message_text(world: World, decision: Deliver | Drop | Duplicate) -> str:
     packet = world.network.packets.get((sender, receiver, number, decision.copy))
     kind = message_name(packet.message) if packet else "message"
     copy = f".{decision.copy}" if decision.copy else ""
-    what = f"{kind} {member_name(sender)}→{member_name(receiver)} ({number}{copy})"
+    what = f"{member_name(sender)}→{member_name(receiver)} {kind} ({number}{copy})"
     match decision:
         case Deliver():
             return f"deliver {what}"

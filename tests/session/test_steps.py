@@ -171,7 +171,7 @@ def test_what_can_happen_next_is_said_in_order_of_time():
     ]
     session.forward(Grain.EFFECT)
     assert session.choices()[0].text == "S2 disk: sync 1 record"
-    assert session.choices()[1].text == "deliver RequestVote S2→S1 (1)"
+    assert session.choices()[1].text == "deliver S2→S1 RequestVote (1)"
 
 
 # --- undo ---------------------------------------------------------------------------------------

@@ -68,10 +68,10 @@ def test_aligned_timers_say_how_many_candidates_a_split_vote_takes(members: int,
 
 def test_the_next_messages_are_lost_by_kind_or_by_link():
     app = plain()
-    assert "The next 3 votes will be lost." in teach(app, "l enter")
+    assert "The next 3 RequestVote responses" in teach(app, "l enter")
     app = plain()
     seen = teach(app, 'l "2" space "appends" space "S1>S3" enter')
-    assert "The next 2 appends from S1 to S3 will be lost." in pane(app, seen, "story")
+    assert "The next 2 AppendEntries messages from S1 to S3" in pane(app, seen, "story")
     assert "is not a valid command" in teach(plain(), 'l "nonsense" enter')
 
 

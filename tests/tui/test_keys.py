@@ -401,7 +401,7 @@ def test_of_a_vote_that_is_given_the_vote_is_seen():
 
 def test_a_claim_and_a_complaint_are_read_to_their_end():
     seen = teach(Application(Controller(Session.open("cut-leader"))), "")
-    assert "what it took in is\n removed when it comes back." in seen
+    assert "its new entries are later discarded." in " ".join(seen.split())
     seen = teach(plain(), 'Z "foo" enter')
     assert "pause, remove, resume, skew, timer,\n transfer, weather." in seen
     assert "F1 all keys" in teach(plain(), 'Z "foo" enter 1')
@@ -409,15 +409,15 @@ def test_a_claim_and_a_complaint_are_read_to_their_end():
 
 def test_what_is_asked_last_is_what_a_question_is_about():
     seen = teach(Application(Controller(Session.open("cut-leader"))), '1 G "x" enter ?')
-    assert "c2 asked S1: get x. The answer: done, 1." in seen
+    assert "Request c2 to S1 (get x) returned: done, 1." in seen
 
 
 def test_choices_are_shortened_alike():
     seen = teach(
         Application(Controller(Session.open("cut-leader"))), 'C "1|23" enter P "x=A" enter'
     )
-    assert "drop heartbeat S1→S2 " in seen
-    assert "lose AppendEntries S1→S2 " in seen
+    assert "drop S1→S2 heartbeat " in seen
+    assert "drop S1→S2 AppendEntr" in seen
     assert ": cut" not in seen
 
 

@@ -229,7 +229,7 @@ def test_keys_and_buttons_step(c: Cluster):
     tell(c, key="n")
     assert c.view().step > 0
     assert "RequestVote" in words(c, "flight")
-    assert words(c, "next").startswith("▸deliver RequestVote")
+    assert words(c, "next").startswith("▸deliver S2→S1 RequestVote")
     step = c.view().step
     tell(c, target="choice 0")
     assert c.view().step == step + 1

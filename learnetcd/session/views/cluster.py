@@ -75,7 +75,7 @@ class Choice:
     """Something that can happen next."""
 
     text: str
-    """`deliver append S1->S2 (3)`, `S3 election timer in 640 ms`, `S1 disk: sync 1 record`."""
+    """`deliver S1→S2 heartbeat (3)`, `S3 election timer in 640 ms`, `S1 disk: sync 1 record`."""
     decision: object
     """The value to pass to `Session.choose`."""
     in_ms: int
