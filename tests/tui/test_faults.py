@@ -100,8 +100,8 @@ def test_one_key_read_in_three_ways_has_three_answers_and_costs(size: tuple[int,
     before = app.controller.session.digest()
     seen = pane(app, teach(app, "1 R x enter", size), "explain")
     assert "local: 1, after 0 ms, which is stale: misses c2's put x=2. Cost: nothing." in seen
-    assert "quorum: no answer within 5 s. Costs 2 messages, 1 log entry, 1 disk write." in seen
-    assert "index: no answer within 5 s. Costs 2 messages." in seen
+    assert "quorum: no response within 5 s. Cost: 2 messages, 1 log entry, 1 disk write." in seen
+    assert "index: no response within 5 s. Cost: 2 messages." in seen
     assert app.controller.session.digest() == before
 
 

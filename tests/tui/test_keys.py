@@ -220,7 +220,7 @@ def test_the_palette_presses_the_key_that_is_picked():
     app = plain()
     assert "Raft profiles (8)" in teach(app, 'ctrl+p "switch" space "prof" enter')
     app = plain()
-    teach(app, 'ctrl+p "smallest" enter')
+    teach(app, 'ctrl+p "single" enter')
     assert app.controller.session.view().step == 1
     assert "put at the selected member: x=1" in teach(plain(), "ctrl+p P enter", size=(120, 40))
 
