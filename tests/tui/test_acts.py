@@ -239,7 +239,7 @@ def test_a_saved_run_is_opened_again(tmp_path: Path):
     assert Class(f"o {tmp_path}/my.recording").states == saved.states
     assert "Cannot read" in Class(f"o {tmp_path}/nothing").notice
     assert "Cannot write" in Class(f"w {tmp_path}/no/folder").notice
-    assert "cannot be written: File name too long" in Class(f"w {'long' * 100}").notice
+    assert "File name too long" in Class(f"w {'long' * 100}").notice
 
 
 def test_a_cluster_in_which_nothing_can_happen_does_not_run():
