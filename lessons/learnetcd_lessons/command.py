@@ -23,7 +23,6 @@ from learnetcd_lessons.certificate_command import run_certificate, run_verify
 from learnetcd_lessons.content.chapter import (
     MEMBER,
     QUIZ,
-    Chapter,
     chapter_by_id,
     chapter_by_number,
     chapters,
@@ -202,20 +201,14 @@ def run_check(args: argparse.Namespace) -> int:
     if args.watch:
         return watch(here, progress, args.id)
     if args.all:
-        ids = [id_ for chapter in chapters() for id_ in to_check(progress, chapter)]
+        ids = [id_ for chapter in chapters() for id_ in progress.gradable(chapter)]
     elif args.id is not None and args.id.isdigit():
-        ids = to_check(progress, chapter_by_number(int(args.id)))
+        ids = progress.gradable(chapter_by_number(int(args.id)))
     else:
         ids = [known_id(args.id, progress)]
     failed = [id_ for id_ in ids if not check(here, progress, id_)]
     required = [id_ for id_ in failed if id_ in progress.required(chapter_by_id(id_))]
     return 1 if (required if len(ids) > 1 else failed) else 0
-
-
-def to_check(progress: Progress, chapter: Chapter) -> list[str]:
-    """Return a chapter's IDs. Retired exercises count only if the learner has their files."""
-    listed, here = progress.listed(chapter), progress.folder
-    return [id_ for id_ in ids_of(chapter) if id_ in listed or folder.path_of(here, id_).is_file()]
 
 
 def check(here: Path, progress: Progress, id_: str) -> bool:
@@ -314,7 +307,7 @@ def run_reset(args: argparse.Namespace) -> int:
     if args.all == (args.id is not None):
         raise UserError("Specify either an exercise, as in `learnetcd lesson reset 3.2`, or --all.")
     progress = Progress.read(here)
-    ids = [id_ for chapter in chapters() for id_ in to_check(progress, chapter)]
+    ids = [id_ for chapter in chapters() for id_ in progress.gradable(chapter)]
     for id_ in ids if args.all else [known_id(args.id, progress)]:
         path = folder.path_of(here, id_)
         if path.name == MEMBER:

@@ -75,6 +75,14 @@ def test_only_a_first_edition_sheet_may_lack_newer_questions(tmp_path: Path):
     assert judge_quizzes(chapter, path).unanswered == 1
 
 
+def test_a_retired_question_still_counts_on_a_first_edition_sheet(tmp_path: Path):
+    quizzes = (VOTES.quizzes[0], replace(VOTES.quizzes[1], optional=True))
+    path = tmp_path / "quiz.txt"
+    for heading, score in (("# One letter after each `answer`, then:", "0 of 2"), ("", "0 of 1")):
+        path.write_text(f"{heading}\nanswer 1:\nanswer 2:")
+        assert judge_quizzes(replace(VOTES, quizzes=quizzes), path).score == score
+
+
 @pytest.mark.parametrize(("memory", "is_complete"), [("{}", True), (folder.NO_PROGRESS, False)])
 def test_a_chapter_completed_in_the_first_edition_stays_complete(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, memory: str, is_complete: bool

@@ -75,10 +75,14 @@ def answers(
     return tuple(found)
 
 
+def is_first_edition(text: str) -> bool:
+    """Whether a sheet was written by the first edition."""
+    return any(line in text for line in FIRST_EDITION)
+
+
 def added_since(text: str, released: int, count: int) -> range:
     """Return the numbers of the questions that a sheet lacks if it is from the first edition."""
-    is_old = any(line in text for line in FIRST_EDITION)
-    return range(released + 1, count + 1) if is_old else range(0)
+    return range(released + 1, count + 1) if is_first_edition(text) else range(0)
 
 
 def read_letter(typed: str, letters: str, subject: str) -> str:

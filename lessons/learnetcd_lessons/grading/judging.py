@@ -296,7 +296,8 @@ def judge_quizzes(chapter: Chapter, path: Path) -> ExerciseResult:
     text, quizzes = read_text(path, "answer"), chapter.quizzes
     released = len(chapter.released.quizzes) or len(quizzes)
     omitted = {*answer_sheet.added_since(text, released, len(quizzes))}
-    omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
+    if not answer_sheet.is_first_edition(text):  # where every question counted
+        omitted |= {number for number, quiz in enumerate(quizzes, 1) if quiz.optional}
     given = answer_sheet.answers(text, [len(quiz.options) for quiz in quizzes], omitted)
     right, unanswered, wrong = 0, list[str](), list[str]()
     for number, (answer, quiz) in enumerate(zip(given, quizzes, strict=True), 1):

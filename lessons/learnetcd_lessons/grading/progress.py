@@ -26,7 +26,7 @@ from learnetcd_lessons.content.chapter import (
     is_optional,
 )
 from learnetcd_lessons.content.course import PATHS
-from learnetcd_lessons.grading.folder import EDITION, MEMORY
+from learnetcd_lessons.grading.folder import EDITION, MEMORY, path_of
 
 
 @dataclass(slots=True)
@@ -155,6 +155,13 @@ class Progress:
         retired = {chapter.id_of(one) for one in chapter.exercises if chapter.is_retired(one)}
         begun = {id_ for id_, standing in self.by_id.items() if standing != Standing()}
         return [id_ for id_ in ids_of(chapter) if id_ not in retired - begun]
+
+    def gradable(self, chapter: Chapter) -> list[str]:
+        """Return the IDs to grade, which include a retired exercise only if it has a file."""
+        listed = self.listed(chapter)
+        return [
+            id_ for id_ in ids_of(chapter) if id_ in listed or path_of(self.folder, id_).is_file()
+        ]
 
     def settled(self, id_: str) -> bool:
         """Whether it is done or skipped."""

@@ -15,7 +15,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import TextIO
 
-from learnetcd_lessons.content.chapter import chapters, ids_of, title_of
+from learnetcd_lessons.content.chapter import chapters, title_of
 from learnetcd_lessons.grading.folder import known
 from learnetcd_lessons.grading.judging import judge
 from learnetcd_lessons.grading.progress import Progress
@@ -33,7 +33,7 @@ def rows_of(folder: Path) -> Iterator[tuple[object, ...]]:
     """The lines of one folder."""
     progress = Progress.read(folder)
     for chapter in chapters():
-        for id_ in ids_of(chapter):
+        for id_ in progress.gradable(chapter):
             verdict, remembered = judge(folder, id_), progress.of(id_)
             acts = verdict.acts if verdict.passed and verdict.acts is not None else ""
             done = "yes" if verdict.passed else "no"
