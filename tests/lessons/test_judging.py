@@ -161,7 +161,8 @@ def answer(here: Path, id_: str, *letters: str) -> None:
 
 def test_a_sheet_holds_no_answer_and_no_run_is_told_before_one(here: Path):
     text = folder.path_of(here, "3.1").read_text()
-    assert "the leader of term" not in text
+    assert "The answer is" not in text
+    assert answer_sheet.answers(text, [4] * 5) == (None,) * 5
     assert judge(here, "3.1").sentence.startswith("Unanswered questions: 1, 2, 3, 4, 5")
 
 
@@ -210,7 +211,7 @@ def test_the_leaders_time_does_not_bury_what_clients_were_told():
     )  # keys with a time to live, for ten seconds
     story = run.story(after=asked_at)
     assert [line.split("S1 ")[1].split()[0] for line in story] == [
-        *("committed", "answers", "committed", "answers", "answers"),
+        *("commits", "responds", "commits", "responds", "responds"),
     ]
 
 
