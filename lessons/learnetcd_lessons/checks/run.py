@@ -42,7 +42,7 @@ Chosen = TypeVar("Chosen", bound=Decision)
 
 REFUSALS = (VoteRefused, CandidateIgnored, ProposalDropped, CommitHeldBack)
 """The trace events in which a rule rejected something."""
-REJECTIONS = "These requests were rejected:"
+REJECTIONS = "Raft's rules got in the way here:"
 MOST_OBSTACLES = 3
 LONGEST_STORY = 24
 """The most sentences that a reader can be expected to read individually."""

@@ -121,7 +121,10 @@ def predict_sheet(exercise: Predict) -> str:
 
 def before(one: Round) -> list[str]:
     """Describe the cluster at the time of the question, and the commands that follow."""
-    return [*picture(begun(one).world), outlook(scene_of(one))]
+    world = begun(one).world
+    names_latency = bool(world.setup.link_ms)  # the outlook does, if any link is slow
+    state = drawn(world, in_full=True) if names_latency else picture(world)
+    return [*state, outlook(scene_of(one))]
 
 
 def picture(world: World) -> list[str]:

@@ -236,7 +236,7 @@ def not_broken(exercise: BreakIt, run: Run, acts: int) -> str:
         also = f" Other invariants violated: {others}." if others else ""
         says = next(one.sentence for one in catalogue() if one.name == name_of(exercise.breaks))
         name = title_of(exercise.breaks).capitalize()
-        return f"{name} still holds after {acts_text(acts)}. It requires: {says}{also}"
+        return f"{name} still holds after {acts_text(acts)}. The invariant says: {says}{also}"
     if acts > exercise.most_acts:
         return f"You violated it, but with {acts} commands; {exercise.most_acts} are enough."
     if also_violated := violated_by_correct_build(run):
@@ -322,9 +322,10 @@ def of_questions(right: int, unanswered: list[str], wrong: list[str]) -> Exercis
         sentences.append(f"Unanswered questions: {', '.join(unanswered)}.")
     if not count:
         return ExerciseResult(False, "No question has been answered yet.")
+    praise = "Your answer is correct." if count == 1 else f"All {count} answers are correct."
     return ExerciseResult(
         right == count,
-        "\n\n".join(sentences) or f"All {count} answers are correct.",
+        "\n\n".join(sentences) or praise,
         score=f"{right} of {count}",
         unanswered=len(unanswered),
     )

@@ -93,6 +93,7 @@ def log_text(member: MemberView, room: int) -> str:
     """Format a log, or only its end if it is too long."""
     entries = member.entries(member.first_index, member.last_index)
     words = [f"{one.text}@{one.term}{'*' * (one.mark is Mark.STORED)}" for one in entries]
+    words = [word.replace("(empty)@", "no-op@") for word in words]
     is_cut = member.first_index > 1
     while len(text := " ".join(["..."] * is_cut + words)) > room:
         words, is_cut = words[1:], True

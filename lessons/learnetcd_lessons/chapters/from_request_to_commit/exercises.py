@@ -103,8 +103,8 @@ commit index after the events described?
 """,
     hints=Hints(
         question="What was the leader's commit index at the moment when it sent the message?",
-        rule="If leaderCommit > commitIndex, the follower sets commitIndex to min(leaderCommit, "
-        "index of last new entry) (Raft Figure 2).",
+        rule="A follower raises its commit index to the one in the leader's message, but not past "
+        "the last entry that the message covers (Raft Figure 2).",
         near="A message that carries a brand-new entry leaves before anyone has acknowledged that "
         "entry, so only a later message can report it as committed.",
     ),
@@ -180,7 +180,8 @@ Make a write take effect although its client never gets a response. The client g
 member crashes, or after five seconds. In the end, a running member must have applied that write.
 
 Begin with `elect S1` and `put S1 x=1`. These members append no no-op entry, so a new leader commits
-earlier entries only along with a new write. For an extra challenge, don't crash the leader.
+earlier entries only along with a new write (chapter 8 explains why). For an extra challenge, don't
+crash the leader.
 """,
     hints=Hints(
         question="What could keep an entry from committing for five seconds, without losing it?",
@@ -246,9 +247,9 @@ the reference implementation's.
     hints=Hints(
         question="What should happen if the follower's log ends before `previous_index`? What if "
         "it already extends past the new entries?",
-        rule="Reject an older term, or a log without an entry at prevLogIndex. Append any entries "
-        "not already in the log, and set commitIndex to min(leaderCommit, index of last new entry) "
-        "(Raft Figure 2).",
+        rule="Reject an older term, or a log without an entry at `previous_index`. Append any "
+        "entries not already in the log, and raise the commit index to "
+        "`min(request.commit_index, match_index)` (Raft Figure 2).",
         near="Keep the whole log, and add the entries whose index is greater than its length. "
         "Compute the match index from the request alone, and use both `min` and `max` for the "
         "commit index.",

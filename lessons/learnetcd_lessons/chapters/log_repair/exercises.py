@@ -55,8 +55,8 @@ entry. Compare the two logs: how many of S2's guesses does S3 reject before it a
 """,
     hints=Hints(
         question="What is the last entry that the two logs share, and where does S2 start?",
-        rule="After a rejection, the leader decrements nextIndex and retries. As an optimization, "
-        "it can skip all the conflicting entries of a term at once (Raft §5.3).",
+        rule="After a rejection, the leader decrements the next index and retries. As an "
+        "optimization, it can skip all the conflicting entries of a term at once (Raft §5.3).",
         near="Entry by entry, count S2's entries after the last shared one. By terms, alternate: "
         "S3 names its last entry whose term is no later than the guess, and S2 then guesses its "
         "own last entry whose term is no later than that.",
@@ -72,7 +72,7 @@ entry. Compare the two logs: how many of S2's guesses does S3 reject before it a
             why="S3 rejects entries 4, 3 and 2 as the previous entry before S2 tries entry 1",
         ),
         Round(
-            "The logs are the same, but in the remaining questions S2 uses hints, as etcd does.",
+            "The logs are as in question 1, but from now on S2 uses hints, as etcd does.",
             COUNTS,
             start="elect S1; put S1 a; settle; crash S3; put S1 b; put S1 c; put S1 d; settle"
             + BEGIN,
@@ -129,9 +129,9 @@ the reference implementation's.
     hints=Hints(
         question="The follower already has an entry at a new entry's index. How can you tell "
         "whether they are the same entry?",
-        rule="Reject the request if the log has no entry at prevLogIndex with prevLogTerm. If an "
-        "existing entry conflicts with a new one, delete it and all that follow it. Then append "
-        "any entries not already in the log (Raft Figure 2).",
+        rule="Reject the request if the log has no entry at `previous_index` with "
+        "`previous_term`. If an existing entry conflicts with a new one, delete it and all that "
+        "follow it. Then append any entries not already in the log (Raft Figure 2).",
         near="Loop over the new entries, skipping those that the log has with the same term. At "
         "the first one that is missing or different, cut the log there, append the rest, and stop.",
     ),
@@ -199,15 +199,16 @@ NO_CHECK = BreakIt(
 In this cluster, the rule `previous-entry` is disabled: a follower accepts new entries without
 comparing the term of the previous one.
 
-Violate Log Matching with at most 9 actions. Two logs must have the same entry at one index, but
-different entries before it. You may need `time out S1`, `settle`, `put S1 a`, `cut 1|23` and
-`heal`. Remember what a newly elected leader assumes about its followers.
+Violate Log Matching with at most 9 commands, not counting waits. Two logs must have the same entry
+at one index, but different entries before it. You may need `time out S1`, `put S1 a`, `cut 1|23`,
+`heal` and `settle`, which waits until only heartbeats are left. Remember what a newly elected
+leader assumes about its followers.
 """,
     hints=Hints(
         question="When does a leader wrongly assume that a follower already has the previous "
         "entry?",
-        rule="A new leader initializes every nextIndex to the index just after its own last entry "
-        "(Raft §5.3).",
+        rule="A new leader sets each follower's next index to the index just after its own last "
+        "entry (Raft §5.3).",
         near="Partition S1 and write b to it. Elect S2 and write c. Then elect S3, which assumes "
         "that S1 has c. Heal the partition, and write d.",
     ),

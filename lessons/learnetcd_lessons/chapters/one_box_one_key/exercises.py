@@ -45,7 +45,10 @@ def key_survived_a_failover(run: Run) -> str:
     acknowledged, crashes = writes(run), leader_crashes(run)
     if not acknowledged:
         if crashes:
-            return "The leader crashed before any write was acknowledged. Write a key first."
+            return (
+                "The leader crashed before any write was acknowledged. Write a key, and let time "
+                "pass until the client gets OK before you crash the leader."
+            )
         return "No write has been acknowledged yet. Write a key, and step until the client gets OK."
     if not crashes:
         return "The write is acknowledged. Now crash the leader."
@@ -75,7 +78,8 @@ S1 is the leader. Write any key, and wait for the client's OK. Then crash S1, an
 another member is the leader and has your key.
 
 In a browser, click a member to write to it or crash it. In the TUI, `P` writes, `K` crashes the
-leader, and `→` steps. In a file, the commands are `put S1 color=red`, `crash S1` and `run 1 s`.
+leader, and `→` steps. In a file, the commands are `put S1 color=red`, `crash S1` and, to wait,
+`run 1 s`.
 """,
     hints=Hints(
         question="Has the client received its OK? And how long do the followers wait before they "

@@ -217,7 +217,7 @@ from the reference implementation's.
     hints=Hints(
         question="What is the smallest whole number above half of 4? And above half of 5?",
         rule="A candidate needs votes from a majority of the full cluster (Raft §5.2). An index N "
-        "can be committed once a majority of matchIndex[i] is at least N (Figure 2).",
+        "can be committed once a majority of the members have reached N (Figure 2).",
         near="`//` rounds down. For `commit_index`, sort the indexes in descending order: if the "
         "quorum is three, then three members have reached the third value.",
     ),

@@ -34,12 +34,13 @@ SURVIVES = Predict(
     title="What survives a crash?",
     task="""
 A member loses power and restarts at once. Which of these eight things does it still have, before it
-hears from any other member? These members persist only what Figure 2 of the Raft paper requires.
+hears from any other member? These members persist only what Raft requires, which is less than etcd
+does.
 """,
     hints=Hints(
         question="Would forgetting it break a promise? Could the member learn it again?",
-        rule="currentTerm, votedFor and the log are persistent. commitIndex, lastApplied and all "
-        "leader state are volatile (Raft Figure 2).",
+        rule="The term, the vote and the log are persistent. The commit index, the applied index "
+        "and all leader state are volatile (Raft Figure 2).",
         near="Only three of the eight survive, and an entry does only if its fsync has finished. "
         "The store is rebuilt from the log, but only up to the commit index.",
     ),
@@ -116,8 +117,9 @@ LOST_WRITE = BreakIt(
 In this cluster, the rule `sync-before-reply` is disabled: followers acknowledge an entry without
 waiting for their fsync, which takes 50 ms. S1 is the leader.
 
-Commit a write, and then get a member elected that doesn't have it, with at most 8 actions. You may
-need `put S1 x=1`, `run until answered c1`, `crash S2`, `restart S2` and `run until leader`.
+Commit a write, and then get a member elected that doesn't have it, with at most 8 commands, not
+counting waits. You may need `put S1 x=1`, `run until answered c1`, `crash S2`, `restart S2` and
+`run until leader`. (`c1` is the first client request.)
 """,
     hints=Hints(
         question="For how long does the write exist only in memory, and how many members must "

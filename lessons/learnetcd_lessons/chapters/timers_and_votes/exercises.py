@@ -77,7 +77,7 @@ network delays, and predict the winner.
             WHO_LEADS,
             start="elect S1; cut 12|3; put S1 x=1; settle; crash S1; heal; timer S3 10; "
             "timer S2 16",
-            then="run until leader; run 100 ms",
+            then="run until leader; settle",
             why="S3 asks first, but S2 rejects it for its shorter log and wins the next election",
         ),
         Round(
@@ -86,7 +86,7 @@ network delays, and predict the winner.
             WHO_LEADS,
             start="elect S1; cut 1|23; put S1 a; put S1 b; put S1 c; elect S2; put S2 x; settle; "
             "run 1 ms; crash S1; heal; restart S1; crash S2; timer S1 10; timer S3 15",
-            then="run until leader; run 100 ms",
+            then="run until leader; settle",
             why="a later last term beats a longer log, so S3 rejects S1, and S1 votes for S3",
         ),
     ),
@@ -146,7 +146,7 @@ that differs from the reference implementation's.
 """,
     hints=Hints(
         question="There are three reasons to reject a request. Which fields does each one compare?",
-        rule="Reject an older term. Otherwise, grant the vote if votedFor is empty or this "
+        rule="Reject an older term. Otherwise, grant the vote if `voted_for` is NO_MEMBER or this "
         "candidate, and the candidate's log is at least as up to date (Raft Figure 2). The later "
         "last term is more up to date; if the terms are equal, the longer log is (§5.4.1).",
         near="Python compares tuples from left to right, so build a tuple for each log with the "
@@ -167,7 +167,8 @@ TWO_LEADERS = BreakIt(
     title="Elect two leaders in one term",
     task="""
 In this cluster, the rule `vote-memory` is disabled: a member that restarts forgets its vote. Use
-that to elect two leaders in the same term, with at most 8 actions. Stepping and waiting are free.
+that to elect two leaders in the same term, with at most 8 commands. Stepping and waiting don't
+count. Beware: a member that hears from the first leader rejects every other candidate in that term.
 
 You may need `time out S1`, `crash S2`, `restart S2`, `step`, and `cut 1|23`, which partitions S1
 from the others. `cut 1>3 3>1` cuts only the link between S1 and S3.
@@ -175,8 +176,8 @@ from the others. `cut 1>3 3>1` cuts only the link between S1 and S3.
     hints=Hints(
         question="Two leaders need four votes from three members. What must happen to the member "
         "that votes twice?",
-        rule="votedFor is persistent state, which must reach stable storage before the member "
-        "responds (Raft Figure 2). Here, a crash erases it.",
+        rule="A vote must be on disk before the member responds (Raft Figure 2). Here, a crash "
+        "erases it.",
         near="Let S1 win with S2's vote while S3 hears nothing. Isolate S1, restart S2, and have "
         "S3 start an election for the same term.",
     ),

@@ -53,7 +53,7 @@ Predict what becomes of that entry.
             "out first.",
             STAYS_OR_GOES,
             start="elect S1; cut 12|3; put S1 x=1; run until S1 committed 1; crash S1; heal",
-            then="time out S3; run 5 s; elect S2; put S2 z=3; settle",
+            then="time out S3; run 5 s; put S2 z=3; settle",
             why="S3 needs S2's vote, and S2 rejects a log that is less up to date",
         ),
         Round(
@@ -182,7 +182,7 @@ With all rules enabled, get an entry onto the disks of two of the three members 
 it. Then have another leader overwrite it.
 
 You may need `time out S1`, `settle`, `put S1 b` and `cut 1|23`. A deposed leader must hear of the
-newer term before it can start an election, so wait for that with `run until S1 term 2`.
+newer term before it can win an election. Wait for that each time, as in `run until S1 term 2`.
 """,
     hints=Hints(
         question="When does a leader leave an entry uncommitted, although a majority has it?",
@@ -209,8 +209,8 @@ the reference implementation's.
 """,
     hints=Hints(
         question="Which of the values in `match_index` has a majority reached?",
-        rule="If there is an N > commitIndex such that a majority of matchIndex[i] >= N and "
-        "log[N].term == currentTerm, set commitIndex = N (Raft Figure 2).",
+        rule="Advance the commit index to N if a majority of the match indexes are at least N, and "
+        "entry N is from the current term (Raft Figure 2).",
         near="Sort the match indexes in descending order, take the one at the quorum's position, "
         "and check that entry's term. Log indexes start at 1, and a match index can be 0.",
     ),
@@ -228,10 +228,11 @@ FIGURE_EIGHT = BreakIt(
     title="Reproduce Figure 8",
     task="""
 In this cluster, the rule `own-term` is disabled: a leader commits any entry that a majority has.
-Violate State Machine Safety, so that two members apply different entries at the same index, with
-at most 12 actions.
+Violate State Machine Safety, so that two members apply different entries at the same index, with at
+most 12 commands, not counting waits.
 
-You may need `time out S1`, `settle`, `put S1 b`, `cut 1|23` and `run until S1 term 2`.
+You may need `time out S1`, `settle`, `put S1 b`, `cut 1|23` and, for each deposed leader, a wait
+such as `run until S1 term 2`.
 """,
     hints=Hints(
         question="In exercise 8.2, you overwrote an entry that a majority had. What would S1 have "
