@@ -313,7 +313,11 @@ START_CHANGE: Rule[ChangeFacts] = Rule(
         Clause(
             "no change during joint consensus",
             lambda facts: not facts.joint or facts.leaves_joint,
-            lambda facts: "no joint consensus is in progress",
+            lambda facts: (
+                "the change ends joint consensus"
+                if facts.joint
+                else "no joint consensus is in progress"
+            ),
             lambda facts: "the cluster must leave joint consensus first",
         ),
         Clause(

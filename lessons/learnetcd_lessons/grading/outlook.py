@@ -13,6 +13,7 @@ from learnetcd.simulator.language.scene_file import Scene
 
 PHRASES = {
     r"settle|run until .*|deliver .*": "",
+    r"run (1 m?s)": r"\1 passes",
     r"run (\d+ m?s)": r"\1 pass",
     r"crash (\w+)": r"\1 crashes",
     r"restart (\w+)": r"\1 restarts",

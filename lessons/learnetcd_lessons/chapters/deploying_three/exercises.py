@@ -93,9 +93,15 @@ unless the question says otherwise. Ten seconds later, can it commit a write?
 
 # --- code -----------------------------------------------------------------------------------------
 
+TWO_MORE = 'ETCD_INITIAL_CLUSTER="d=http://172.16.0.4:2380,e=http://172.16.0.5:2380,'
+FIVE_MEMBERS = [
+    text.replace('ETCD_INITIAL_CLUSTER="', TWO_MORE) for text in files("the original files")
+]
 PARTLY_STARTED = (
     ("only etcd-0-8 is running", files("the original files")[:1]),
     ("etcd-0-14 is not running yet", files("the original files")[:2]),
+    ("two of five members are running", FIVE_MEMBERS[:2]),
+    ("three of five members are running", FIVE_MEMBERS),
 )
 EXAMPLES = (
     "the original files",

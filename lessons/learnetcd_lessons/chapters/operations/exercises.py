@@ -70,8 +70,9 @@ The members m1, m2 and m3 serve clients on ports 2379, 2381 and 2383 of 127.0.0.
 a failing disk. Find it, and take it out of the cluster so that its machine can be replaced.
 
 Work in two rounds. First write commands that only look, and read their output in the check's
-feedback. Then add the repair. Each check starts from the same incident. `etcdctl` uses the v3 API
-and talks to m1, and `$m1`, `$m2` and `$m3` stand for the members' IDs.
+feedback. Then add the repair. Each check starts from the same incident. You can use
+`curl URL | grep TEXT` and `etcdctl`, which uses the v3 API and talks to m1. `$m1`, `$m2` and `$m3`
+stand for the members' IDs.
 """,
     hints=Hints(
         question="Does a member's /metrics page say anything about the disks of the others?",
@@ -118,10 +119,11 @@ CERTIFICATE = Commands(
     task="""
 The member m1 requires TLS with client certificates, and nobody can connect. Its own certificate and
 the CA are in the folder `pki`. The shop application reads its files from the folder `shop`. Other
-clients run on machines that you cannot reach tonight.
+clients have certificates that are still valid, on machines that you cannot reach tonight.
 
 Get every client working again without restarting m1. You can use `learnetcd certs`, `cp`, `mv` and
-`rm`. The check's feedback shows what your commands print.
+`rm`. There is no `ls`, so begin with `learnetcd certs DIR --check`, which lists a folder's
+certificates. The check's feedback shows what your commands print.
 """,
     hints=Hints(
         question="Each side of a connection presents a certificate. Which copy does each one read?",

@@ -176,13 +176,13 @@ still confirms its leadership with a round of heartbeats.
 
 Make a linearizable read miss an acknowledged write, using at most 6 commands. Waiting is free.
 
-    elect S1                  make S1 the leader
     v3 put S1 x=1             send a write to S1
+    v3 get S1 x               send a linearizable read to S1
+    elect S1                  make S1 start an election, and wait for it to win
     run until answered c1     wait for the response to the first request
-    time out S2               make S2 start an election
-    run until S2 leads        wait for it to win
-    v3 get S2 x               send a linearizable read to S2
-    run 100 ms                let time pass, so that the heartbeats complete
+    run 100 ms                let time pass
+
+The cluster has no leader yet.
 """,
     hints=Hints(
         question="At the moment when a write is acknowledged, which members know it is committed?",

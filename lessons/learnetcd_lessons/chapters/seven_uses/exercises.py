@@ -351,7 +351,7 @@ The lock is the key `lock`, with `me` as its value, attached to a lease with a T
 `save` raises `Refused` if the storage has seen a higher token. In that case, a later holder has
 saved newer prices, so leave them alone. Using or revoking an expired lease also raises `Refused`.
 
-If the lock is taken, wait for it. Your program may be paused at any point, but no request fails.
+If the lock is taken, wait for it. Your program may be paused at any point. No request times out.
 """,
     hints=Hints(
         question="Which number identifies your acquisition of the lock, even after you lose it?",
@@ -378,6 +378,12 @@ If the lock is taken, wait for it. Your program may be paused at any point, but 
             "Your program pauses for 15 s after its third request",
             "elect S1; settle",
             (("request 3", PAUSE),),
+            "members S1",
+        ),
+        Weather(
+            "Your program pauses for 15 s after its first request",
+            "elect S1; settle",
+            (("request 1", "settle; run 15 s"),),
             "members S1",
         ),
     ),

@@ -146,8 +146,7 @@ WHICH_REVISION = Predict(
     task="""
 A client runs five `etcdctl` commands in a row. What is the store's revision after each one?
 
-To find out, each run ends by trying to read the next two revisions. etcd rejects a read of a
-revision that does not exist yet.
+Ignore the two reads at the end of each run. They only test which revisions exist.
 """,
     hints=Hints(
         question="Does the command add anything to the history of any key?",
@@ -428,6 +427,7 @@ case the request may or may not have taken effect, and the next one goes to anot
             START,
             (("write 1", "cut 1|23; crash S1; elect S2; put S2 web=a,b; settle"),),
         ),
+        Weather("Your name is part of another name", f"elect S1; put S1 web={ME}dia; settle"),
     ),
     judge=nobody_is_lost,
 )
