@@ -43,7 +43,7 @@ def test_a_recording_of_format_3_and_the_record_of_a_class_open(
     assert (session.missing, session.state_lines()[0]) == ("", "S1 L t2 v1 c0 []")
     record = released / "election-20261224-101500.json"
     assert cli.main(["class", "--results", str(record)]) == 0
-    assert "▸ B S2 19 76 %" in " ".join(capsys.readouterr().out.split())
+    assert "▸ B S2 19 76%" in " ".join(capsys.readouterr().out.split())
 
 
 @pytest.mark.parametrize(("name", "steps"), [("cut-leader", 360), ("fig8", 81), ("five", 46)])

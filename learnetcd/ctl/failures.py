@@ -129,3 +129,8 @@ def usage_error(text: str) -> CommandEnded:
 def plainly(error: RequestError | str, exit_code: int = BAD_USAGE) -> CommandEnded:
     """Return an error without a prefix, as `member` and some other commands format it."""
     return CommandEnded(exit_code, f"{error}\n")
+
+
+# Former names, kept for backward compatibility.
+Trouble = RequestError
+NobodyAnswered = AllEndpointsFailed

@@ -175,3 +175,7 @@ def number(text: str) -> int | None:
 def quoted(text: str) -> str:
     """Quote a string as Go does."""
     return json.dumps(text, ensure_ascii=False)
+
+
+# Former names, kept for backward compatibility.
+Misused = UsageError

@@ -194,3 +194,7 @@ def node_of(message: Mapping[str, Any]) -> Node:  # Any: it is JSON
         message.get("expiration", ""),
         message.get("ttl", 0),
     )
+
+
+# Former names, kept for backward compatibility.
+EtcdRefused = StoreError

@@ -118,6 +118,11 @@ class Presenter(Application):
 
     # --- keys -----------------------------------------------------------------------------------
 
+    @property
+    def has_nothing_to_close(self) -> bool:
+        """Never: in a lecture, Esc returns to the slide instead of leaving Inspect."""
+        return False
+
     def take_key(self, pressed: str, character: str | None) -> None:
         """Handle the lecture's keys, and pass all others to the TUI."""
         is_typing = self.prompt.key is not None or self.gaze.jumping

@@ -282,7 +282,7 @@ def test_where_only_ascii_can_be_written_a_story_is_told_in_ascii():
     told = run_in_shell("learnetcd simulate cut-leader --narrate", **ascii_only)
     assert told.returncode == 0
     assert "(Raft sec. 5.3, sec. 5.4)" in told.stdout
-    assert "commit 1 S1->S2." in told.stdout
+    assert told.stdout.isascii()
     told = run_in_shell("echo n | learnetcd tui --narrate", **ascii_only)
     assert told.returncode == 0
     assert "S2 C t1 v2 c0 []" in told.stdout

@@ -77,7 +77,7 @@ def test_an_option_without_a_condition_is_right_if_no_other_comes_true():
         ("title: A\nquiz: split", 2, "`quiz: 3 split`"),
         ("title: A\nquiz: 3 splitt", 2, "Did you mean 'split'?"),
         (f"{BEGIN}jump", 3, "'jump' is not a valid command"),
-        (f"{BEGIN}2 Y", 3, "There is no key 'Y'"),
+        (f"{BEGIN}2 Y", 3, "Unknown key 'Y'"),
         (f"{BEGIN}C", 3, "needs an argument"),
         (f"{BEGIN}2 U", 3, "S2 is already running"),
         (f"{BEGIN}crash S9", 3, "S9"),

@@ -210,7 +210,7 @@ def test_the_storage_beside_etcd_refuses_the_number_of_an_earlier_holder():
     client = Client(Weather("elm", "elect S1; settle", (("save 1", "put S1 saved=7:elm"),)))
     client.save("me", 5)
     client.sleep(1)
-    with pytest.raises(Refused, match="number 7"):
+    with pytest.raises(Refused, match="fencing token 7"):
         client.save("me", 5)
     client.save("me")  # without a number, nothing is compared
     client.save("me", 1)
@@ -241,7 +241,7 @@ def test_a_program_that_never_ends_is_stopped():
     client = Client(CALM)
     for _ in range(50):
         client.get("x")
-    with pytest.raises(UserError, match="has sent 50 requests and goes on"):
+    with pytest.raises(UserError, match="still running after 50 requests"):
         client.get("x")
 
 

@@ -73,7 +73,7 @@ def test_a_journal_may_be_several_files_and_is_closed(tmp_path: Path):
 
 
 def test_a_file_that_can_not_be_written_is_one_sentence(tmp_path: Path):
-    with pytest.raises(UserError, match=r"--log-outputs: .* can't be written: Is a directory"):
+    with pytest.raises(UserError, match=r"--log-outputs: cannot write .*: Is a directory"):
         journal.open_journal(Settings(log_outputs=(str(tmp_path),)))
 
 

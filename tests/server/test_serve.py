@@ -151,7 +151,7 @@ def test_a_copy_of_a_member_at_rest_holds_its_last_write(start: Start):
             1,
             "--listen-peer-urls has an https URL, which",
         ),
-        (["--config-file=x"], 1, "x can't be read: No such file or directory."),
+        (["--config-file=x"], 1, "Cannot read x: No such file or directory."),
     ],
 )
 def test_the_command_line_is_answered(

@@ -439,4 +439,4 @@ def test_while_a_leader_is_heard_timers_can_not_be_aligned(led: Session):
     with pytest.raises(UserError, match="its heartbeats reset"):
         led.align_timers()
     led.cut("1|23")
-    assert led.align_timers().startswith("S2, S3 stand")
+    assert led.align_timers().startswith("S2, S3 will start elections")

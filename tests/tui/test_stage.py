@@ -113,7 +113,7 @@ def test_the_obvious_keys_work_in_any_order(seed: int):
 def test_why_explains_the_beat_and_closes_again():
     assert "at most one leader" in press(on_stage(), "right right right ?", (120, 40))
     assert "Raft §" not in press(on_stage(), "right right right ? ?")
-    assert "S2 becomes the leader of term 1" in press(on_stage(), f"{ELECTION} 2 ?")
+    assert "S2 is the leader of term 1" in press(on_stage(), f"{ELECTION} 2 ?")
 
 
 def test_inspect_shows_the_same_step_and_the_choice_is_remembered(tmp_path: Path):

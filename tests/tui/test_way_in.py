@@ -69,9 +69,9 @@ def test_enter_opens_a_scene_with_its_run_ahead_and_s_leads_to_the_next_one():
 
 def test_a_lesson_opens_beside_its_cluster():
     app = newcomer()
-    seen = teach(app, "up " + "down " * 5 + 'enter "votes" enter')
+    seen = teach(app, "up " + "down " * 5 + 'enter "election" enter')
     assert "▸LESSON" in seen
-    assert "Three machines start." in seen
+    assert "3 Leader election" in seen
     assert next(branch.name for branch in app.controller.session.branches()) == "main"
 
 
@@ -121,7 +121,7 @@ def test_all_words_are_listed_whatever_is_on_the_screen():
 def test_the_space_time_picture_goes_on_with_the_run():
     assert "No messages yet." in teach(plain(), "p")
     seen = teach(plain(), "n p")
-    assert "sends vote request to S1, S3" in seen
+    assert "sends RequestVote to S1, S3" in seen
     assert "▸SPACE" in teach(plain(), "n p n")
     assert "L: t1" not in seen
     assert "S2: L t1" in teach(plain(), "n p n n")

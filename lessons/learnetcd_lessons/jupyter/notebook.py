@@ -63,7 +63,7 @@ def main(words: list[str]) -> int:
 
 def file_name(chapter: Chapter) -> str:
     """Return the name of a chapter's notebook: `03_leader_election.ipynb`."""
-    words = re.findall(r"\w+", chapter.title.lower())
+    words = re.findall(r"\w+", chapter.title.lower().replace("'", ""))
     return f"{chapter.number:02}_{'_'.join(words)}.ipynb"
 
 

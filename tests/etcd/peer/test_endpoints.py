@@ -116,7 +116,7 @@ def test_a_snapshot_without_a_store_is_refused(endpoints):
     assert (refused.status, refused.body) == (400, b"error unmarshalling raft message\n")
     refused = endpoints.unpack(Parcel(messages.to_number(len(message)) + message))
     assert refused.status == 400
-    assert b"This is no saved store: " in refused.body
+    assert b"Invalid store snapshot: " in refused.body
 
 
 def test_who_was_removed_is_told_so(endpoints):

@@ -36,10 +36,10 @@ $ set --ttl 5 /gone 1
     store  index 4; /gone = 1 [4], TTL 5 s
     log    5 gone=1 until 5.014s
 $ wait 6 s
-    store  index 5; /gone is gone
+    store  index 5; /gone is deleted
     log    6 to 15 expire by 5.017s
 $ rm --recursive /queue
-    store  index 6; /queue is gone; /queue/0…3 is gone
+    store  index 6; /queue is deleted; /queue/0…3 is deleted
     log    16 -queue (recursive True)
 """
 

@@ -38,7 +38,7 @@ def test_a_leader_goes_back_by_entries_or_by_terms():
     )
     drawn = said(figure.svg)
     assert (drawn.count("✕"), drawn.count("✓")) == (8, 2)
-    assert "S3 refuses after 10. Then" in (opened(figure.svg)[1].text or "")
+    assert "S3 rejects the entries after 10. Then" in (opened(figure.svg)[1].text or "")
 
 
 def test_a_right_guess_is_taken_at_once():
