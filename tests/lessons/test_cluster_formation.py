@@ -16,16 +16,16 @@ NONE = "No cluster: no member reaches a majority."
 
 VERDICTS = {
     "the original files": ALL,
-    "etcd-0-14 has the members in another order": ALL,
-    "etcd-0-14 has another token": TWO,
-    "each host has a token of its own": NONE,
+    "etcd-0-14 lists the members in a different order": ALL,
+    "etcd-0-14 has a different token": TWO,
+    "each host has a different token": NONE,
     "etcd-0-14 does not list etcd-0-8": TWO,
     "etcd-0-14 has no ETCD_INITIAL_CLUSTER": f"{TWO} etcd-0-14 is a cluster of its own.",
     "etcd-0-14 has the name of another host": TWO,
     "etcd-0-14 has the state 'existing'": ALL,
     "all three have the state 'existing'": NONE,
-    "etcd-0-14 listens for members only at 127.0.0.1": ALL,
-    "etcd-0-17 and etcd-0-14 listen for members only at 127.0.0.1": f"{ALL} {ALONE}",
+    "etcd-0-14 listens for peers only on 127.0.0.1": ALL,
+    "etcd-0-17 and etcd-0-14 listen for peers only on 127.0.0.1": f"{ALL} {ALONE}",
 }
 
 

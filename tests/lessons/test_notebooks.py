@@ -161,7 +161,7 @@ def test_a_form_answers_each_change_of_a_file(lesson: Lesson):
     form = Lesson(13).form("hosts")
     examples, texts, said = form.children
     assert "etcd-0-14 form a cluster." in said.value
-    examples.value = "etcd-0-14 has another token"
+    examples.value = "etcd-0-14 has a different token"
     assert "its --initial-cluster-token must differ" in said.value
     texts.children[2].value = texts.children[2].value.replace("token-2", "token")
     assert "etcd-0-14 form a cluster." in said.value

@@ -22,12 +22,12 @@ from tests.processes import OURS, REAL, TIMEOUT_S, Process, environment, free_po
 
 AGAIN = "# Ctrl+C in the first terminal, and the same command again."
 STOP = "# Ctrl+C in the first terminal."
-START = "# The same command again."
+START = "# Start the member again in the first terminal."
 MORE_SNAPSHOTS = "# Ctrl+C in the first terminal, and the same command with --snapshot-count=5."
 SMALL_QUOTA = (
     "# Ctrl+C in the first terminal, and the same command with --quota-backend-bytes=2000000."
 )
-REFUSED = "# The same command again: it refuses to start."
+REFUSED = "# Start the member again in the first terminal. It refuses to start."
 FOLLOWERS_AGAIN = "# In two more terminals: the followers again, as the first terminal says."
 SECOND_MEMBER = "# In a second terminal: the new member."
 LEADER_AGAIN = "# In a third one: the old leader again."

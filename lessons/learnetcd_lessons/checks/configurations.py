@@ -1,6 +1,6 @@
 """The configuration files of three example hosts, and common operator mistakes in them.
 
-    files("etcd-0-14 has another token")    three texts like /etc/etcd/etcd.conf
+    files("etcd-0-14 has a different token")    three texts like /etc/etcd/etcd.conf
 
 These are the initial contents of a notebook form, and appear as a table in the chapter's text.
 """
@@ -30,11 +30,11 @@ LAST = "etcd-0-14=http://172.16.0.14:2380"
 
 CHANGES: dict[str, tuple[tuple[tuple[str, ...], str, str], ...]] = {
     "the original files": (),
-    "etcd-0-14 has the members in another order": (
+    "etcd-0-14 lists the members in a different order": (
         (("etcd-0-14",), MEMBERS, ",".join(reversed(MEMBERS.split(",")))),
     ),
-    "etcd-0-14 has another token": ((("etcd-0-14",), "etcd-token", "etcd-token-2"),),
-    "each host has a token of its own": tuple(
+    "etcd-0-14 has a different token": ((("etcd-0-14",), "etcd-token", "etcd-token-2"),),
+    "each host has a different token": tuple(
         ((name,), "etcd-token", f"token-of-{name}") for name in HOSTS
     ),
     "etcd-0-14 does not list etcd-0-8": (
@@ -48,11 +48,11 @@ CHANGES: dict[str, tuple[tuple[tuple[str, ...], str, str], ...]] = {
     ),
     "etcd-0-14 has the state 'existing'": ((("etcd-0-14",), '"new"', '"existing"'),),
     "all three have the state 'existing'": ((EVERY_HOST, '"new"', '"existing"'),),
-    "etcd-0-14 listens for members only at 127.0.0.1": (
+    "etcd-0-14 listens for peers only on 127.0.0.1": (
         (("etcd-0-14",), 'PEER_URLS="http://172.16.0.14:2380"\nETCD_LISTEN_C',
          'PEER_URLS="http://127.0.0.1:2380"\nETCD_LISTEN_C'),
     ),
-    "etcd-0-17 and etcd-0-14 listen for members only at 127.0.0.1": tuple(
+    "etcd-0-17 and etcd-0-14 listen for peers only on 127.0.0.1": tuple(
         ((name,), f'PEER_URLS="http://{HOSTS[name]}:2380"\nETCD_LISTEN_C',
          'PEER_URLS="http://127.0.0.1:2380"\nETCD_LISTEN_C')
         for name in ("etcd-0-17", "etcd-0-14")

@@ -105,9 +105,9 @@ PARTLY_STARTED = (
 )
 EXAMPLES = (
     "the original files",
-    "etcd-0-14 has the members in another order",
-    "etcd-0-14 has another token",
-    "each host has a token of its own",
+    "etcd-0-14 lists the members in a different order",
+    "etcd-0-14 has a different token",
+    "each host has a different token",
     "etcd-0-14 does not list etcd-0-8",
     "etcd-0-14 has no ETCD_INITIAL_CLUSTER",
 )
