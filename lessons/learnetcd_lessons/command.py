@@ -214,9 +214,9 @@ def run_check(args: argparse.Namespace) -> int:
 def check(here: Path, progress: Progress, id_: str) -> bool:
     """Check one exercise or quiz, print the result and save the progress."""
     verdict = judge(here, id_)
-    progress.refresh()
-    is_news = progress.note(id_, verdict)
-    progress.save()
+    with progress.locked():
+        is_news = progress.note(id_, verdict)
+        progress.save()
     print(f"\n{messages.outcome(id_, verdict)}")
     if is_news and (more := messages.after_success(id_)):
         print(more)
@@ -262,8 +262,9 @@ def tell_hint(progress: Progress, id_: str) -> None:
     if id_.endswith(QUIZ):
         raise UserError("Quizzes have no hints, but the check explains each wrong answer.")
     chapter, exercise = exercise_by_id(id_)
-    progress.refresh()
-    print(fitted(progress.hint(id_, chapter.hints(exercise))))
+    with progress.locked():
+        hint = progress.hint(id_, chapter.hints(exercise))
+    print(fitted(hint))
 
 
 def run_skip(args: argparse.Namespace) -> int:

@@ -3,6 +3,7 @@
 import csv
 import io
 import json
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -19,6 +20,7 @@ from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import placement
+from learnetcd_lessons.terminal.messages import outcome
 
 STREAMS = ("stdin", "stdout", "stderr")
 SOLVED = "\ntime out S1\ntime out S2\ntime out S3\n"
@@ -96,6 +98,20 @@ def test_hints_come_one_by_one_and_the_last_stays(here: Path, capsys: pytest.Cap
     for level in (*hints, hints[-1]):
         assert main(["lesson", "hint", "3.2"]) == 0
         assert level.split() == capsys.readouterr().out.split()[6:]  # after "Hint 1 of 3 for 3.2:"
+
+
+def test_concurrent_hints_are_all_counted(here: Path):
+    ids = ["3.2", "3.3", "3.4"]
+    with ThreadPoolExecutor(6) as pool:
+        list(pool.map(lambda id_: command.tell_hint(Progress.read(here), id_), ids * 2))
+    assert [Progress.read(here).of(id_).hints for id_ in ids] == [2, 2, 2]
+
+
+def test_a_check_marks_optional_exercises():
+    ids = ids_of(chapter_by_number(1))
+    marked = [id_ for id_ in ids if "(optional)" in outcome(id_, ExerciseResult(False, ""))]
+    assert marked
+    assert marked == [id_ for id_ in ids if id_ not in Progress(Path()).required(chapters()[0])]
 
 
 def test_the_solution_is_shown_after_success_only_with_a_diff_and_a_second_way(

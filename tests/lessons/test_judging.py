@@ -128,8 +128,8 @@ def test_the_rule_of_an_unknown_build_is_told_only_when_an_invariant_broke(here:
     assert "The missing rule is leaders-clock." in verdict.sentence
 
 
-def test_a_long_run_is_watched_by_its_file(here: Path):
-    add(here, "16.1", "cut 12|3\nrun 40 s")
+def test_a_failed_run_is_watched_by_its_file(here: Path):
+    add(here, "16.1", "cut 12|3")
     path = "16_chaos_and_v3/1_terms_rise.txt"
     assert f"Watch it: learnetcd tui --scene {path}" in judge(here, "16.1").sentence
 

@@ -1,8 +1,7 @@
 """Divergence: the first step at which your code and the reference differ.
 
-    After message 9 of the scene newer-beats-longer (RequestVote, S2 to S3), yours granted, the
-    reference refused, because S2's log ends with 4@2, its own with 2@3: a leader must have all that
-    this voter has.
+    After message 9 of the scene newer-beats-longer (RequestVote, S2 to S3), yours granted the
+    vote, but the reference rejected it, because ...
 
 As long as both implementations return the same results, their runs are identical. A single run is
 therefore enough: it calls both on every input and stops at the first disagreement. The preceding
@@ -14,6 +13,7 @@ Scenes and random runs are tried first, because they show how the difference ari
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
@@ -105,6 +105,9 @@ class Divergence:
         return Recording.of(timeline, f"where your {self.function} differs from the reference")
 
 
+PAYLOAD = re.compile(r"""payload=b(['"])(?:\\.|(?!\1)[^\\])+\1""")
+"""Matches an encoded command in an entry's repr, which means nothing to a reader."""
+
 LONGEST_CALL = 240
 """Longer arguments, such as whole logs, are not shown; the explanation cites what matters."""
 
@@ -172,7 +175,7 @@ def ask_both(own: StudentCode, without: Collection[str] = ()) -> Callable[..., A
         results = function.told(yours, ours), function.told(ours, yours)
         told = f"yours {results[0]}, but the reference {results[1]}"
         why = function.why(question, yours, ours)
-        call = f"{name}({', '.join(map(repr, question))})"
+        call = PAYLOAD.sub("payload=...", f"{name}({', '.join(map(repr, question))})")
         raise Parted(name, f"{told}, because {why}.", is_fault=False, results=results, call=call)
 
     return ask

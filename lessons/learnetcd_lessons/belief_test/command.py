@@ -63,7 +63,7 @@ def review(form: str, number: int) -> int:
         from learnetcd_tui.guide import Guide, Page  # the TUI takes a while to import
         from learnetcd_tui.main import run_on_screen
 
-        text = f"{one.question}\n\n{said} Press n to step through the run."
+        text = f"{one.question}\n\n{said} Press → to step through the run."
         guide = Guide([Page(f"Question {number}, {form} the course", text)])
         return run_on_screen(pages.played(answer_sheet.scene_of(one)), light=False, guide=guide)
     run, asked_at = answer_sheet.played(one)

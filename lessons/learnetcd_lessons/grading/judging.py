@@ -18,7 +18,6 @@ from learnetcd.simulator.decisions import SetRule
 from learnetcd.simulator.invariants import catalogue, name_of, title_of
 from learnetcd.simulator.language.scene_file import parse
 from learnetcd.simulator.setup import HOLD_PROPOSALS
-from learnetcd.simulator.share import code_of
 from learnetcd.text import read_text
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -39,8 +38,6 @@ from learnetcd_lessons.grading import answer_sheet, explanations, judge_process
 from learnetcd_lessons.grading.folder import path_of, stub
 
 RECORDING = ".recording"
-LONGEST_CODE = 240
-"""The length of the longest share code that is short enough to display."""
 
 
 def judge(folder: Path, id_: str) -> ExerciseResult:
@@ -138,7 +135,7 @@ def judge_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> Exer
         return verdict
     said = with_reasons(verdict, run)
     if not exercise.hidden_rule:  # the TUI would reveal it
-        said += f"\n{to_watch(run, path)}"
+        said += f"\n{to_watch(path)}"
     return replace(verdict, sentence=said)
 
 
@@ -247,11 +244,8 @@ def not_broken(exercise: BreakIt, run: Run, acts: int) -> str:
     return ""
 
 
-def to_watch(run: Run, path: Path) -> str:
-    """Return the command that opens a run in the TUI, by share code or, if too long, by file."""
-    code = code_of(run.setup, run.decisions)
-    if len(code) <= LONGEST_CODE:
-        return f"Watch it: learnetcd tui --recording {code}"
+def to_watch(path: Path) -> str:
+    """Return the command that opens a learner's scene or recording in the TUI."""
     kind = "recording" if path.suffix == RECORDING else "scene"
     return f"Watch it: learnetcd tui --{kind} {path.parent.name}/{path.name}"
 

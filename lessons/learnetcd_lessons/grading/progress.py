@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, field, fields
 from pathlib import Path
 from types import NoneType
@@ -87,6 +88,20 @@ class Progress:
                 f"{path} is corrupt. Delete it and run `learnetcd lesson start {self.folder}`, "
                 "which keeps your files. Then `learnetcd lesson check --all` rebuilds progress."
             ) from None
+
+    @contextmanager
+    def locked(self) -> Iterator[None]:
+        """Lock the folder and read the file again, so that concurrent updates are not lost."""
+        import fcntl  # not available in a browser, which has only one process
+
+        descriptor = os.open(self.folder, os.O_RDONLY)
+        try:
+            with suppress(OSError):  # some network file systems cannot lock a directory
+                fcntl.flock(descriptor, fcntl.LOCK_EX)
+            self.refresh()
+            yield
+        finally:
+            os.close(descriptor)
 
     def save(self) -> None:
         """Write the file atomically, so that other processes never read a partial file."""

@@ -166,6 +166,7 @@ def remark(standing: Standing) -> str:
 def outcome(id_: str, verdict: ExerciseResult) -> str:
     """The result of a check."""
     heading = f"{'Done' if verdict.passed else 'Not yet'}: {id_} {title_of(id_)}"
+    heading += " (optional)" * is_optional(id_)
     lines = [heading, fitted(verdict.sentence)]
     if verdict.printed.strip():
         lines += ["", "Output:", verdict.printed.rstrip()]

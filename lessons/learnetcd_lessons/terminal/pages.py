@@ -46,7 +46,7 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.messages import part_text, title_with_note
 from learnetcd_tui.guide import Answered, Guide, Page
 
-STEP = " Press n to step through it."
+STEP = " Press → to step through it."
 
 
 def guide(chapter: Chapter, here: Path | None) -> Guide:
@@ -100,7 +100,7 @@ def pages(chapter: Chapter, notebook: Notebook) -> Iterator[Page]:
                     title, texts = paragraph.lstrip("# "), []
             case lesson.Played(name):
                 scene = chapter.scene(name)
-                texts.append(f"{scene.claim} Press n to step through it.")
+                texts.append(f"{scene.claim} Press → to step through it.")
                 yield Page(title, "\n\n".join(texts), opens=partial(played, scene))
                 texts = []
             case lesson.Asked(name):
@@ -112,7 +112,7 @@ def pages(chapter: Chapter, notebook: Notebook) -> Iterator[Page]:
                 yield from exercise_pages(chapter, chapter.exercise(name), notebook)
                 texts = []
             case lesson.Defended(text, name):
-                said = f"{text} Press n to step through the run."
+                said = f"{text} Press → to step through the run."
                 yield Page(
                     title, "\n\n".join([*texts, said]), opens=partial(played, chapter.scene(name))
                 )
@@ -227,7 +227,7 @@ def looking(
         recording = session.recording()
         verdict = judge_run(chapter, exercise, Run(recording.setup, recording.decisions))
         if verdict.passed and notebook.done(id_, verdict, session):
-            return f"{verdict.sentence} Press ) for the next page."
+            return f"{verdict.sentence} Press PgDn for the next page."
         return verdict.sentence
 
     return looks
@@ -244,7 +244,7 @@ def round_page(title: str, id_: str, number: int, one: Round, notebook: Notebook
             return no_option(len(options))
         given[:] = [place]
         notebook.answer(id_, number, ascii_uppercase[place])
-        said = f"You chose: {options[place].text}. Press n to step through the run."
+        said = f"You chose: {options[place].text}. Press → to step through the run."
         return said, played(answer_sheet.scene_of(one))
 
     def looks(session: Session) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 from learnetcd_tui.canvas import Line, cut, scrolled, wrap
 from learnetcd_tui.guide import Page
@@ -29,7 +30,10 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     guide = picture.guide
     if guide is None:
         return []
-    text, verdict = text_lines(guide.page, width), verdict_lines(guide.said, width)
+    page, said = guide.page, guide.said
+    if picture.stage is None:
+        page, said = replace(page, text=for_inspect(page.text)), for_inspect(said)
+    text, verdict = text_lines(page, width), verdict_lines(said, width)
     keys = " PgDn next page   PgUp previous"
     keys += "   a answer" if guide.page.asks else ""
     foot = Line(keys, "key").right(f"{guide.place + 1} of {len(guide.pages)} ", width, "dim")
@@ -41,6 +45,11 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
         return [*fill(scrolled(verdict, skip, height - 1), height - 1), foot]
     shown = scrolled(text, skip, above)
     return [*fill([*shown, Line("─" * width, "rule"), *verdict], height - 1), foot]
+
+
+def for_inspect(text: str) -> str:
+    """Name Inspect's key for stepping, because the arrow keys only move the selection there."""
+    return text.replace("Press → to", "Press n to")
 
 
 def next_screen(picture: Picture, width: int, height: int) -> int:
