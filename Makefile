@@ -1,5 +1,5 @@
 # `make tui`, `make lab` and `make test` need only Python 3.11 or newer.
-# To use another Python, in a virtual environment of its own: `PYTHON=python3.12 make test`.
+# To use another Python, in a separate virtual environment: `PYTHON=python3.12 make test`.
 
 PYTHON ?= python3
 VENV = $(if $(filter python3,$(PYTHON)),.venv,.venv-$(notdir $(PYTHON)))
@@ -45,7 +45,7 @@ help:
 	@echo "make format       format the code"
 	@echo "make hooks        run the quick checks before each commit"
 	@echo "make constraints  pin the newest versions of all dependencies for CI"
-	@echo "make clean        remove everything that make created"
+	@echo "make clean        remove all files that make created"
 
 tui: $(VENV)/installed
 	@$(BIN)/learnetcd tui $(ARGS)
@@ -95,7 +95,7 @@ lab-test: $(VENV)/installed-dev
 	$(call require,npm,npm)
 	$(PYTEST) -n 0 tests/lab $(ARGS)
 
-# Later versions of etcd write other bytes. These tests spend three quarters of their time waiting.
+# Later versions of etcd give different output. These tests spend three quarters of their time waiting.
 oracle: $(VENV)/installed-dev
 	$(call require,etcd,etcd-server)
 	$(call require,etcdctl,etcd-client)

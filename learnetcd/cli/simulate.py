@@ -184,7 +184,7 @@ class RunPrinter:
         self._shown: dict[str, str] = {}
 
     def progress(self) -> str:
-        """Describe how far a long command has come."""
+        """Describe a long command's progress."""
         return f"Simulating, now at {self.runner.world.now if self.runner else 0:,} ms"
 
     def watch(self, runner: SceneRunner, line: Line | None, error: str) -> None:

@@ -1,7 +1,7 @@
 """A Python client for etcd that fails over to another member when one is unavailable.
 
     async with Client(["http://127.0.0.1:2379", "http://127.0.0.1:22379"]) as etcd:
-        await etcd.set("/config/colour", "green")
+        await etcd.set("/config/color", "green")
         async for change in etcd.watch("/config", after=await etcd.now()):
             ...
 

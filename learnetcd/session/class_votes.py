@@ -1,7 +1,7 @@
 """Class votes in a run's narration: each question and its answers, at the step where they occurred.
 
     step 0    The class was asked: Who starts an election? A S1; B S2; C S3.
-    step 1    S2 stood for election in term 1: ...
+    step 1    S2 starts an election for term 1: ...
               The class answered: A 4, B 19, C 2. B is right: S2 is a candidate now, in term 1.
 
 The members' narration knows nothing about classes, so these sentences and timeline marks are merged

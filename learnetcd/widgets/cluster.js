@@ -1,13 +1,12 @@
 // @ts-nocheck
-// What a browser does for a cluster. Python draws each picture whole (`panes.py`, `figures/`) and
-// sends it when a step is done. Here one picture takes the place of the one before: what has the same
-// name in both (`data-id`) moves from where it was to where it is, a new message leaves its sender, one
-// that is gone arrives. And here keys and clicks are told to Python. Nothing here knows what they mean.
-// On a page of the book there is no Python: a table of frames is asked in its place.
+// The browser side of the Inspect widget. Python renders each picture (`panes.py`, `figures/`) and sends
+// it after each step. This script animates the transition: elements with the same `data-id` move to their
+// new positions, new messages leave their senders, and delivered ones arrive. It forwards keys and clicks
+// to Python without interpreting them. In the book, a table of recorded frames replaces Python.
 
-const STEP_MS = 350; // how long things move after a step
-const PULSE_MS = 200; // how often a cluster that runs is asked to go on
-const LOOK_MS = 1000; // how often real members are asked whether a client has come
+const STEP_MS = 350; // the duration of a step's animation
+const PULSE_MS = 200; // the interval between steps of a running cluster
+const LOOK_MS = 1000; // the interval at which real members are polled for client requests
 
 export default {
   // Once for each cluster on the page, however many views of it there are.
@@ -28,7 +27,7 @@ export default {
     root.className = "learnetcd";
     root.tabIndex = 0;
     root.setAttribute("role", "group");
-    root.dataset.lmSuppressShortcuts = "true"; // the notebook's own keys are silent in here
+    root.dataset.lmSuppressShortcuts = "true"; // disables the notebook's shortcuts in the widget
     root.innerHTML = '<div class="said" role="status" aria-live="polite"></div><div class="page"></div>';
     el.appendChild(root);
     const [said, page] = root.children;
@@ -70,12 +69,12 @@ export default {
       const { key, target } = event;
       if (event.ctrlKey || event.metaKey || event.altKey || !model.get("shown").keys.includes(key)) return;
       if (target.tagName === "INPUT" && key !== "Escape") {
-        // It is being typed. A notebook keeps Enter from sending a form, so it is sent here.
+        // The user is typing. A notebook prevents Enter from submitting a form, so submit it here.
         if (key === "Enter") event.preventDefault(), target.form.requestSubmit();
         return;
       }
       const isPressed = key === " " || key === "Enter";
-      if (isPressed && target.closest("button, summary")) return; // the browser makes a click of it
+      if (isPressed && target.closest("button, summary")) return; // the browser turns it into a click
       if (isPressed && target.matches(IN_PICTURES)) tell(event, { target: target.dataset.target });
       else tell(event, { key });
     });
@@ -89,13 +88,13 @@ export default {
 const PRESSED = "[data-key], [data-target], button[data-act]";
 const IN_PICTURES = ".member, .entry"; // these can be reached with Tab, too
 
-// The place of a pane; made when it is first shown. What opens only when somebody opens it is a fold.
+// A pane's container, created when it is first shown. Panes that open on request are collapsible.
 function bodyOf(page, { name, title, folded }) {
   const found = page.querySelector(`.pane-${name} > .body`);
   if (found) return found;
   const pane = document.createElement(folded ? "details" : "section");
   pane.className = `pane pane-${name}`;
-  pane.style.setProperty("--place", name); // in the style sheet's plan of the page
+  pane.style.setProperty("--place", name); // its area in the style sheet's grid
   if (title) {
     pane.setAttribute("aria-label", title);
     pane.appendChild(document.createElement(folded ? "summary" : "h3")).textContent = title;
@@ -106,7 +105,7 @@ function bodyOf(page, { name, title, folded }) {
   return body;
 }
 
-// One text in place of another; who had the keyboard has it again.
+// Replaces the content, and restores the keyboard focus.
 function fill(body, text, greyed, way, time) {
   if (body.shown === text && body.greyed === greyed) return;
   Object.assign(body, { shown: text, greyed });
@@ -121,9 +120,9 @@ function fill(body, text, greyed, way, time) {
   for (const node of greyed ? body.querySelectorAll("button") : []) {
     if (!node.matches(greyed)) continue;
     node.setAttribute("aria-disabled", "true");
-    node.tabIndex = -1; // a click says what it needs
+    node.tabIndex = -1; // operated by clicking
   }
-  // Where nothing in a picture can be chosen, it is one thing: its title, and its words.
+  // A picture without selectable elements is exposed as one image, with a title and a description.
   if (greyed) for (const svg of body.querySelectorAll("svg")) svg.setAttribute("role", "img");
   for (const part of body.querySelectorAll("svg[role=img] > :not(title, desc)")) {
     part.setAttribute("aria-hidden", "true");
@@ -140,7 +139,7 @@ function sameAs(body, wanted) {
   return [...body.querySelectorAll(PRESSED)].find(isSame);
 }
 
-// From the old picture to the new one.
+// Animates the transition from the old picture to the new one.
 function move(old, svg, way, time) {
   const timing = { duration: time, easing: time < STEP_MS ? "linear" : "ease-in-out" };
   const [source, goal] = way === "on" ? ["from", "to"] : ["to", "from"];
@@ -167,7 +166,7 @@ function move(old, svg, way, time) {
   }
 }
 
-// `translate(3,4)` of a picture, as a style sheet says it.
+// Converts an SVG `translate(3,4)` to CSS syntax.
 function place(node) {
   return point(/^translate\((.*)\)$/.exec(node.getAttribute("transform"))?.[1]);
 }
@@ -180,7 +179,7 @@ function quiet() {
   return matchMedia("(prefers-reduced-motion: reduce)").matches;
 }
 
-// Light or dark, as the notebook, the book or else the system is; and on when that changes.
+// Follows the light or dark theme of the notebook, the book or the system, including later changes.
 function followGround(root) {
   const system = matchMedia("(prefers-color-scheme: dark)");
   const follow = () => {

@@ -1,6 +1,6 @@
 """The methods with which a notebook cell controls and inspects a cluster.
 
-    c.forward()                 S2 votes for itself and stands in term 1 ...   [Raft §5.2]
+    c.forward()                 S2 starts an election for term 1 ...   [Raft §5.2]
     c.run_until("leader")       leader: true at 1422 ms, step 7.
     c.put(2, "x", "1")          S2 appends entry 1 ...
     c.why("S2", 1)              x=1 is not committed. ...

@@ -1,5 +1,5 @@
-// The question: with a button for each option while it is open, later with the counts. Color is never
-// the only sign, and a screen reader hears each question and each result once.
+// The question card: a button for each option while the vote is open, and then the counts. Color is never
+// the only indicator, and a screen reader announces each question and each result once.
 
 export const letter = (option) => String.fromCharCode(65 + option);
 
@@ -62,7 +62,7 @@ function counted(words, option, own, { counts, right }) {
   return made;
 }
 
-// The letter of an option, its words, and below them what there is to say about it.
+// An option's letter and text, with any explanation below them.
 function row(kind, words, option, notes) {
   const made = document.createElement(kind);
   made.append(span("letter", letter(option)), span("words", words));

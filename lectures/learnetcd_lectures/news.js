@@ -1,6 +1,6 @@
-// Follows the room's news, and reconnects when the connection is lost.
+// Follows the room's event stream, and reconnects when the connection is lost.
 
-export const SILENCE_MS = 40_000; // then the connection is lost: the server sends a beat every 15 seconds
+export const SILENCE_MS = 40_000; // the connection timeout; the server sends a heartbeat every 15 seconds
 export const AGAIN_MS = 1000;
 
 /**
@@ -9,7 +9,7 @@ export const AGAIN_MS = 1000;
  * @param {() => void} onLost
  */
 export function follow(secret, handlers, onLost) {
-  let room = ""; // the name of the room, and how many of its news are here
+  let room = ""; // the room's name, and the number of its events received so far
   let has = 0;
   const connect = () => {
     const source = new EventSource(`/news?room=${room}&after=${has}&secret=${secret}`);
@@ -18,9 +18,9 @@ export function follow(secret, handlers, onLost) {
       source.close();
       clearInterval(watchdog);
       onLost();
-      setTimeout(connect, AGAIN_MS * (1 + Math.random())); // not all pages at the same moment
+      setTimeout(connect, AGAIN_MS * (1 + Math.random())); // jitter, so that pages do not reconnect at once
     };
-    // By the clock: a phone that was asleep had no timers.
+    // Compare with the clock, because timers do not run while a phone sleeps.
     const watchdog = setInterval(() => Date.now() - heardAt > SILENCE_MS && lose(), AGAIN_MS);
     for (const kind of ["beat", ...Object.keys(handlers)]) {
       source.addEventListener(kind, (event) => {

@@ -1,5 +1,5 @@
-// A student's page. It follows the room's news, and keeps what it showed after each piece of them:
-// so the student can step back. It shows the same stage as the projector. A page whose address has
+// A student's page. It follows the room's events, and keeps the state after each one
+// so that the student can step back. It shows the same stage as the projector. A page whose address has
 // the lecturer's secret also gets notes and counts.
 
 import widget from "/cluster.js";
@@ -10,12 +10,12 @@ import { AGAIN_MS, follow, press, SILENCE_MS } from "/news.js";
 const secret = /^\/notes\/(.+)/.exec(location.pathname)?.[1] ?? "";
 const find = (name) => document.getElementById(name);
 
-let states = []; // {shown, question, result, hasMoved}, as each was on show
-let at = -1; // the state that the student looks at
-let votes = {}; // the option that the student has chosen, by the number of the question
+let states = []; // {shown, question, result, hasMoved}, as each was displayed
+let at = -1; // the index of the displayed state
+let votes = {}; // the student's selected options, by question number
 let unsent = null; // a vote that the server does not have yet
 let isSending = false;
-let isOver = false; // until the lecturer takes the class up again
+let isOver = false; // until the lecturer resumes the class
 
 // --- the news ------------------------------------------------------------------------------------
 
@@ -45,7 +45,7 @@ function learn(news) {
   if (news.shown) {
     const { scene, step, panes: before } = last.shown ?? {};
     const panes = { ...before, ...news.shown.panes };
-    // Only time has passed: that is no step to go back to.
+    // Only time has passed, so this does not count as a step.
     if (last.hasMoved && news.shown.scene === scene && news.shown.step === step) states.pop();
     states.push({ ...last, shown: { ...news.shown, panes }, hasMoved: true });
   } else if (news.question) {
@@ -53,7 +53,7 @@ function learn(news) {
   } else if (news.result) {
     states.push({ ...last, result: news.result, hasMoved: false });
   }
-  // A student who looks back stays there, until the lecturer asks the room.
+  // A student who has stepped back stays there until the lecturer asks a question.
   if (wasNow || news.question) at = states.length - 1;
   soon();
 }
@@ -65,7 +65,7 @@ function vote(number, option) {
   send();
 }
 
-// One vote at a time: of two on their way, the wrong one could arrive last.
+// Send one vote at a time, because two votes in flight could arrive out of order.
 async function send() {
   if (isSending || !unsent) return;
   isSending = true;
@@ -135,7 +135,7 @@ function showNext({ next }) {
   if (next) showOn(preview, next);
 }
 
-// What a notebook calls the model: the picture on show, and who wants to know of the next one.
+// The widget's model, as in a notebook: the displayed picture and its listeners.
 const TITLES = { story: "What happened", ring: "Members and messages", logs: "Logs" };
 const cluster = { shown: null, drawAgain: null };
 function drawCluster(shown) {

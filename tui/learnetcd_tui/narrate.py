@@ -5,7 +5,7 @@ r"""The controller without the TUI: reads lines of keys, and prints sentences an
     S2 F t0 v. c0 []
     S3 F t0 v. c0 []
     > n
-    S2 stood for election in term 1: its timer ran out. [Raft §5.2]
+    S2 starts an election for term 1: its timer expired. [Raft §5.2]
     ...
 
 This mode is for screen readers, pipes and tests. It uses no boxes or color, prints one sentence per

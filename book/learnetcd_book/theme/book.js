@@ -1,10 +1,10 @@
-// The stepper on a page without a Python kernel. `learnetcd book` puts the widget's own script before
-// this one, into the same file. This part answers the widget in place of Python, from a recorded run.
-// Each run is a file of its own (made by `frames.py`), which is loaded when the reader unfolds it.
+// The stepper on a page without a Python kernel. `learnetcd book` appends this script to the widget's.
+// It serves the widget's requests from a recorded run, in place of Python. Each run is a separate file
+// (written by `frames.py`), which is loaded when the reader expands it.
 
 const PULSES_A_STEP = 5; // while a run plays: one step a second
 
-// What a notebook calls the model: the state on show, the listeners, and a receiver for key presses.
+// The widget's model, as in a notebook: the displayed state, its listeners, and a handler for key presses.
 function recorded(run) {
   const { step: steps } = run.walks;
   const listeners = new Set();
@@ -72,7 +72,7 @@ function recorded(run) {
 const here = document.currentScript.src;
 const waiting = new Map();
 
-// The file of a run calls this function. (A page that was opened as a file may load scripts only.)
+// Each run's file calls this function, because a page opened from disk can load scripts but not fetch data.
 window.learnetcdRun = async (name, letters) => waiting.get(name)(await unpack(letters));
 
 function unpack(letters) {

@@ -1,12 +1,12 @@
-// Python in the page, if the pages have it beside them (`learnetcd site`): a cluster that does all that a
-// notebook's does. Python starts with the first stepper that the reader opens, in a worker, so that the page
-// still scrolls and answers while Python computes. Until then a recorded run answers.
+// Runs Python in the page (`learnetcd site`), so that a cluster is as interactive as in a notebook. Python
+// starts when the reader opens the first stepper, and runs in a worker to keep the page responsive. Until
+// it is ready, a recorded run serves the widget.
 
 const NO_SERVER =
   "Python could not start: these pages must come from a web server that serves .mjs files as text/javascript.";
 
 let python;
-let starts = 0; // how often Python was started: each time it has forgotten all clusters
+let starts = 0; // how many times Python has started; each restart loses all clusters
 
 // Sends a request to Python (`in_page.py`), and waits for the reply. Python is stopped if it takes too long.
 async function ask(request, longestMs = Infinity) {
@@ -30,7 +30,7 @@ async function ask(request, longestMs = Infinity) {
 function startPython() {
   starts += 1;
   return new Promise((resolve, reject) => {
-    if (location.protocol === "file:") throw new Error(NO_SERVER); // browsers say it in other words
+    if (location.protocol === "file:") throw new Error(NO_SERVER); // clearer than the browser's error
     const worker = new Worker(new URL("python/worker.js", here), { type: "module" });
     const waiting = new Map();
     let requests = 0;
@@ -56,14 +56,14 @@ const QUEUED = "Python is still starting. Your action will follow in a moment.";
 
 let clusters = 0;
 
-// What a notebook calls the model: first a recorded one; from Python's start on the very cluster. `request`
-// opens it. After each reply, `told` gets what else the reply says: a share code, and a verdict.
+// The widget's model: a recording until Python starts, and then the cluster that `request` opens.
+// After each reply, `told` receives its other fields: a share code and a verdict.
 function alive(first, request, told = () => {}) {
   const cluster = clusters++;
   const listeners = new Set();
   const tell = () => listeners.forEach((listener) => listener());
   let shown;
-  let open = 0; // in which start of Python it was opened
+  let open = 0; // the value of `starts` when it was opened
   first.on("change:shown", tell);
   const hear = async (message) => {
     python ??= startPython();
@@ -83,7 +83,7 @@ function alive(first, request, told = () => {}) {
     tell();
     told(reply);
   };
-  // Until Python is ready, the recording serves steps. Anything else, and all that follows it, is queued.
+  // Until Python is ready, the recording serves steps. Anything else, and every message after it, is queued.
   let [isStarting, isQueuing] = [true, false];
   const early = (state) => {
     if (!isStarting || !state.stage) return state;
@@ -109,7 +109,7 @@ function alive(first, request, told = () => {}) {
   };
 }
 
-// A model that shows one sentence, for a run of which nothing is recorded.
+// A model that shows one sentence, for a run that has no recording.
 function saying(said) {
   const body = `<p class="notice">${said.replace(/&/g, "&amp;").replace(/</g, "&lt;")}</p>`;
   const panes = [{ name: "head", title: "", folded: false, body }];
@@ -117,10 +117,10 @@ function saying(said) {
   return { get: () => shown, on() {}, off() {}, send() {} };
 }
 
-const LAST = Number.MAX_SAFE_INTEGER; // a step behind the end of each run
+const LAST = Number.MAX_SAFE_INTEGER; // a step past the end of any run
 const STARTS = "Starting Python in your browser. This takes a few seconds.";
 
-// A stepper that Python answers: of a recorded run, of the run in the page's address, or of an exercise.
+// A stepper backed by Python, for a recorded run, the run in the page's URL, or an exercise.
 async function live(details) {
   const { run: name, tries, shared, title = "A shared run" } = details.dataset;
   const link = Object.assign(document.createElement("a"), { textContent: "Link to this run at this step" });
@@ -141,7 +141,7 @@ async function live(details) {
     if (!code) return saying("This URL has no share code after the #.");
     model = alive(saying(STARTS), () => ({ code, title, step: Number(step ?? LAST) }), told);
   }
-  details.querySelector("summary").after(verdict); // above the cluster, where it is seen at each step
+  details.querySelector("summary").after(verdict); // above the cluster, so that it stays visible
   model.started.then(
     () => {
       details.classList.add("alive");

@@ -1,22 +1,12 @@
-// Exercises in a page with Python: the reader writes code, or acts on a cluster, and Python judges it. The
-// reader's files stay in this browser. They can be taken along, to the terminal and back.
+// Exercises in a page with Python: the reader writes code or controls a cluster, and Python checks the
+// result. The reader's files are stored in the browser, and can be exported and imported.
 
-const LONGEST_MS = 60_000; // the page stops code that computes longer than this
+const LONGEST_MS = 60_000; // the page stops code that runs longer than this
 
 function element(name, options = {}, ...children) {
   const made = Object.assign(document.createElement(name), options);
   made.append(...children);
   return made;
-}
-
-// A share code in a verdict becomes a link to its run.
-function withLinks(text) {
-  const said = element("p", { className: "verdict" });
-  for (const part of text.split(/(learnetcd tui --recording LE1-[\w-]+)/)) {
-    const [, code] = part.match(/(LE1-[\w-]+)$/) ?? [];
-    said.append(code ? element("a", { href: new URL(`../run.html#${code}`, here).href }, "open the run") : part);
-  }
-  return said;
 }
 
 let aceLoaded;
@@ -62,7 +52,8 @@ async function writeHere(details) {
     editor.set(text);
   };
   const say = ({ done, said, printed, run, contrast }) => {
-    reply.replaceChildren(withLinks(done === undefined ? said : `${done ? "Done" : "Not yet"}: ${said}`));
+    const text = done === undefined ? said : `${done ? "Done" : "Not yet"}: ${said}`;
+    reply.replaceChildren(element("p", { className: "verdict" }, text));
     if (printed) reply.append(element("pre", {}, printed));
     failure.replaceChildren();
     if (!run) return;
@@ -99,7 +90,7 @@ for (const details of document.querySelectorAll("details[data-writes]")) {
   details.addEventListener("toggle", () => writeHere(details), { once: true });
 }
 
-// The first answer to a quiz counts, as on paper. (A `toggle` does not bubble, so it is caught above.)
+// Only the first answer to a quiz counts. A `toggle` event does not bubble, so it is captured.
 for (const group of document.querySelectorAll("[data-answers]")) {
   const [exercise, question] = group.dataset.answers.split(" ");
   const answer = ({ target }) => {
@@ -111,7 +102,7 @@ for (const group of document.querySelectorAll("[data-answers]")) {
   group.addEventListener("toggle", answer, true);
 }
 
-// --- the reader's files, taken along --------------------------------------------------------------
+// --- export and import ----------------------------------------------------------------------------
 
 for (const place of document.querySelectorAll(".own-files")) {
   const reply = element("p", { role: "status" });

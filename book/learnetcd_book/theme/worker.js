@@ -1,10 +1,10 @@
-// Python beside a page: a worker that loads it, and passes requests on (`in_page.py`). A worker, so that the
-// page still scrolls and answers while Python computes.
+// A worker that loads Python and forwards the page's requests to it (`in_page.py`), so that the page stays
+// responsive while Python runs.
 import { loadPyodide } from "./pyodide.mjs";
 
 const started = (async () => {
   const python = await loadPyodide({ packages: [] });
-  // The reader's folder of lessons stays in this browser.
+  // The reader's lesson folder is persisted in the browser.
   const { FS } = python;
   FS.mkdir("/lessons");
   FS.mount(FS.filesystems.IDBFS, { autoPersist: true }, "/lessons");
@@ -14,7 +14,7 @@ const started = (async () => {
   return python.pyimport("learnetcd_book.in_page");
 })();
 
-// One after the other, in the order in which they were sent.
+// Requests are handled one at a time, in order.
 let last = started;
 addEventListener("message", ({ data: { id, request } }) => {
   last = last.then(async () => {

@@ -1,7 +1,7 @@
 """A client for etcd's v3 API, whose key space is separate from that of the v2 API.
 
     async with Client(["http://127.0.0.1:2379", "http://127.0.0.1:22379"]) as etcd:
-        await etcd.put("/config/colour", "green")
+        await etcd.put("/config/color", "green")
         found = await etcd.get("/config/", prefix=True)
         async for change in etcd.watch("/config/", prefix=True, after=found.revision):
             ...

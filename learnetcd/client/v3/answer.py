@@ -4,7 +4,7 @@
     found.revision               41: a watch after it misses nothing
     [pair.value for pair in found]
 
-    found = await etcd.get("/config/colour")
+    found = await etcd.get("/config/color")
     found.value                  "green"; None if there is no such key
 
 This client raises the same errors as the v2 client (`learnetcd.client.answer`), plus

@@ -129,7 +129,7 @@ def reject_learnetcd_flags(args: Namespace) -> None:
 
 
 def article_of(args: Namespace, folder: Path) -> list[LocalMember]:
-    """The article's cluster, which has no settings."""
+    """The tutorial cluster, which has no settings."""
     for flag, value in (
         ("--size", args.size),
         ("--profile", args.profile),

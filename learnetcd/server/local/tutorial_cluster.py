@@ -1,20 +1,20 @@
-r"""The tutorial cluster: the three hosts of the article about etcd, on this machine.
+r"""The tutorial cluster: the three hosts of a published etcd tutorial, on this machine.
 
     etcd-0-8     172.16.0.8      here 127.16.0.8
     etcd-0-17    172.16.0.17     here 127.16.0.17
     etcd-0-14    172.16.0.14     here 127.16.0.14
 
 A member's ID is a hash of its advertised peer URLs and the cluster token, so reproducing the
-article's IDs (2d2e457c6a1a76cb, d2d2e9fc758e6790, 56e0b6dad4c53d42) requires the 172.16.0.x URLs.
+tutorial's IDs (2d2e457c6a1a76cb, d2d2e9fc758e6790, 56e0b6dad4c53d42) requires the 172.16.0.x URLs.
 The members advertise those URLs but listen on loopback addresses, and routes map each advertised
 URL to its real address:
 
     ETCD_PEER_ROUTES="http://172.16.0.17:2380=http://127.16.0.17:2380,..."
 
-`Differs:` from the files of the article: the data directories, the loopback addresses, and that
-line. Clients get the loopback addresses, too, because 172.16.0.x does not exist here. Only the
-first host, on which the article types its commands, also listens on 127.0.0.1. But all of them
-advertise that address, as in the article. So `cluster-health` asks the first host about all three.
+The files match the tutorial's, except for the data directories, the loopback addresses and that
+line. Clients get the loopback addresses too, because 172.16.0.x does not exist here. Only the first
+host, on which the tutorial runs its commands, also listens on 127.0.0.1. Because all three
+advertise that address, as in the tutorial, `cluster-health` checks the first host three times.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from learnetcd.server.local.local_member import OURS, LocalMember
 HOSTS = {"etcd-0-8": "16.0.8", "etcd-0-17": "16.0.17", "etcd-0-14": "16.0.14"}
 """Each host, and its address without the first number."""
 PROMPT = "etcd-0-8"
-"""The host on which the article's commands are run."""
+"""The host on which the tutorial's commands are run."""
 TYPED_AT = "http://127.0.0.1:2379"
 """The default address of etcdctl."""
 
@@ -54,7 +54,7 @@ ETCD_INITIAL_CLUSTER_STATE="new"
 ETCD_STRICT_RECONFIG_CHECK="true"
 #ETCD_ENABLE_V2="true"
 
-# Not in the article: the addresses of the other hosts on this machine.
+# Not in the tutorial: the addresses of the other hosts on this machine.
 ETCD_PEER_ROUTES="{routes}"
 """
 

@@ -190,7 +190,7 @@ class WatchStream:
         self._watchers.pop(watch_id, None)
 
     def fail(self, error: Exception) -> None:
-        """End the stream after a bug: going on could leave a gap in the events."""
+        """End the stream after a bug: continuing could leave a gap in the events."""
         log_failed_request(path_of("Watch/Watch"), error)
         self._call.end(INTERNAL_ERROR)
 

@@ -1,7 +1,7 @@
 """Narration: a description of a run, with one sentence per event.
 
-    17   S2 votes for itself and stands in term 1: its election timer fired. It needs 2 votes.
-    18   S2's disk is done with batch 1: the promises that rest on it may leave.
+    17   S2 starts an election for term 1 and sends RequestVote: its election timer expired.
+    18   S2 completes an fsync and can now send any messages that waited for it.
 
 Sentences are not stored. Members emit trace events and runs are replayable, so to narrate some
 steps, this module replays just those steps with a tracer. The same steps always produce the same

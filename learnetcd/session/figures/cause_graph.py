@@ -1,7 +1,7 @@
 """The causal graph: the steps that led to an event, starting from the first action.
 
-    step 1  S2 stands  -->  step 3  S1 asked  -->  step 4  S1 votes  -->  step 5  S2 leads
-                       -->  step 6  S3 asked  -->  step 7  S3 votes  ......^
+    step 1  S2 times out  -->  step 3  S1 asked  -->  step 4  S1 votes  -->  step 5  S2 leads
+                          -->  step 6  S3 asked  -->  step 7  S3 votes  ......^
 
 A solid line connects a step to one that it caused, such as a send to its delivery or a write to its
 sync. A dashed line connects a vote or an acknowledgment to the step in which a quorum was reached.

@@ -10,7 +10,7 @@ and explanations require a `Session`, which `full()` returns; on a read-only ses
 
     Session            a cluster of ours: step it, rewind it, break it, ask it why
     AttachedSession    servers that run by themselves: watch them, or hold them at a gate
-    AttachedReplay     what those servers told so far: go back and forth in it
+    AttachedReplay     what those servers have reported so far, to step through
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
-"""Random workloads ("storms"): short random runs that put the log through many changes.
+"""Random workloads (`--storms`): short random runs that put the log through many changes.
 
-    storm 7      messages are lost, duplicated and reordered; occasionally a client reads or writes,
+    seed 7       messages are lost, duplicated and reordered; occasionally a client reads or writes,
                  a member loses power, or a member starts an election although there is a leader
-    storm 3, 6   the same, and the members also take snapshots and compact their logs
+    seed 3, 6    the same, and the members also take snapshots and compact their logs
 
-A storm's only purpose is to call a member's parts with as many different inputs as possible. It
+A run's only purpose is to call a member's parts with as many different inputs as possible. It
 checks no invariants; the swarm (`learnetcd check swarm`) does that, with many more kinds of faults.
 """
 
@@ -19,7 +19,7 @@ from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 
 STEPS = 400
-"""The length of a storm."""
+"""The length of a run."""
 
 BREWING = 950
 """The stream number for this module's random draws."""

@@ -72,7 +72,7 @@ def timeout_ms(plan: Plan, world: World) -> int:
     return TIMEOUT_ELECTIONS * plan.election_ms + begun_ms + (last - applied) * each_ms
 
 
-# -- mending -------------------------------------------------------------------------------------
+# -- recovery ------------------------------------------------------------------------------------
 
 
 def mending(world: World) -> Iterator[Decision]:

@@ -1,6 +1,6 @@
 """HTTP: one client's request and response, line by line, with the equivalent curl command.
 
-    c7 put msg=hello → S1   201 bytes asked, 310 told
+    c7 put msg=hello → S1
     curl -X PUT http://127.0.0.1:2379/v2/keys/msg -d value=hello
     > PUT /v2/keys/msg HTTP/1.1           put msg=hello
     > Content-Length: 11                  the body's length in bytes

@@ -5,7 +5,7 @@
       jobs/                  8
         1 = a             8→9, lives 4 s
     c12 watches /jobs and below
-    ▓╌╌╌╌╌ 9/1000 events from 1 on
+    ▓╌╌╌╌╌ 9/1000 events since 1
     9 set jobs/1=a · 8 create jobs/1=b · 7 set msg=hello
 
 The number is the etcd index of the key's last change; `8→9` means created at 8 and modified at 9. A

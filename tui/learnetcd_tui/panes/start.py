@@ -1,10 +1,10 @@
 """The start pane, which is the first thing that a newcomer sees in `learnetcd tui`.
 
-Press n to run the cluster above. Or choose with ↑↓ and Enter:
+Press n to run the cluster above, or select with ↑↓ and Enter:
  ▸ first-leader  A timer runs out, and two of three votes make a leader.
    one-write     A client writes a key. It is done when two disks have it.
    ...
-   lessons       Chapters with questions and exercises, beside a cluster.
+   lessons       Chapters with questions and exercises, next to a cluster.
    own cluster   Three members that do nothing until you press a key.
 """
 

@@ -1,7 +1,7 @@
 """The story: one sentence per event, with the newest at the bottom.
 
-    S2 stood for election in term 1: its timer fired.            Raft §5.2
-  * S1 voted for S2 in term 1: it has not voted in term 1.       Raft §5.2, §5.4.1
+    S2 starts an election for term 1: its timer expired.         Raft §5.2
+  * S1 votes for S2 in term 1: it has not voted in term 1.       Raft §5.2, §5.4.1
 
 A star marks the sentences from the last step. Each sentence cites the part of the paper that it
 illustrates, while the source pane shows the corresponding code. If the last step's sentences don't
