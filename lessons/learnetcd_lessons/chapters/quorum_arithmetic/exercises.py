@@ -16,6 +16,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
+from learnetcd_lessons.checks.goals import no_wipe, requiring
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -54,7 +55,7 @@ Once you've done it, try again without crashing anything.
         rule=QUORUM_RULE,
         near="The quorum is three, so leave no three running members connected to each other.",
     ),
-    goal=it_stands_still,
+    goal=requiring(it_stands_still, no_wipe()),
 )
 
 STOP_FIVE = MakeIt(
@@ -69,7 +70,7 @@ groups enough this time? A partition can have more than two, as in `cut 1|2|345`
         rule=QUORUM_RULE,
         near="The quorum is three, so you need either three crashes or at least three groups.",
     ),
-    goal=it_stands_still,
+    goal=requiring(it_stands_still, no_wipe()),
 )
 
 # --- predict --------------------------------------------------------------------------------------
