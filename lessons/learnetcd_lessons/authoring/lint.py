@@ -117,7 +117,9 @@ def _scenes(chapter: Chapter) -> Iterator[str]:
     with suppress(UserError):
         if not chapter.scenes_played():
             yield "lesson.md needs a scene, because a chapter opens on its first one"
-        for name in chapter.scenes_played():
+        # Retired quizzes are not shown, but their feedback still names scenes.
+        wrong = (o for quiz in chapter.quizzes for o in quiz.options if isinstance(o, Wrong))
+        for name in dict.fromkeys([*chapter.scenes_played(), *(o.refuted_by for o in wrong)]):
             with suppress(UserError):
                 chapter.scene(name)
                 continue

@@ -282,10 +282,11 @@ class Chapter:
         return parse(name, self.scene_text(name))
 
     def scenes_played(self) -> tuple[str, ...]:
-        """The scenes that its text, its quizzes and its statements name, in their order."""
+        """The scenes that its text, its current quizzes and its statements name, in order."""
         parts = lesson.parse(self.text("lesson.md"))
         named = [part.scene for part in parts if isinstance(part, lesson.Played)]
-        wrong = [o for quiz in self.quizzes for o in quiz.options if isinstance(o, Wrong)]
+        asked = (quiz for quiz in self.quizzes if not self.is_retired(quiz))
+        wrong = [o for quiz in asked for o in quiz.options if isinstance(o, Wrong)]
         refuting = [option.refuted_by for option in wrong]
         return tuple(dict.fromkeys([*named, *refuting, *(one.scene for one in self.statements)]))
 
