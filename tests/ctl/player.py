@@ -105,7 +105,7 @@ class Player:
                 expected = [step["expect"], *([step["also"]] if "also" in step else [])]
                 said = f"{self._case['name']} step {number}: {step.get('args', step['op'])}"
                 if seen not in expected:
-                    assert seen == step["expect"], said
+                    assert seen == step["expect"], f"{said}: got {seen}, not {step['expect']}"
         finally:
             for process in self._started.values():
                 if process.poll() is None:

@@ -61,6 +61,7 @@ def test_a_command_line_prints_what_was_recorded_of_three_members(name, tmp_path
     try:
         cluster.wait_until_they_serve()
         cluster.wait_until_changes_are_allowed()
+        cluster.elected()  # a busy machine may have caused an election in the meantime
         Player(CTL, cluster, CASES[name], tmp_path, in_this_process).play()
     finally:
         cluster.kill_all()
