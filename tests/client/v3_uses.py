@@ -48,7 +48,7 @@ async def a_transaction(etcd: Client) -> None:
         assert bool(await etcd.txn(when=[condition])) == holds, condition
     done = await etcd.txn(then=[put("/a", "1"), get("/a"), delete("/lock")])
     assert [answer.count for answer in done.answers] == [0, 1, 1]
-    with pytest.raises(Refused, match="the cluster refuses: duplicate key given in txn request"):
+    with pytest.raises(Refused, match="rejected the request: duplicate key given in txn request"):
         await etcd.txn(then=[put("/a", "1"), delete("/a")])
 
 

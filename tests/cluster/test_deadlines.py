@@ -70,7 +70,7 @@ def others(calls, terms):
 def test_a_working_leader_that_lets_a_key_stay_is_noticed():
     calls = [9.0, 12.5, 13.5, 14.5, 15.5]
     (said,) = found(others(calls, [7] * 5), expired(90, 16.0))
-    assert "expired at index 90" in said
+    assert "expired late, at index 90" in said
     assert "the leader of term 7 kept serving other requests" in said
 
 

@@ -81,9 +81,7 @@ def test_a_watcher_that_is_told_twice_is_noticed():
 def test_a_gap_in_a_stream_is_noticed():
     history = a_history()
     history.streams = [[ONE, GONE]]
-    assert any(
-        one.startswith("stream 1 saw 2 events where 3 happened") for one in findings(history)
-    )
+    assert any(one.startswith("stream 1 saw 2 events instead of 3") for one in findings(history))
 
 
 def test_stores_that_differ_are_noticed():
@@ -183,4 +181,4 @@ def test_a_history_that_does_not_fit_is_drawn_beside_the_journals(
     assert check_cluster.run(Namespace(seed=1, minutes=1.0, etcd=0)) == 1
     said = capsys.readouterr().out
     assert f"{tmp_path}/trial-0-b.svg shows the response about /trial/0/b" in said
-    assert "c1 get trial/0/b: nothing there" in (tmp_path / "trial-0-b.svg").read_text("utf-8")
+    assert "c1 get trial/0/b: not found" in (tmp_path / "trial-0-b.svg").read_text("utf-8")

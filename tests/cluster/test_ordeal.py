@@ -29,7 +29,7 @@ def test_a_run_in_which_too_little_happened_does_not_count(capsys, monkeypatch):
     assert main(["check", "cluster", "--minutes", "1", "--seed", "5"]) == 1
     said = capsys.readouterr().out
     assert "seed 5" in said
-    assert "does not count" in said
+    assert "inconclusive" in said
 
 
 def test_what_is_found_is_said_and_the_journals_stay(capsys, monkeypatch, tmp_path):

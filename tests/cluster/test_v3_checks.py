@@ -147,7 +147,7 @@ def test_a_key_that_goes_with_its_lease_is_no_fault():
 
 def test_a_key_that_goes_before_its_lease_is_noticed():
     (found,) = findings(with_a_lease(seen=1.5))
-    assert found.startswith("l was gone at index 3 by 1.50")
+    assert found.startswith("l expired early: it was gone at index 3 by 1.50")
 
 
 def test_a_real_etcd_may_end_leases_of_its_successor():

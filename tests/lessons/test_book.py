@@ -93,8 +93,7 @@ def test_all_words_claims_and_beliefs_can_be_looked_up(pages: dict[str, Page]):
 
 def test_cells_show_what_they_printed_and_scenes_their_runs(book: Path):
     text = (book / "03_timers_and_votes.html").read_text()
-    assert "timers differ by up to" in text
-    assert "{1: 30}" in re.sub(r"<[^>]+>", "", text)
+    assert "timeouts of 1,000 to 1,000 ms: 30 of 30 split" in text
     assert "<title" in text
     assert "S2 becomes the leader of term 1" in text or "VIOLATED: election safety" in text
 

@@ -102,7 +102,7 @@ def test_memory_without_an_end_is_refused(tmp_path: Path):
     [
         ("    raise SystemExit\n", "SystemExit"),
         ("    return maybe\n", "NameError"),
-        ("    return\n", "True or False was expected"),
+        ("    return\n", "expected True or False"),
         ("  \tdef(:\n", "syntax error"),
         ("    import os\n    os._exit(0)\n", "exited before"),
     ],

@@ -66,7 +66,7 @@ def test_an_address_without_a_cluster_is_reported(
         assert cli.main(["demo", "lock", "--against", url]) == 2
     said = capsys.readouterr()
     assert said.out == f"Connecting to the cluster at {url} ...\n"
-    assert said.err.startswith(f"learnetcd: The cluster does not answer: {url}: ")
+    assert said.err.startswith(f"learnetcd: The cluster is not responding: {url}: ")
 
 
 @pytest.mark.parametrize("name", PLAYS)

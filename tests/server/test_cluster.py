@@ -409,7 +409,8 @@ def test_one_member_with_another_token_does_not_stop_the_others(folder, monkeypa
 
     trio.run(play)
     url = "http://127.0.0.1:[0-9]+"
-    assert any(re.match(f"{url} is in another cluster.*-token differs", line) for line in warned)
+    warning = f"{url} belongs to a different cluster.*-token must differ"
+    assert any(re.match(warning, line) for line in warned), warned
 
 
 async def answers_members(cluster, place):

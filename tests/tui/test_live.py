@@ -67,13 +67,13 @@ def test_a_proxy_is_chosen_and_asked_about_like_a_member(folder):
                 app.take_key(key, key if len(key) == 1 else None)
             app.take_key("question_mark", "?")
             await appears(app, pilot, "Why the proxy forwards to S")
-            assert "/v2/keys/msg waits for" in screen_text(app)
+            assert "/v2/keys/msg is waiting" in screen_text(app)
             assert curl.hangs
             app.take_key("v", "v")
             assert "proxy :" not in screen_text(app), "its past has no proxy"
             app.take_key("v", "v")
 
-        assert f"proxy :{session.proxy_url.rpartition(':')[2]} asks S" in play(app, then=watch)
+        assert f"proxy :{session.proxy_url.rpartition(':')[2]} tries S" in play(app, then=watch)
 
 
 def test_until_a_condition_holds_the_members_are_seen_to_run_and_space_stops_them(folder):
@@ -154,7 +154,7 @@ def test_however_the_application_ends_no_port_child_or_lock_stays(folder, tmp_pa
         arguments=("--live", "--data", str(folder)),
     )
     try:
-        terminal.wait_for("Real members, at http://127.0.0.1:")
+        terminal.wait_for("Real members at http://127.0.0.1:")
         curl = Curl(f"{urls[1]}/v2/keys/msg", "PUT", b"value=hello")
         terminal.wait_for("put msg=hello → S2")
         assert curl.hangs
@@ -192,7 +192,7 @@ def test_a_folder_of_our_own_goes_away_with_us_or_with_the_next_who_comes(
     terminal = Tmux(tmp_path / "tmux", 80, 24, TMPDIR=str(tmp_path), arguments=("--live",))
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     try:
-        terminal.wait_for("Real members, at http://127.0.0.1:")
+        terminal.wait_for("Real members at http://127.0.0.1:")
         (folder,) = tmp_path.glob("learnetcd-live-*")
         TemporaryFolder().release_and_remove()
         assert folder.exists(), "somebody has it"
@@ -238,8 +238,8 @@ def test_a_terminal_that_takes_nothing_does_not_hold_up_the_cluster(folder, tmp_
         ),
         (("--live", "--scene", "rafty"), "rafty"),
         (("--live", "--profile", "rafty"), "rafty"),
-        (("--attach", "http://127.0.0.1:1", "--live"), "--attach and --live don't go together"),
-        (("--attach", "http://127.0.0.1:1", "--seed", "2"), "--attach and --seed don't go"),
+        (("--attach", "http://127.0.0.1:1", "--live"), "--live cannot be used with --attach"),
+        (("--attach", "http://127.0.0.1:1", "--seed", "2"), "--seed cannot be used with --attach"),
         (("--live", "--ca-file", "/a.pem"), "--ca-file requires --attach"),
         (("--attach", "127.0.0.1:2379"), "expects a URL such as http://127.0.0.1:2379"),
         (("--attach", "http://[::1"), "expects a URL such as http://127.0.0.1:2379"),

@@ -195,11 +195,14 @@ def test_the_verdict_is_the_one_that_everybody_can_see(claim, rows, finding):
     ("rows", "complaint"),
     [
         ([(0, "ok", "read", 1)], "Event 0: process 0 completes a read that it never invoked"),
-        ([(0, "invoke", "read", 1), (0, "ok", "write", 1)], "Event 1: process 0 ends a write that"),
+        (
+            [(0, "invoke", "read", 1), (0, "ok", "write", 1)],
+            "Event 1: process 0 completes a write that",
+        ),
         ([(0, "invoke", "read", 1)] * 2, "Event 1: process 0 invokes an operation before"),
         ([(0, "begin", "read", 1)], "Event 0: expected the type invoke"),
-        ([(0, "invoke", "enqueue", 1)], "Event 0: 'enqueue' is not known; read, write, cas,"),
-        ([(0, "invoke", "cas", 1)], r"Event 0: its value is 1; \(old, new\) was expected"),
+        ([(0, "invoke", "enqueue", 1)], "Event 0: unknown operation 'enqueue'; expected one of"),
+        ([(0, "invoke", "cas", 1)], r"Event 0: expected the value \(old, new\), not 1"),
         ([(0, "invoke", 1)], "Event 0: expected process, type, f and value"),
         ([{"process": 0}], "Event 0: expected process, type, f and value"),
         (["invoke"], "Event 0: expected process, type, f and value"),

@@ -66,7 +66,7 @@ def test_a_finding_comes_home_as_a_recording(
     monkeypatch.chdir(tmp_path)
     monkeypatch.setitem(seeds.CHECKS, "swarm", swarm)
     assert main(["check", "swarm", "--on", cluster.scheduler_address]) == 1
-    assert "Seed 3 broke G1, at step 9" in capsys.readouterr().out
+    assert "Seed 3 violated G1 at step 9" in capsys.readouterr().out
     assert Path("swarm-3.recording").read_text() == "it"
 
 
@@ -97,7 +97,7 @@ def test_a_learners_code_stays_here(check: str, capsys: pytest.CaptureFixture[st
 
 
 def test_a_scheduler_without_a_worker_is_told():
-    told = pytest.raises(UserError, match=r"no worker\. .*: dask worker .* tcp://here:1")
+    told = pytest.raises(UserError, match=r"no workers\. .*: dask worker .* tcp://here:1")
     with (
         distributed.LocalCluster(n_workers=0, **ALONE) as empty,
         empty.get_client() as client,
@@ -130,7 +130,7 @@ def test_without_the_library_the_command_says_how_to_add_it(
 @pytest.mark.parametrize(
     ("theirs", "told"),
     [
-        ("0.0.9", "w1 has learnetcd 0.0.9; install 0.1.0"),
+        ("0.0.9", "w1 has learnetcd 0.0.9; install version 0.1.0"),
         (None, "w1 does not have learnetcd; install"),
     ],
 )

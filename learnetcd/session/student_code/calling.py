@@ -1,7 +1,7 @@
 """Calls your functions, and reports any error in one sentence that includes its line number.
 
     grant_vote, line 7 of mine.py: ZeroDivisionError: division by zero.
-    grant_vote, line 9 of mine.py: it gave None, and True or False was expected.
+    grant_vote, line 9 of mine.py: expected True or False, but it returned None.
     grant_vote, line 4 of mine.py: it did not finish within 500,000 steps.
 
 An error is raised as a failed assertion. In a cluster, it stops the member and appears as a

@@ -134,10 +134,10 @@ def test_ports_that_are_taken_are_one_sentence(capsys, tmp_path):
     ("words", "sentence"),
     [
         (["article", "--size=5"], "does not accept --size"),
-        (["article", "--etcd"], "with --etcd"),
-        (["article", "--tls"], "leave --tls out"),
-        (["article", "--own=raft.py"], "leave --own out"),
-        (["article", "--trace-stream"], "leave --trace-stream out"),
+        (["article", "--etcd"], "does not accept --etcd"),
+        (["article", "--tls"], "does not accept --tls"),
+        (["article", "--own=raft.py"], "does not accept --own"),
+        (["article", "--trace-stream"], "does not accept --trace-stream"),
         (["--profile=etcd-4"], "There is no profile 'etcd-4'"),
     ],
 )

@@ -69,7 +69,7 @@ def test_a_write_from_outside_hangs_until_the_step_at_which_it_is_applied_and_an
         curl = put(session, member, "msg", "hello")
         number = session.at_the_door()[0].request_id
         assert outcome_of(session, number) == "pending"
-        assert session.choices()[0].text == f"S{member} takes c{number}: put msg=hello"
+        assert session.choices()[0].text == f"S{member} receives c{number}: put msg=hello"
         while outcome_of(session, number) == "pending":
             assert curl.hangs
             applied = session.view().members[member - 1].applied_index

@@ -113,5 +113,5 @@ def test_an_etcd_is_drawn_from_its_own_pages():
 def test_what_a_watch_of_an_etcd_brings_is_a_sentence():
     event = {"action": "set", "node": {"key": "/x", "value": "1", "modifiedIndex": 6}}
     assert line_of(event, "S8e9e")["sentence"] == (
-        "S8e9e tells who watches: set /x=1 at etcd index 6."
+        "S8e9e notified its watchers: set /x=1 at etcd index 6."
     )

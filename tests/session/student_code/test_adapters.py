@@ -174,7 +174,7 @@ def test_the_swarm_runs_a_file_of_yours(tmp_path, monkeypatch, capsys):
     Path("mine.py").write_text(files.CUTS_WHAT_FOLLOWS, encoding="utf-8")
     assert cli.main(["check", "swarm", "--own", "mine.py", "--seed", "1"]) == 1
     said = capsys.readouterr().out
-    assert "Seed 1 broke" in said
+    assert "Seed 1 violated" in said
     assert "learnetcd check swarm --seed 1 --own mine.py" in said
 
 

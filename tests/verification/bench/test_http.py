@@ -61,7 +61,7 @@ def test_tls_is_asked_for_at_a_port_of_its_own(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setattr(http, "TLS_TURN_S", 0.2)
     figure = http.cost_of_tls(tmp_path)
     assert figure.value.endswith(" x")
-    assert "ours answers" in figure.how
+    assert "times as fast without TLS" in figure.how
 
 
 def test_a_server_starts_on_the_log_that_is_measured(
