@@ -1,7 +1,10 @@
 """`learnetcd lab` opens chapter 1 in a real JupyterLab."""
 
+import os
+import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 from playwright.sync_api import Page, expect
@@ -18,13 +21,17 @@ def test_the_first_page_is_the_notebook_of_chapter_1(tmp_path: Path, page: Page)
         env=alone_in(tmp_path) | {"JUPYTER_TOKEN": "let-me-in"},
         stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL,
+        start_new_session=True,
     )
     try:
-        # The command first generates every notebook.
         wait_until_it_answers(f"http://127.0.0.1:{port}/api", 5 * TIMEOUT_S)
         page.goto(f"http://127.0.0.1:{port}/?token=let-me-in")
         heading = page.locator(".jp-Notebook h1").first
         expect(heading).to_contain_text(chapter_by_number(1).title, timeout=TIMEOUT_S * 1000)
+        deadline = time.monotonic() + 5 * TIMEOUT_S
+        while not any(tmp_path.glob("raft/03_*/*.ipynb")):  # written in the background
+            assert time.monotonic() < deadline
+            time.sleep(0.1)
     finally:
-        server.terminate()
+        os.killpg(server.pid, signal.SIGTERM)
         server.wait(TIMEOUT_S)

@@ -191,9 +191,10 @@ def test_a_command_without_its_extra_says_what_to_type(
 
 def test_the_lab_becomes_jupyterlab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     begun: list[list[str]] = []
+    monkeypatch.setattr(lab.os, "fork", lambda: 4712)
     monkeypatch.setattr(lab.os, "execve", lambda _, words, __: begun.append(words))
-    monkeypatch.setattr(lab, "prepared", lambda _: tmp_path)
-    main(["lab", "--no-browser", "--port", "8931"])
+    main(["lab", str(tmp_path), "--no-browser", "--port", "8931"])
+    assert [path.name for path in tmp_path.glob("*/*.ipynb")] == [notebook.file_name(chapters()[0])]
     assert begun[0][1:4] == ["-m", "jupyterlab", f"--ServerApp.root_dir={tmp_path}"]
     assert begun[0][-2:] == ["--no-browser", "--port=8931"]
 

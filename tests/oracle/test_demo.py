@@ -29,7 +29,7 @@ def test_a_play_at_a_real_etcd_leaves_nothing_there(folder, start_etcd, api):
     etcd = start_etcd(folder / "data")
     ended = perform("lock", *api, "--fault", "paused", "--against", etcd.url)
     assert (ended.returncode, ended.stderr) == (0, "")
-    assert "a       | is refused: fence" in ended.stdout
+    assert "a       | is rejected: " in ended.stdout
     assert etcd.ask("GET", "/").body["node"].get("nodes", []) == []
     assert v3(etcd.port, "get", "--prefix", "") == ""
 

@@ -33,7 +33,7 @@ def test_an_etcd_is_watched_as_far_as_it_tells_of_itself(
     session = AttachedSession([etcd.url])
     try:
         etcd.put("/d/x", "1")
-        told = "tells who watches: set /d/x=1 at etcd index 4."
+        told = "notified its watchers: set /d/x=1 at etcd index 4."
         wait(session, lambda: told in said(session))
         wait(session, lambda: len(session.view().members[0].keyspace(9).keys) == 2)
         (member,) = session.view().members

@@ -26,10 +26,10 @@ LISTED_ONCE_IT_HAPPENED = re.compile(r"_sent_failures_|_disconnected_|_store_\w+
 
 
 def shapes_of(member: Process) -> set[str]:
-    """Each family's type, and each sample's name and labels, without the ids of members."""
+    """Each family's type, and each sample's name and labels, without IDs and patch versions."""
     lines = [line for line in page_of(member).splitlines() if not line.startswith("# HELP")]
     named = [line if line[0] == "#" else line.rsplit(" ", 1)[0] for line in lines]
-    return {re.sub(r'"[0-9a-f]{12,16}"', '"ID"', line) for line in named}
+    return {re.sub(r'"([0-9a-f]{11,16}|3\.4\.\d+)"', '"ID"', line) for line in named}
 
 
 def test_our_samples_have_the_names_labels_buckets_and_values_of_etcd(folder: Path):

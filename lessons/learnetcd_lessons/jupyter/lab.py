@@ -17,12 +17,13 @@ from __future__ import annotations
 import os
 import sys
 from argparse import Namespace
+from collections.abc import Iterable
 from importlib.util import find_spec
 from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.extras import how_to_add
-from learnetcd_lessons.content.chapter import chapters
+from learnetcd_lessons.content.chapter import Chapter, chapters
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.jupyter import notebook
 
@@ -35,10 +36,16 @@ INSIDE = ("JUPYTER_SERVER_URL", "JPY_SESSION_NAME")
 def run(args: Namespace) -> int:
     """Prepare the folder, then exec JupyterLab so that it receives signals directly."""
     needs("lab", "jupyterlab")
-    print("Preparing the notebooks. The first time, this takes about half a minute.", flush=True)
-    here = prepared(args.folder)
     if args.port is None and any(name in os.environ for name in INSIDE):
-        print(f"The notebooks are in {here}. Open them in this JupyterLab.")
+        print("Preparing the notebooks. The first time, this takes about a minute.", flush=True)
+        print(f"The notebooks are in {prepared(args.folder)}. Open them in this JupyterLab.")
+        return 0
+    here = started(args.folder)
+    write_notebooks(here, chapters()[:1])
+    sys.stdout.flush()
+    if os.fork() == 0:  # the other notebooks take a minute, which the learner spends on the first
+        os.nice(10)
+        write_notebooks(here, chapters())
         return 0
     words = [sys.executable, "-m", "jupyterlab", f"--ServerApp.root_dir={here}"]
     words += [f"--{app}.default_url={first_page(here)}" for app in ("ServerApp", "LabApp")]
@@ -48,7 +55,6 @@ def run(args: Namespace) -> int:
         words.append("--no-browser")
     if args.port is not None:
         words.append(f"--port={args.port}")
-    sys.stdout.flush()
     os.execve(sys.executable, words, environment())
 
 
@@ -65,16 +71,29 @@ def environment() -> dict[str, str]:
 
 def prepared(name: str | None) -> Path:
     """The learner's folder, with a notebook for each chapter."""
+    here = started(name)
+    write_notebooks(here, chapters())
+    return here
+
+
+def started(name: str | None) -> Path:
+    """The learner's folder, with the files of the exercises."""
     try:
         here = Path(name).resolve() if name else folder.find(Path())
     except UserError:
         here = Path(FOLDER).resolve()
     folder.start(here)
-    for chapter in chapters():
+    return here
+
+
+def write_notebooks(here: Path, wanted: Iterable[Chapter]) -> None:
+    """Write those of these chapters' notebooks that the folder lacks."""
+    for chapter in wanted:
         path = folder.home(here, chapter) / notebook.file_name(chapter)
         if not path.exists():
-            folder.write(path, notebook.text_of(chapter, in_folders=True))
-    return here
+            partial = path.with_name(f".{os.getpid()}.partial")  # JupyterLab may already be running
+            folder.write(partial, notebook.text_of(chapter, in_folders=True))
+            partial.rename(path)
 
 
 def needs(extra: str, *modules: str) -> None:
