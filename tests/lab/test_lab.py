@@ -109,7 +109,7 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
     run_cell(page, 2)
     page.locator(".le-stage").nth(1).get_by_role("button", name="Inspect").click()
     live = page.locator(".learnetcd").nth(1)
-    expect(live.locator(".notice")).to_contain_text("Real members, at http://127.0.0.1:")
+    expect(live.locator(".notice")).to_contain_text("Real members at http://127.0.0.1:")
     run_cell(page, 3)
     door = live.locator(".pane-clients")
     expect(door).to_contain_text("it is queued at S1")
@@ -121,7 +121,6 @@ def test_a_cluster_is_stepped_in_a_notebook_and_real_members_answer_when_stepped
         step = live.locator(".pane-head .here").inner_text()
         live.get_by_role("button", name="step", exact=True).click()
         expect(live.locator(".pane-head .here")).not_to_have_text(step)
-        page.wait_for_timeout(50)
     expect(answer).to_have_text(re.compile("201"))
     photograph(page, "answered")
 
@@ -213,7 +212,7 @@ def test_the_same_widget_goes_along_a_run_in_a_file_without_a_kernel(
     page.keyboard.press("End")
     expect(here).to_have_text("step 25")
     page.keyboard.press(".")
-    expect(said).to_contain_text("from its first step to its last")
+    expect(said).to_contain_text("This is a recorded run")
     page.keyboard.press(",")
     expect(here).not_to_have_text("step 25")
     expect(said).to_contain_text("Step 24 of 25, at")  # heard, for nothing new is told
@@ -234,7 +233,7 @@ def test_the_same_widget_goes_along_a_run_in_a_file_without_a_kernel(
     kill = cluster.get_by_role("button", name="crash", exact=True)
     expect(kill).to_be_disabled()
     kill.click(force=True)
-    expect(said).to_contain_text("To do something else, or to go on: learnetcd tui --scene")
+    expect(said).to_contain_text("learnetcd tui --scene first-leader")
     expect(cluster.locator(".pane-ask")).to_be_visible()
     expect(cluster.locator(".running")).to_have_count(0)
 
@@ -272,7 +271,7 @@ def check_that_all_is_told(things: list[Heard]) -> None:
     assert [one for one in things if one[0] in controls and not one[1].strip()] == []
     pictures = {name: said for role, name, said in things if role in ("image", "group") and said}
     assert "S2, leader, term 1" in pictures["Members and messages"]
-    assert "log of S1: " in pictures["Logs"]
+    assert "S1's log: " in pictures["Logs"]
     assert "S2 becomes the leader of term 1" in pictures["Timeline"]
     signs = re.compile("[▸●◆◈█▪]|\\d@\\d")
     assert [said for said in pictures.values() if signs.search(said)] == []
