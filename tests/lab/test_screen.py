@@ -27,19 +27,24 @@ def address() -> Iterator[str]:
 
 
 def test_a_key_in_the_browser_steps_the_cluster(address: str, page: Page):
+    drawn = bytearray()
+
+    def keep(frame: bytes | str) -> None:
+        if isinstance(frame, bytes):  # a `pong` is a text, and no drawing
+            drawn.extend(frame)
+
+    page.on("websocket", lambda socket: socket.on("framereceived", keep))
     with page.expect_websocket() as opened:
         page.goto(address)
 
     def wait_for(words: str) -> None:
-        """Wait until a drawing has these words; a `pong` is a text, and no drawing."""
-        opened.value.wait_for_event(
-            "framereceived",
-            lambda frame: isinstance(frame, bytes) and words.encode() in frame,
-        )
+        """Wait until these words have been drawn."""
+        while words.encode() not in drawn:
+            opened.value.wait_for_event("framereceived")
 
     wait_for("Press n")
+    drawn.clear()
     page.locator("textarea").press("n")
     wait_for("candidate")
-    page.wait_for_timeout(500)  # the browser draws what it has got
     photograph(page, "screen")
     assert WRONG == []

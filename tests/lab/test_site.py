@@ -23,6 +23,19 @@ PYTHON_MS = 120_000
 GET_TEXT = "node => ace.edit(node).getValue()"
 SET_TEXT = "(node, text) => { ace.edit(node).setValue(text) }"
 
+UNTIL_STORED = """async ([text, longestMs]) => {
+  const result = (asked) => new Promise((done) => (asked.onsuccess = () => done(asked.result)));
+  const database = await result(indexedDB.open("/lessons"));
+  const holdsText = ({ contents }) => new TextDecoder().decode(contents).includes(text);
+  for (const end = Date.now() + longestMs; Date.now() < end; ) {
+    const files = await result(database.transaction("FILE_DATA").objectStore("FILE_DATA").getAll());
+    if (files.some(holdsText)) return true;
+    await new Promise((done) => setTimeout(done, 50));
+  }
+  return false;
+}"""
+"""Waits until the browser has stored a file with this text, which it does in the background."""
+
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
@@ -83,15 +96,35 @@ def test_the_start_page_plays_an_election_and_invites_a_crash(folder: Path, page
 def test_a_click_before_python_has_started_is_queued(site: str, page: Page):
     held = []
     page.context.route("**/learnetcd.zip", lambda route: held.append(route))
-    page.goto(f"{site}/scene.html")
+    with page.expect_request("**/learnetcd.zip"):
+        page.goto(f"{site}/scene.html")
     page.get_by_role("button", name="Next", exact=True).click()
     page.locator(".member.candidate").click()
     page.get_by_role("button", name="Crash S2").click()
     expect(page.locator(".le-stage")).to_contain_text("Python is still starting")
-    while not held:
-        page.wait_for_timeout(50)
     held[0].continue_()
     expect(page.locator(".crashed .name")).to_have_text("S2", timeout=PYTHON_MS)
+
+
+HOLD_FIRST_REQUEST = """
+const post = Worker.prototype.postMessage;
+Worker.prototype.postMessage = function (message) {
+  if (window.release) post.call(this, message);
+  else window.release = () => post.call(this, message);
+};
+"""
+
+
+def test_a_step_while_python_opens_the_run_is_kept(site: str, page: Page):
+    page.add_init_script(HOLD_FIRST_REQUEST)
+    page.goto(f"{site}/scene.html")
+    page.wait_for_function("'release' in window")
+    page.get_by_role("button", name="Next", exact=True).click()
+    page.evaluate("release()")
+    page.locator(bench.ALIVE).wait_for()
+    expect(page.locator(".candidate .name")).to_have_text("S2")
+    expect(page.locator(".position")).to_contain_text("2 of")
+    assert WRONG == []
 
 
 def test_the_modules_of_a_page_come_with_their_bytecode(folder: Path):
@@ -146,8 +179,8 @@ def test_a_reader_breaks_a_cluster_shares_it_and_solves_exercises(site: str, pag
 
     page.get_by_text("Solve exercise 3.2 here").click()
     expect(page.locator(".le-stage")).to_have_count(2)
-    expect(page.locator(".le-stage").last.locator(".member")).to_have_count(3)
-    page.wait_for_timeout(1000)  # the browser writes the files a moment later
+    expect(page.locator(".le-stage").last.locator(".member")).to_have_count(3, timeout=PYTHON_MS)
+    assert page.evaluate(UNTIL_STORED, [solution, PYTHON_MS])
     page.reload()
     page.get_by_text("Solve exercise 3.3 here").click()
     expect(editor).to_be_visible(timeout=PYTHON_MS)

@@ -64,14 +64,26 @@ function alive(first, request, told = () => {}) {
   const tell = () => listeners.forEach((listener) => listener());
   let shown;
   let open = 0; // the value of `starts` when it was opened
+  let opening;
   first.on("change:shown", tell);
+  const openRun = async () => {
+    let { step } = request();
+    let reply = await ask({ cluster, ...request() });
+    // The recording may have moved on while Python was opening the run.
+    while (step !== request().step) {
+      ({ step } = request());
+      reply = await ask({ cluster, hears: { stage: { do: "seek", step } } });
+    }
+    take(reply);
+  };
   const hear = async (message) => {
     python ??= startPython();
     await python;
     if (open !== starts) {
       open = starts;
-      take(await ask({ cluster, ...request() }));
+      opening = openRun();
     }
+    await opening;
     if (message) take(await ask({ cluster, hears: message }));
   };
   const take = (reply) => {
@@ -87,7 +99,8 @@ function alive(first, request, told = () => {}) {
   let [isStarting, isQueuing] = [true, false];
   const early = (state) => {
     if (!isStarting || !state.stage) return state;
-    return { ...state, stage: { ...state.stage, interactive: true, notice: isQueuing ? QUEUED : "" } };
+    const notice = isQueuing ? QUEUED : "";
+    return { ...state, said: notice || state.said, stage: { ...state.stage, interactive: true, notice } };
   };
   const sendEarly = (message) => {
     isQueuing ||= !["seek", "show"].includes(message.stage?.do);
