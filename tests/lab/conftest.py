@@ -12,11 +12,13 @@ import urllib.request
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, sync_playwright
+from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from tests.places import ROOT
 
 TIMEOUT_S = 120
+
+expect.set_options(timeout=60_000)
 
 ALONE = (
     "--no-sandbox",
@@ -60,6 +62,11 @@ def lab(tmp_path: Path):
     cells = [one.replace("FOLDER", repr(str(tmp_path / "members"))) for one in CELLS]
     (tmp_path / "home").mkdir()
     (tmp_path / "home" / "run.ipynb").write_text(json.dumps(notebook(cells)))
+    # Otherwise a notification about Jupyter's news covers the buttons in the bottom right corner.
+    settings = tmp_path / "settings" / "@jupyterlab" / "apputils-extension"
+    settings.mkdir(parents=True)
+    quiet = {"fetchNews": "false", "checkForUpdates": False}
+    (settings / "notification.jupyterlab-settings").write_text(json.dumps(quiet))
     port = free_port()
     words = [sys.executable, "-m", "jupyterlab", "--no-browser", "--allow-root"]
     words += ["--ip=127.0.0.1", f"--port={port}", "--IdentityProvider.token=let-me-in"]

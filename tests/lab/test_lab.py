@@ -14,8 +14,6 @@ from learnetcd_book import frames
 from tests.lab.conftest import ASKED, ROOT, WRONG, strangers
 from tests.lab.pages import write_pages
 
-expect.set_options(timeout=20_000)
-
 IDLE = "window.jupyterapp?.shell.currentWidget?.sessionContext?.session?.kernel?.status === 'idle'"
 
 SLOW_COMPUTER = """

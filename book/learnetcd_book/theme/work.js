@@ -69,6 +69,7 @@ async function writeHere(details) {
       made.disabled = true;
       await act().catch(({ message }) => say({ said: message }));
       made.disabled = false;
+      reply.scrollIntoView({ block: "nearest" });
     });
     return made;
   };
