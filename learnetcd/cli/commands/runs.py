@@ -120,7 +120,7 @@ clocks (ShiViz). The same run always gives the same output.
   learnetcd export run.recording --from 1 --to 40 -o election.svg
   learnetcd export run.recording --as html -o run.html    the animated stage, for slides
   learnetcd export run.recording --as text   the same as text
-  learnetcd export run.recording --picture causes --of "leads term 2" -o why.svg
+  learnetcd export run.recording --picture causes --of "becomes the leader" -o why.svg
   learnetcd export run.recording --picture operations --of x    is it linearizable?
   learnetcd export run.recording --picture now --to 75 -o step75.svg
   learnetcd export run.recording --as cast -o run.cast    then: asciinema play run.cast

@@ -1,7 +1,7 @@
 """Exports: a session's figures and logs, selected by name and format.
 
     export(session, Wish("svg", "space-time", first=1, last=17))        "<svg ..."
-    export(session, Wish("text", "causes", of="leads term 2"))          "What led to step 75 ..."
+    export(session, Wish("text", "causes", of="becomes the leader"))    "What led to step 75 ..."
 
 The command line, the TUI and notebooks all use the same names. An unsupported combination raises
 `UserError`.
@@ -165,7 +165,9 @@ def event_of(session: ReadableSession, wish: Wish) -> Narration:
     if wish.of.isdigit():
         found = [one for one in told if one.step == int(wish.of)]
     elif wish.of:
-        found = [one for one in told if wish.of.lower() in one.text.lower()]
+        # Programs may ask for an election in the words that earlier versions documented.
+        words = wish.of.lower().replace("leads term", "becomes the leader of term")
+        found = [one for one in told if words in one.text.lower()]
     else:
         found = [one for one in told if one.landmark and one.member] or list(told)
     if not found:

@@ -66,7 +66,13 @@ def test_the_picture_of_now_shows_the_last_of_the_steps(
 
 @pytest.mark.parametrize(
     ("of", "step"),
-    [("becomes the leader of term 1", 5), ("BECOMES THE LEADER", 19), ("3", 3), ("", 22)],
+    [
+        ("becomes the leader of term 1", 5),
+        ("leads term 1", 5),
+        ("BECOMES THE LEADER", 19),
+        ("3", 3),
+        ("", 22),
+    ],
 )
 def test_causes_are_asked_by_step_by_words_or_of_the_last_mark(
     of: str, step: int, recording: str, capsys: pytest.CaptureFixture[str]
