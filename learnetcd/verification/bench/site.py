@@ -36,7 +36,7 @@ ALIVE = "details.alive"
 """Selects a cluster that is live, backed by Python."""
 TIMEOUT_S = 300
 MOST_SECONDS_TO_SEE = 2
-MOST_SECONDS_TO_RUN = 15
+MOST_SECONDS_TO_RUN = 5.5
 MOST_MB = 60
 SLOWDOWN, LEAST_FRAMES = 4, 30
 STEP_THROUGH = """async () => {
@@ -58,7 +58,7 @@ def run(args: Namespace) -> int:
     if not (site / SCENE).is_file():
         raise UserError(f"{site} has no pages to measure. Build them with: learnetcd site {site}")
     with chromium() as browser:
-        print("Measuring; this takes half a minute.\n")
+        print("Measuring; this takes about a minute.\n")
         return measure(
             [
                 ("The folder", partial(size, site)),
