@@ -25,6 +25,7 @@ from learnetcd.session.controller.keys import KEYS
 from learnetcd.session.figures.svg import element
 from learnetcd.session.session import Grain, Session
 from learnetcd.session.stage import Stage
+from learnetcd.simulator.language.library import scene_names
 from learnetcd.widgets import panes
 from learnetcd.widgets.browser_bridge import NAMED, BrowserBridge
 from learnetcd.widgets.stage_script import recorded_script
@@ -85,6 +86,8 @@ def stage_only(stage: Stage, needs: str, pieces: Pieces) -> dict[str, object]:
     view, first = session.view(), frame(BrowserBridge(session), pieces)
     return {
         "code": session.share_code(),
+        # Python finds the title and the captions of a library scene by its name.
+        "title": view.scene if view.scene in scene_names() else stage.view().title,
         "stage": recorded_script(stage, MOST, view.step, view.length),
         "panes": [
             {"name": name, "title": title, "folded": name in panes.FOLDED}

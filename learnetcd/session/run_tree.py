@@ -72,6 +72,8 @@ class Origin:
     """The expression that the scene watches."""
     hides_rules: bool = False
     """Whether views hide the disabled rule, so that the user has to work out which it is."""
+    heading: str = ""
+    """The scene's own title, which the stage shows instead of its name."""
 
 
 Beginning = Origin

@@ -82,7 +82,8 @@ class Session(Queries):
             setup = with_student_code(setup, own, own_at)
         if opened is None:
             return Session(begin(setup, Origin()))
-        return Session(begin(setup, Origin(scene, opened.start, opened.grain, opened.watch)))
+        origin = Origin(scene, opened.start, opened.grain, opened.watch, heading=opened.title)
+        return Session(begin(setup, origin))
 
     @staticmethod
     def load(

@@ -67,5 +67,5 @@ def recorded_script(stage: Stage, most: int, first_step: int, last_step: int) ->
 
 
 def heading(title: str) -> str:
-    """A chapter's scene has only a name: `yes-to-everybody` becomes `Yes to everybody`."""
+    """A scene without a title has only its name: `my-scene` becomes `My scene`."""
     return re.sub("[-_]", " ", title).capitalize() if re.fullmatch("[a-z0-9_-]+", title) else title

@@ -148,7 +148,7 @@ async function live(details) {
     const run = await load(name);
     const first = recorded(run);
     const opening = run.stage.stops[0].step;
-    model = alive(first, () => ({ code: run.code, title: name, opening, step: first.get("shown").step }), told);
+    model = alive(first, () => ({ code: run.code, title: run.title, opening, step: first.get("shown").step }), told);
   } else {
     const [code, step] = (shared ?? decodeURIComponent(location.hash.slice(1))).split("@");
     if (!code) return saying("This URL has no share code after the #.");

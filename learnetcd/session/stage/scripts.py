@@ -127,7 +127,7 @@ LECTURE_CAPTIONS: dict[str, dict[str, str]] = {
 
 
 @cache
-def title(scene: str, *, is_live: bool = False) -> str:
+def title(scene: str, *, is_live: bool = False, heading: str = "") -> str:
     """The title of a run: a question for a starter scene, and otherwise the scene's own title."""
     if is_live:
         return "A live cluster"
@@ -135,7 +135,7 @@ def title(scene: str, *, is_live: bool = False) -> str:
         return TITLES[scene]
     if scene in library.scene_names():
         return library.load_scene(scene).title
-    return scene or "A Raft cluster"
+    return heading or scene or "A Raft cluster"
 
 
 def following(scene: str) -> str:

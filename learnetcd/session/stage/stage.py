@@ -62,7 +62,7 @@ class _Outline:
     def __init__(self, history: History, opening: int, *, hides_watchers: bool = False) -> None:
         self.history, self.opening = history, opening
         self.hides_watchers = hides_watchers
-        self.scene = history.beginning.title
+        self.scene, self.heading = history.beginning.title, history.beginning.heading
         self.shows_disks = history.beginning.grain is Grain.EFFECT
         self.origin: World | None = None
         self.parts: list[_Part] = []
@@ -159,7 +159,9 @@ class Stage:
                 shown = latest_clients([*beat.after.clients, *clients])
                 beat = replace(beat, after=replace(beat.after, clients=shown))
             return StageView(
-                title=scripts.title(outline.scene, is_live=session.is_live),
+                title=scripts.title(
+                    outline.scene, is_live=session.is_live, heading=outline.heading
+                ),
                 layers=_layers(beat.after, outline),
                 beat=beat,
                 number=number,

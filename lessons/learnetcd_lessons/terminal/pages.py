@@ -125,7 +125,8 @@ def pages(chapter: Chapter, notebook: Notebook) -> Iterator[Page]:
 
 def opened(scene: Scene) -> Session:
     """A session at the beginning of a scene."""
-    return Session(begin(scene.setup, Origin(scene.name, scene.start, scene.grain, scene.watch)))
+    origin = Origin(scene.name, scene.start, scene.grain, scene.watch, heading=scene.title)
+    return Session(begin(scene.setup, origin))
 
 
 def opened_stub(chapter: Chapter, exercise: MakeIt | BreakIt) -> Session:

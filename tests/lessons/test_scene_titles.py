@@ -1,0 +1,15 @@
+"""The stage shows a chapter's scene under its title, not under its file name."""
+
+from learnetcd.session.stage import Stage
+from learnetcd_lessons.content.chapter import chapter_by_number, chapters
+from learnetcd_lessons.terminal.pages import opened
+
+
+def test_every_scene_of_the_course_has_a_title():
+    scenes = [chapter.scene(name) for chapter in chapters() for name in chapter.scenes_played()]
+    assert [scene.name for scene in scenes if not scene.title] == []
+
+
+def test_the_stage_shows_it():
+    scene = chapter_by_number(1).scene("failover")
+    assert Stage(opened(scene)).view().title == scene.title == "The leader crashes"
