@@ -78,8 +78,17 @@ def lab(tmp_path: Path):
         wait_until_it_answers(f"http://127.0.0.1:{port}/api")
         yield f"http://127.0.0.1:{port}/lab/tree/run.ipynb?token=let-me-in"
     finally:
-        server.terminate()
-        server.wait(TIMEOUT_S)
+        stop(server)
+
+
+def stop(server: subprocess.Popen) -> None:
+    """End a server. JupyterLab can hang in its shutdown if a kernel is still starting."""
+    server.terminate()
+    try:
+        server.wait(10)
+    except subprocess.TimeoutExpired:
+        server.kill()
+        server.wait()
 
 
 def free_port() -> int:

@@ -33,5 +33,5 @@ def test_the_first_page_is_the_notebook_of_chapter_1(tmp_path: Path, page: Page)
             assert time.monotonic() < deadline
             time.sleep(0.1)
     finally:
-        os.killpg(server.pid, signal.SIGTERM)
-        server.wait(TIMEOUT_S)
+        os.killpg(server.pid, signal.SIGKILL)  # with the process that writes the notebooks
+        server.wait()

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Page
 
-from tests.lab.conftest import TIMEOUT_S, WRONG, free_port, wait_until_it_answers
+from tests.lab.conftest import WRONG, free_port, stop, wait_until_it_answers
 from tests.lab.test_lab import photograph
 
 SERVES = "from textual_serve.server import Server; Server({!r}, '127.0.0.1', {}).serve()"
@@ -22,8 +22,7 @@ def address() -> Iterator[str]:
         wait_until_it_answers(f"http://127.0.0.1:{port}/")
         yield f"http://127.0.0.1:{port}/"
     finally:
-        server.terminate()
-        server.wait(TIMEOUT_S)
+        stop(server)
 
 
 def test_a_key_in_the_browser_steps_the_cluster(address: str, page: Page):
