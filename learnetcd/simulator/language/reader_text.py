@@ -1,0 +1,238 @@
+"""Scene commands as a reader would type them, or else as a short phrase.
+
+    Ann: put S2 x=1        Ann$ etcdctl --endpoints=S2 put x 1
+    crash S1               crash S1
+    run 3 s                sleep 3
+    drop S1>S2 heartbeat   the heartbeat from S1 to S2 is lost
+
+The scene language is for authors, so whatever shows a command to a reader passes it through here.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Callable
+
+from learnetcd.simulator.language import v3_commands
+from learnetcd.simulator.language.free_text import OPTION
+
+Rule = str | Callable[[re.Match[str]], str]
+
+TYPED = re.compile(
+    r"(?:[^$]{1,20}\$ )?(?:ETCDCTL_API=2 )?(?:etcdctl|kubectl) "
+    r"|(?:crash|restart|pause|resume|partition|cut|time out|sleep) |heal$"
+)
+"""The results of `reader_text` that are commands rather than phrases."""
+
+CLIENT = re.compile(r"([A-Z][\w -]{0,19}): (.+)")
+REQUEST = re.compile(
+    r"(?:(?P<api>v[23]) )?(?P<verb>put|post|get|delete|watch|txn|lease|compact|user|role|auth) "
+    r"(?P<member>S\d+) (?P<arguments>.+?)(?: as:(?P<user>\S+))?"
+)
+V2_ONLY = re.compile(rf" (?:{OPTION}|recursive|stream|since:\d+)(?= |$)")
+V2_FLAGS = {
+    "ttl": "--ttl", "prev_value": "--swap-with-value", "prev_index": "--swap-with-index",
+    "since": "--after-index", "stream": "--forever", "recursive": "--recursive", "is_dir": "--dir",
+}  # fmt: skip
+V3_FLAGS = {
+    r" (?:serializable|local)\b": " --consistency=s",
+    r" (?:linearizable|index|quorum)\b": "",
+    r" prefix\b": " --prefix",
+    r" to ": " ",
+    r" revision:": " --rev=",
+    r" id:\d+": "",
+}
+DISK_PHRASES = {
+    "full": "is full",
+    "torn": "will tear its next write",
+    "lying": "reports fsyncs without saving anything",
+    "flipped": "flips a bit",
+    "sound": "works again",
+}
+
+
+def reader_text(line: str, api: str = "v3") -> str:
+    """Translate a scene command. `api` is the API of the scene's plain requests."""
+    named = CLIENT.fullmatch(line)
+    client, command = named.groups() if named else ("", line)
+    request = REQUEST.fullmatch(command)
+    if request and request["verb"] == "txn":
+        return f"{client or 'a client'} sends {request['member']} {_transaction(request)}"
+    text = _request_line(request, api) if request else _apply(RULES, command) or command
+    return f"{client}$ {text}" if client else text
+
+
+def _apply(rules: dict[str, Rule], text: str) -> str:
+    """Apply the first rule that matches."""
+    for pattern, rule in rules.items():
+        if match := re.fullmatch(pattern, text):
+            return match.expand(rule) if isinstance(rule, str) else rule(match)
+    return ""
+
+
+def _request_line(request: re.Match[str], api: str) -> str:
+    verb, arguments = request["verb"], request["arguments"]
+    program = f"etcdctl --endpoints={request['member']}"
+    if verb == "post" or (request["api"] or api) == "v2" or V2_ONLY.search(arguments):
+        return f"ETCDCTL_API=2 {program} {_v2_arguments(verb, arguments)}"
+    if verb == "get" and not request["api"] and " " not in arguments:
+        arguments += " serializable"
+    user = f" --user={request['user']}" if request["user"] else ""
+    return f"{program}{user} {_v3_arguments(verb, arguments)}"
+
+
+def _v3_arguments(verb: str, arguments: str) -> str:
+    if verb == "put":
+        pair, _, lease = arguments.partition(" lease:")
+        return f"put {_key_and_value(pair)}" + (f" --lease={int(lease):x}" if lease else "")
+    if verb == "lease":  # etcdctl writes IDs in hexadecimal
+        arguments = re.sub(r"(?<=[a-z] )(?<!grant )\d+", lambda id_: f"{int(id_[0]):x}", arguments)
+    for pattern, flag in V3_FLAGS.items():
+        arguments = re.sub(pattern, flag, arguments)
+    return f"{ {'delete': 'del', 'compact': 'compaction'}.get(verb, verb) } {arguments}"
+
+
+def _v2_arguments(verb: str, arguments: str) -> str:
+    options = dict(word.strip().partition(":")[::2] for word in V2_ONLY.findall(arguments))
+    operands = V2_ONLY.sub("", arguments)
+    flags = [
+        V2_FLAGS[name] + (f"={value}" if value not in ("", "on") else "")
+        for name, value in options.items()
+        if name in V2_FLAGS and value != "off"
+    ]
+    if verb in ("put", "post"):
+        exists = options.get("prev_exist") or options.get("refresh")
+        command = {"on": "update", "off": "mk"}.get(exists or "", "set")
+        if verb == "post":
+            command = "mk --in-order"
+        if "--dir" in flags:
+            flags.remove("--dir")
+            return " ".join([f"{command}dir", *flags, operands.partition("=")[0]])
+        return " ".join([command, *flags, _key_and_value(operands)])
+    key, _, read = operands.partition(" ")
+    if verb == "delete":
+        return " ".join(["rm", *(flag.replace("swap-", "") for flag in flags), key])
+    return " ".join(
+        [verb, *flags, *["--quorum"] * (read not in ("", "local", "serializable")), key]
+    )
+
+
+def _key_and_value(pair: str) -> str:
+    key, _, value = pair.partition("=")
+    return shlex.join([key.strip(), value.strip().replace(" \\", " ")])
+
+
+def _transaction(request: re.Match[str]) -> str:
+    """Describe a transaction with the comparisons and operations of `etcdctl txn`."""
+    parts = re.fullmatch(v3_commands.TXN, request["arguments"])
+    assert parts, "the command has been parsed"
+
+    def operations(name: str) -> str:
+        steps = (step.split(" ", 1) for step in parts[name].split(", "))
+        return " and ".join(_v3_arguments(verb, arguments) for verb, arguments in steps)
+
+    text = operations("success")
+    if parts["compare"]:
+        compares = re.sub(v3_commands.COMPARE, r'\1("\2") \3 "\4"', parts["compare"])
+        text = f"if {compares}, then {text}"
+    return f"a transaction: {text}" + (
+        f", else {operations('failure')}" if parts["failure"] else ""
+    )
+
+
+def _kubectl(match: re.Match[str]) -> str:
+    verb, kind, name = match["verb"], match["kind"], match["name"]
+    fields = dict(re.findall(r"(\w+)[=:](\S+)", match["fields"]))
+    fields.pop("fails", None)
+    if verb == "create" and kind in ("deployment", "pod") and "owner" not in fields:
+        flags = "".join(f" --{field}={value}" for field, value in fields.items())
+        return f"kubectl {'run' if kind == 'pod' else 'create deployment'} {name}{flags}"
+    if verb == "patch" and set(fields) == {"replicas"}:
+        return f"kubectl scale {kind} {name} --replicas={fields['replicas']}"
+    if verb == "patch" and set(fields) == {"image"}:
+        return f"kubectl set image {kind} {name} {name}={fields['image']}"
+    contents = ", ".join([kind, *(f"{field}: {value}" for field, value in fields.items())])
+    return f"kubectl {'apply' if verb == 'patch' else verb} -f {name}.yaml  # {contents}"
+
+
+def _membership_change(match: re.Match[str]) -> str:
+    changes = [
+        f"add {member} as a learner"
+        if learner
+        else f"{'add' if sign == '+' else 'remove'} {member}"
+        for sign, member, learner in re.findall(r"([+-])(S\d)( learner)?", match[2])
+    ]
+    return f"{match[1]} is asked to {' and '.join(changes) or 'leave the joint configuration'}"
+
+
+def _message(outcome: str) -> Rule:
+    return lambda match: f"the {match[3] or 'message'} from {match[1]} to {match[2]} {outcome}"
+
+
+def _lose_next(match: re.Match[str]) -> str:
+    kind, link = match[2] or "message", f" from {match[3]} to {match[4]}" if match[3] else ""
+    if match[1] == "1":
+        return f"the next {kind}{link} is lost"
+    return f"the next {match[1]} {kind.removesuffix('s')}s{link} are lost"
+
+
+MEMBER = r"(S\d+)"
+LINK = rf"{MEMBER}>{MEMBER}"
+MESSAGE = rf"{LINK}(?: (.+))?"
+
+RULES: dict[str, Rule] = {
+    r"run ([\d.]+) ?s": r"sleep \1",
+    r"run ([\d.]+) ?ms": lambda match: f"sleep {float(match[1]) / 1000:g}",
+    r"run until (S\d+) leads": r"wait until \1 leads",
+    r"run until leader": "wait for a leader",
+    r"run until answered c\d+": "wait for the response",
+    r"run until .+|(?:next|step|turn|effect)(?: \d+)?": "the cluster runs on",
+    r"settle": "the cluster settles",
+    rf"elect {MEMBER}": r"\1 is elected",
+    r"cancel c\d+": "the client disconnects",
+    rf"change {MEMBER} (.+)": _membership_change,
+    rf"crash {MEMBER} keep (\d+)": r"\1 crashes, and \2 of its unsynced records reached the disk",
+    rf"crash {MEMBER} torn \d+": r"\1 crashes in the middle of a write",
+    rf"start {MEMBER}": r"\1 starts with an empty disk",
+    rf"timer {MEMBER} (\d+)": r"\1's election timeout is set to \2 ticks",
+    rf"fire {MEMBER}": r"\1's next timer fires",
+    rf"skew {MEMBER} (\d+)": lambda m: f"{m[1]}'s clock runs at {int(m[2]) / 10:g}% of its speed",
+    rf"transfer {MEMBER} {MEMBER}": r"\1 transfers its leadership to \2",
+    rf"forget {MEMBER}": r"\1 forgets its leader",
+    rf"unreachable {MEMBER} {MEMBER}": r"\1 learns that it cannot reach \2",
+    rf"rule (\S+) (on|off) {MEMBER}": r"\3 turns the rule \1 \2",
+    r"rule (\S+) (on|off)": r"the rule \1 is turned \2",
+    rf"profile (\S+) {MEMBER}": r"\2 will restart with the profile \1",
+    r"profile (\S+)": r"the members will restart with the profile \1",
+    rf"deliver {MESSAGE}": _message("arrives"),
+    rf"drop {MESSAGE}": _message("is lost"),
+    rf"hold {MESSAGE}": _message("is delayed"),
+    rf"release {MESSAGE}": _message("continues after its delay"),
+    rf"duplicate {MESSAGE}": _message("is duplicated"),
+    rf"drop all {LINK}": r"all messages from \1 to \2 are lost",
+    rf"lose next (\d+)(?: ([^>]+?))??(?: {LINK})?": _lose_next,
+    rf"delay {LINK} (\d+)(?: \3)?": r"messages from \1 to \2 now take \3 ms",
+    rf"delay {LINK} (\d+) (\d+)": r"messages from \1 to \2 now take \3 to \4 ms",
+    r"weather (\d+) (\d+) (\d+)": r"of 1,000 messages, \1 are lost, \2 duplicated and \3 reordered",
+    rf"disk {MEMBER} slow (\d+)": r"each fsync of \1 now takes \2 ms",
+    rf"disk {MEMBER} (\w+)": lambda match: f"{match[1]}'s disk {DISK_PHRASES[match[2]]}",
+    rf"sync {MEMBER}": r"\1's fsync completes",
+    rf"apply {MEMBER}": r"\1 applies its committed entries",
+    rf"snapshot {MEMBER}": r"\1 saves its snapshot",
+    rf"report {MEMBER} {MEMBER}": r"\1 learns whether its snapshot reached \2",
+    r"track database size": "the database files grow from now on",
+    rf"defrag {MEMBER}": r"etcdctl --endpoints=\1 defrag",
+    rf"disarm {MEMBER}": r"etcdctl --endpoints=\1 alarm disarm",
+    r"kubectl S\d+ (?P<verb>create|replace|patch) (?P<kind>\w+?)s? (?P<name>\S+)(?P<fields>.*)": (
+        _kubectl
+    ),
+    r"kubectl S\d+ (.+?)(?: fails:\w+)?": r"kubectl \1",
+    r"controller S\d+ lease (\S+).*": r"the controller manager on \1 renews its Lease",
+    r"controller S\d+ deployment (\S+).*": r"the Deployment controller reconciles \1",
+    r"controller S\d+ replicaset (\S+).*": r"the ReplicaSet controller reconciles \1",
+    r"apiserver S\d+ watch ([a-z]+?)s?(?: .*)?": r"the apiserver lists and watches the \1s",
+    r"apiserver S\d+ resume ([a-z]+?)s?(?: .*)?": r"the apiserver resumes its watch of the \1s",
+    r"apiserver S\d+ compact.*": "the apiserver compacts the history",
+}
+"""The commands other than requests. The plain fault commands have no rule, and stay as they are."""
