@@ -51,6 +51,7 @@ from learnetcd.core.raft.messages import (
 )
 from learnetcd.core.store import Event, Node, timestamp
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk import Record
@@ -71,8 +72,12 @@ def command_text(command: Command | Expiry | V3Command | UnknownCommand) -> str:
     match command:
         case Expiry(cutoff_ns):
             return f"expire by {time_text(cutoff_ns)}"
+        case V3Command(request=V3Request(message=PutRequest())):
+            return str(command).removeprefix("put ")
+        case V3Command(request=V3Request(message=DeleteRangeRequest())):
+            return f"-{str(command).removeprefix('delete ')}"
         case V3Command():
-            return f"v3 {command}"
+            return str(command)
         case UnknownCommand():
             return "(no effect)"
         case Command(request=ClusterRequest() as request):
@@ -147,8 +152,8 @@ def request_text(request: Request) -> str:
     """A request: `put x=1`, `get x (quorum)`, `change +S4`."""
     if isinstance(request, MembershipRequest):
         return f"change {change_text(request.change)}"
-    if isinstance(request, V3Request):
-        return f"v3 {request}"
+    if isinstance(request, V3Request) and getattr(request.message, "serializable", False):
+        return f"{request} (serializable)"
     if not isinstance(request, KeyRequest):
         return str(request)
     key = key_text(request.path)
@@ -194,7 +199,8 @@ def client_line(record: ClientRecord) -> str:
     if response is None or response.outcome is Outcome.WAITING:
         return f"{state} {notifications_text(record.notices)}".rstrip()
     if isinstance(response, V3MemberResponse):
-        return f"{state} {response.refused or describe_response_body(response.response)}"
+        result = str(response.refused or describe_response_body(response.response))
+        return state if result == "ok" else f"{state} {result}"
     if response.outcome is Outcome.DONE and isinstance(request, KeyRequest):
         if request.method is Method.GET and response.event is not None:
             return f"{state} {node_text(response.event.node)}"

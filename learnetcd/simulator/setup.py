@@ -48,7 +48,7 @@ EXAMPLES = (
     *("members S1 S2 S3", "learners S4", "seed 7", "profile etcd-3.3", "knob election_ticks 20"),
     *("knob election_ticks 20 S1", "broken vote-memory", "timer S1 14", "network 5 20", "disk 2 2"),
     *("apply 1 1", "link S1 S2 25 25", "weather 10 0 0", "disks files", "others outside"),
-    "wall-clock 1500000000000",
+    *("wall-clock 1500000000000", "api v3"),
 )
 """An example of each line of a setup."""
 
@@ -57,6 +57,9 @@ HOLD_PROPOSALS = ("hold_proposals", True)
 
 It cannot be the default, because recordings and scenes that omit it were made without it.
 """
+
+V2, V3 = "v2", "v3"
+"""The two APIs, which have separate stores."""
 
 VALUES, FILES = "values", "files"
 """The two forms of a simulated disk."""
@@ -106,6 +109,11 @@ class Setup:
     """The members that run a student's code. Recordings omit this field, so they can be replayed
     with or without that code.
     """
+    api: str = V2
+    """The API of the plain commands `put`, `get`, `delete` and `watch`, and of conditions on keys.
+
+    The default cannot be v3, because recordings and scenes that omit it mean v2.
+    """
 
     def __post_init__(self) -> None:
         """Reject an invalid setup."""
@@ -118,6 +126,8 @@ class Setup:
             raise unknown_name_error("profile", self.profile, PROFILES)
         if self.disks not in (VALUES, FILES):
             raise unknown_name_error("kind of disk", self.disks, (VALUES, FILES))
+        if self.api not in (V2, V3):
+            raise unknown_name_error("API", self.api, (V2, V3))
         for rule in self.broken_rules:
             if rule not in BROKEN_RULES:
                 raise unknown_name_error("rule", rule, BROKEN_RULES)
@@ -147,6 +157,10 @@ class Setup:
         if "hold_proposals" in dict(self.knobs):
             return self
         return replace(self, knobs=(*self.knobs, HOLD_PROPOSALS))
+
+    def interactive(self) -> Setup:
+        """Return the setup of a new cluster for a user, which holds proposals and uses v3."""
+        return replace(self.with_hold_proposals(), api=V3)
 
     def config(self, member: int, profile: str = "") -> Config:
         """Build one member's `Config` from `profile`, which defaults to the setup's own."""
@@ -183,6 +197,7 @@ class Setup:
         if self.learners:
             lines.append(_members_line("learners", self.learners))
         lines += [f"seed {self.seed}", f"profile {self.profile}"]
+        lines += [f"api {self.api}"] if self.api != V2 else []
         lines += [f"knob {name} {_format_setting(value)}" for name, value in self.knobs]
         lines += [
             f"knob {name} {_format_setting(value)} S{owner}"
@@ -204,7 +219,7 @@ class Setup:
     def parse(lines: Iterable[str]) -> Setup:
         """Parse the output of `lines`. Any other line raises a `UserError` that quotes it."""
         # Omitted lines must keep these meanings, even if the defaults change.
-        values: dict[str, object] = {"disks": VALUES, "wall_ms": WALL_MS}
+        values: dict[str, object] = {"disks": VALUES, "wall_ms": WALL_MS, "api": V2}
         disk_lines: list[list[str]] = []
         for line in lines:
             words = line.split(" ")
@@ -293,8 +308,8 @@ def _read_line(values: dict[str, object], words: list[str]) -> None:
             values[name] = tuple(_parse_member(word) for word in members)
         case ["seed", number]:
             values["seed"] = int(number)
-        case ["profile", name]:
-            values["profile"] = name
+        case ["profile" | "api" as kind, name]:
+            values[kind] = name
         case ["knob", name, value]:
             add("knobs", (name, _parse_setting(value)))
         case ["knob", name, value, owner]:

@@ -14,7 +14,7 @@ Left out: timers, messages and disks, which the TUI shows separately.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from learnetcd.core.raft.entry import NO_MEMBER, Entry
 from learnetcd.core.tracing import member_name
@@ -36,7 +36,12 @@ def state_lines(world: World, last: int | None = None) -> tuple[str, ...]:
     return tuple(state_line(world, member, last) for member in world_queries.members(world))
 
 
-def state_line(world: World, member: int, last: int | None = None) -> str:
+def state_line(
+    world: World,
+    member: int,
+    last: int | None = None,
+    describe: Callable[[Entry], str] = entry_text,
+) -> str:
     """A member in one line."""
     if world.alive(member):
         raft = world.member(member).raft
@@ -57,13 +62,18 @@ def state_line(world: World, member: int, last: int | None = None) -> str:
     role = ROLE_LETTERS[world_queries.role_name(world, member)]
     voted_for = "." if vote == NO_MEMBER else str(vote)
     head = f"{member_name(member)} {role} t{term} v{voted_for} c{commit_index}"
-    return f"{head} {_format_log(entries, omitted_through, last)}"
+    return f"{head} {_format_log(entries, omitted_through, last, describe)}"
 
 
-def _format_log(entries: Sequence[Entry], omitted_through: int, last: int | None) -> str:
+def _format_log(
+    entries: Sequence[Entry],
+    omitted_through: int,
+    last: int | None,
+    describe: Callable[[Entry], str],
+) -> str:
     """Format the log, abbreviating omitted entries to their last index: `[..100 x=1@2]`."""
     if last is not None and len(entries) > last:
         omitted_through += len(entries) - last
         entries = entries[-last:]
     parts = [f"..{omitted_through}"] if omitted_through else []
-    return f"[{' '.join(parts + [entry_text(entry) for entry in entries])}]"
+    return f"[{' '.join(parts + [describe(entry) for entry in entries])}]"

@@ -37,6 +37,7 @@ from learnetcd.simulator.decisions import (
 from learnetcd.simulator.disks.disk import CorruptDiskError
 from learnetcd.simulator.formatting import client_line
 from learnetcd.simulator.network import Packet
+from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
 LOCAL_WORK = (Sync, KeepSnapshot, ApplyCommitted)
@@ -141,8 +142,14 @@ def stored_state(world: World, member: int) -> StoredState:
         return error.stored
 
 
-def value_at(world: World, member: int, key: str) -> str | None:
-    """The value of a key in a member's store; None if it has none, or the member is down."""
+def value_at(world: World, member: int, key: str, api: str = "") -> str | None:
+    """The value of a key in a member's store; None if it has none, or the member is down.
+
+    The store is that of `api`, which defaults to the setup's.
+    """
+    if (api or world.setup.api) == V3:
+        value = v3_value_at(world, member, key.encode())
+        return None if value is None else value.decode(errors="replace")
     if not world.alive(member):
         return None
     node = world.member(member).node_at(key)
@@ -152,6 +159,11 @@ def value_at(world: World, member: int, key: str) -> str | None:
 def etcd_index(world: World, member: int) -> int:
     """The number of changes applied to the member's v2 store, or 0 if the member is down."""
     return world.member(member).store.etcd_index if world.alive(member) else 0
+
+
+def revision(world: World, member: int) -> int:
+    """The revision of the member's v3 store, or 0 if the member is down."""
+    return world.member(member).v3.store.revision if world.alive(member) else 0
 
 
 def v3_value_at(world: World, member: int, key: bytes) -> bytes | None:

@@ -25,7 +25,11 @@ from learnetcd.session.stage.pictures.catalog import RAFT
 from learnetcd.session.views import Narration
 from learnetcd.simulator.language import library, quotes
 from learnetcd.simulator.language.scene_file import SceneLine
-from learnetcd.simulator.language.scene_runner import find_mismatch, find_verdict_mismatch
+from learnetcd.simulator.language.scene_runner import (
+    find_mismatch,
+    find_state_mismatch,
+    find_verdict_mismatch,
+)
 from learnetcd.simulator.language.storyboard import Storyboard
 from learnetcd_lectures.lecture import (
     ActionPart,
@@ -291,10 +295,8 @@ class Rehearsal:
         controller, view = self.cluster, self.cluster.session.view()
         match line.symbol:
             case ">":
-                name = line.text.split(" ")[0]
-                states = controller.session.state_lines()
-                return find_mismatch(
-                    line.text, [state for state in states if state.startswith(f"{name} ")]
+                return find_state_mismatch(
+                    controller.session.full().history.timeline.world, line.text
                 )
             case "|":
                 return find_mismatch(

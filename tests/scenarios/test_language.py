@@ -41,7 +41,7 @@ def test_every_help_example_parses(form):
         ("rule own-trem off", "Did you mean 'own-term'?"),
         ("profile papr", "Did you mean 'paper'?"),
         ("run until leadr", "'leadr' is not a valid condition. Did you mean 'leader'?"),
-        ("get S1 x sometimes", "For example: get S1 x quorum."),
+        ("get S1 x sometimes", "For example: get S1 x."),
         ("put S1 d dir:on", "Did you mean 'put S1 d is_dir:on'?"),
         ("", "is not a valid command"),
     ],

@@ -289,7 +289,7 @@ def client_from_record(record: ClientRecord) -> Client:
         response = "no response"
     elif outcome := _outcome_of_object_write(record):
         state, response = outcome
-    elif state == "ok" and (not has_content or request_text(request).startswith("v3 put")):
+    elif state == "ok" and (not has_content or request_text(request).startswith("put")):
         response = "OK"
     read = _describe_object_read(record)
     found = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
@@ -300,7 +300,7 @@ def client_from_record(record: ClientRecord) -> Client:
     elif read and isinstance(found, RangeResponse) and found.header is not None:
         revision = requested_revision(record) or found.header.revision
         response = f"{len(found.kvs)} found, resourceVersion {revision}"
-    text = read or request_text(request).removeprefix("v3 ")
+    text = read or request_text(request)
     if text.startswith("change ") and text.count(" ") > 1:
         text = short_text(text.removeprefix("change "))  # the client's box has room for two words
     return Client(record.request_id, record.member, text, state, response)

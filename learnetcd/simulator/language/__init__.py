@@ -1,7 +1,8 @@
 """The scene language: the commands and conditions that users type, and scene files.
 
 Modules, in reading order: `conditions`, `expressions`, `form`; the commands in `client_commands`,
-`v3_commands`, `account_commands`, `network_commands`, `member_commands`, `time_commands`,
+`v3_commands`, `plain_commands`,
+`account_commands`, `network_commands`, `member_commands`, `time_commands`,
 `maintenance_commands` and `kubernetes_commands`; `scene_commands`, `scene_file`, `scene_runner`,
 `caption_line`, `goal_line`, `storyboard`, `quotes`, `library`, `scene_index`, `reader_text`.
 Input validation: `limits`, `free_text`,

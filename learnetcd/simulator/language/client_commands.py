@@ -1,11 +1,14 @@
-"""Commands for clients: `put S1 x=1`, `get S2 x quorum`, `change S1 +S4`, `v3 put S1 x=1`."""
+"""Commands for clients: `v3 put S1 x=1`, `v2 get S2 x quorum`, `change S1 +S4`.
+
+Left out: requests that name no API, which `plain_commands` translates into these.
+"""
 
 from __future__ import annotations
 
 import re
 from typing import Any
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, ReadKind, Request
 from learnetcd.core.mvcc.access import make_caller
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Transition
@@ -56,10 +59,10 @@ def _parse_get(match: re.Match[str]) -> Plan:
 
 def _parse_options(match: re.Match[str]) -> dict[str, Any]:
     """The options of a request: `ttl:5 prev_value:1`."""
-    return dict(map(parse_option, _split_options(match["options"])))
+    return dict(map(parse_option, split_options(match["options"])))
 
 
-def _split_options(options: str) -> list[str]:
+def split_options(options: str) -> list[str]:
     """Split options into words; each occurs once, and its number is in range."""
     seen = set[str]()
     for word in options.split():
@@ -73,21 +76,21 @@ def _split_options(options: str) -> list[str]:
 
 
 def _parse_watch(match: re.Match[str]) -> Plan:
-    return _plan_submit(match, parse_watch([_path(match), *_split_options(match["options"])]))
+    return _plan_submit(match, parse_watch([_path(match), *split_options(match["options"])]))
+
+
+def plan_v3_request(member: int, message: LoggedRequest | UnloggedRequest, user: str = "") -> Plan:
+    """Plan to send a v3 request to a member."""
+
+    def plan(world: World) -> list[Decision]:
+        caller = make_caller(world.member(member).v3.store.accounts, user)
+        return [Submit(member, world.clients.last_id + 1, V3Request(message, caller))]
+
+    return plan
 
 
 def _make_v3_parser(read: v3_commands.RequestParser) -> Reader:
-    def reader(match: re.Match[str]) -> Plan:
-        member, message, name = matched_member(match), read(match), match["caller"] or ""
-
-        def plan(world: World) -> list[Decision]:
-            accounts = world.member(member).v3.store.accounts
-            request = V3Request(message, make_caller(accounts, name))
-            return [Submit(member, world.clients.last_id + 1, request)]
-
-        return plan
-
-    return reader
+    return lambda match: plan_v3_request(matched_member(match), read(match), match["caller"] or "")
 
 
 def _parse_cancel(match: re.Match[str]) -> Plan:
@@ -132,16 +135,20 @@ V3_FORMS = tuple(
     for example, meaning, verb, arguments, read in (*v3_commands.FORMS, *account_commands.FORMS)
 )
 
-V2_FORMS: tuple[CommandForm, ...] = (
-    CommandForm("put S1 x=1", "send S1 a write (with options: put S1 x=1 ttl:5 prev_value:0)",
-         rf"put {MEMBER} {KEY}{VALUE}{OPTIONS}", _make_write_parser(Method.PUT)),
-    CommandForm("post S1 jobs=mow", "create a key in a directory, named after its etcd index",
-         rf"post {MEMBER} {KEY}{VALUE}{OPTIONS}", _make_write_parser(Method.POST)),
-    CommandForm("get S1 x quorum", "read from S1: local (the default), quorum or index (ReadIndex)",
-         rf"get {MEMBER} {KEY}(?: (?P<read>local|quorum|index))?{OPTIONS}", _parse_get),
-    CommandForm("delete S1 x", "delete a key", rf"delete {MEMBER} {KEY}{OPTIONS}", _parse_delete),
-    CommandForm("watch S1 x", "watch a key (with options: watch S1 x recursive stream since:7)",
-         rf"watch {MEMBER} {KEY}(?P<options>(?: recursive| stream| since:\d+)*)", _parse_watch),
+V2_FORMS = (
+    CommandForm("v2 put S1 x=1", "write a key (with options: v2 put S1 x=1 ttl:5 prev_value:0)",
+         rf"v2 put {MEMBER} {KEY}{VALUE}{OPTIONS}", _make_write_parser(Method.PUT)),
+    CommandForm("v2 post S1 jobs=mow", "create a key in a directory, named after its etcd index",
+         rf"v2 post {MEMBER} {KEY}{VALUE}{OPTIONS}", _make_write_parser(Method.POST)),
+    CommandForm("v2 get S1 x quorum", "read a key: local (the default), quorum or index",
+         rf"v2 get {MEMBER} {KEY}(?: (?P<read>local|quorum|index))?{OPTIONS}", _parse_get),
+    CommandForm("v2 delete S1 x", "delete a key", rf"v2 delete {MEMBER} {KEY}{OPTIONS}",
+         _parse_delete),
+    CommandForm("v2 watch S1 x", "watch a key (also: v2 watch S1 x recursive stream since:7)",
+         rf"v2 watch {MEMBER} {KEY}(?P<options>(?: recursive| stream| since:\d+)*)", _parse_watch),
+)  # fmt: skip
+
+OTHER_FORMS = (
     CommandForm("cancel c3", "disconnect the client of a request or watch", rf"cancel c{NUMBER}",
          _parse_cancel),
     CommandForm("change S1 +S4 learner -S2",

@@ -24,7 +24,6 @@ from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries as queries
-from learnetcd.simulator.formatting import client_line, request_text
 from learnetcd.simulator.invariants import name_of
 from learnetcd.simulator.language import expressions, kubernetes_commands, limits
 from learnetcd.simulator.language.corrections import (
@@ -34,7 +33,7 @@ from learnetcd.simulator.language.corrections import (
     find_correction,
 )
 from learnetcd.simulator.language.free_text import without_comment
-from learnetcd.simulator.language.old_wording import to_old_wording
+from learnetcd.simulator.language.old_wording import request_spellings, result_spellings
 from learnetcd.simulator.world import World
 
 Predicate = Callable[[World], bool]
@@ -82,12 +81,8 @@ def _parse_threshold_condition(
 
 def _parse_applied_condition(match: re.Match[str]) -> Predicate:
     member, key, value = _matched_member(match), match["key"], match["value"]
-    return lambda world: queries.value_at(world, member, key) == value
-
-
-def _parse_applied_v3_condition(match: re.Match[str]) -> Predicate:
-    member, key, value = _matched_member(match), match["key"].encode(), match["value"].encode()
-    return lambda world: queries.v3_value_at(world, member, key) == value
+    api = (match["api"] or "").lower()
+    return lambda world: queries.value_at(world, member, key, api) == value
 
 
 def _parse_time_condition(match: re.Match[str]) -> Predicate:
@@ -104,8 +99,8 @@ def _parse_outcome_condition(match: re.Match[str]) -> Predicate:
     client, line = limits.NUMBER.parse(match["number"]), f"c{match['number']} {match['state']}"
 
     def holds(world: World) -> bool:
-        state = queries.state_of_request(world, client)
-        return any(f"{text} ".startswith(f"{line} ") for text in (state, to_old_wording(state)))
+        spellings = result_spellings(world.clients[client]) if client in world.clients else ()
+        return any(f"{text} ".startswith(f"{line} ") for text in spellings)
 
     return holds
 
@@ -120,8 +115,7 @@ def _parse_request_condition(match: re.Match[str]) -> Predicate:
 
     def holds(world: World) -> bool:
         records = world.clients.latest(len(world.clients))
-        texts = (f"{request_text(record.request)} {client_line(record)}" for record in records)
-        return sum(map(has_words, texts)) >= times
+        return sum(any(map(has_words, request_spellings(record))) for record in records) >= times
 
     return holds
 
@@ -187,13 +181,16 @@ MEMBER_FORMS = (
          "any member has compacted its log up to entry 5 (also with S2 or all)",
          f"{SUBJECT}(?:compacted|forgot) {NUMBER}",
          lambda match: _parse_threshold_condition(match, queries.last_compacted)),
+    ConditionForm("revision 5", "any member's store has reached revision 5 (also with S2 or all)",
+         f"{SUBJECT}revision {NUMBER}",
+         lambda match: _parse_threshold_condition(match, queries.revision)),
     ConditionForm("etcd index 5", "any member's v2 store has had 5 changes (also with S2 or all)",
          f"{SUBJECT}etcd index {NUMBER}",
          lambda match: _parse_threshold_condition(match, queries.etcd_index)),
-    ConditionForm("S3 applied x=1", "x has the value 1 in S3's v2 store",
-         f"{MEMBER} applied /?(?P<key>[^= ]+)=(?P<value>.*)", _parse_applied_condition),
-    ConditionForm("S3 applied v3 x=1", "x has the value 1 in S3's v3 store",
-         f"{MEMBER} applied v3 (?P<key>[^= ]+)=(?P<value>.*)", _parse_applied_v3_condition),
+    ConditionForm("S3 applied x=1",
+         "x has the value 1 in S3's store (to choose the store: S3 applied v2 x=1, or v3)",
+         f"{MEMBER} applied (?:(?P<api>v2|v3) )?(?P<key>[^= ]+)=(?P<value>.*)",
+         _parse_applied_condition),
 )  # fmt: skip
 
 REQUEST_FORMS = (

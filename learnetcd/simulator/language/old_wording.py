@@ -2,6 +2,7 @@
 
     = c1 rejected 100           as printed today
     = c1 refused 100            as a stored scene may expect it
+    > S1 L t1 v1 c1 [v3 put x=1@1]      likewise, for `[x=1@1]`
 
 Unlike a quoted trace sentence, a state line or a result is always checked. Whenever one of their
 phrases is reworded, it needs a row here, so that stored scenes and lectures keep passing.
@@ -10,6 +11,15 @@ phrases is reworded, it needs a row here, so that stored scenes and lectures kee
 from __future__ import annotations
 
 import re
+
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.core.member.command import decode_command
+from learnetcd.core.member.request import Outcome
+from learnetcd.core.raft.entry import Entry
+from learnetcd.simulator.clients import ClientRecord
+from learnetcd.simulator.formatting import client_line, entry_text, request_text
+from learnetcd.simulator.statelines import state_line
+from learnetcd.simulator.world import World
 
 PHRASES = (
     (r"^(c\d+) rejected", r"\1 refused"),
@@ -42,6 +52,38 @@ TRACE_WORDS = {
     "snapshot": "InstallSnapshot snapshot",
 }
 """Words of old trace sentences and their successors, which help to refresh an old quote."""
+
+
+def state_line_spellings(world: World, member: int) -> tuple[str, ...]:
+    """A member's state line, followed by its earlier spellings."""
+    marked = state_line(world, member, describe=_marked_entry_text)
+    return state_line(world, member), marked, to_old_wording(marked)
+
+
+def _marked_entry_text(entry: Entry) -> str:
+    payload = entry.payload
+    command = decode_command(payload) if isinstance(payload, bytes) and payload else None
+    return f"v3 {command}@{entry.term}" if isinstance(command, V3Command) else entry_text(entry)
+
+
+def result_spellings(record: ClientRecord) -> tuple[str, ...]:
+    """The state of a request, followed by its earlier spellings."""
+    line = old = client_line(record)
+    is_done = record.answer is not None and record.answer.outcome is Outcome.DONE
+    if (
+        isinstance(record.request, V3Request)
+        and is_done
+        and line.endswith(f"{record.request_id} done")
+    ):
+        old = f"{line} ok"
+    return line, old, to_old_wording(old)
+
+
+def request_spellings(record: ClientRecord) -> tuple[str, ...]:
+    """A request with its state, followed by its earlier spelling."""
+    (line, old, _), request = result_spellings(record), record.request
+    marked = f"v3 {request}" if isinstance(request, V3Request) else request_text(request)
+    return f"{request_text(request)} {line}", f"{marked} {old}"
 
 
 def to_old_wording(line: str) -> str:

@@ -33,6 +33,7 @@ from learnetcd.simulator.language import (
     maintenance_commands,
     member_commands,
     network_commands,
+    plain_commands,
     time_commands,
 )
 from learnetcd.simulator.language.corrections import Grammar, explain, extract_keywords
@@ -43,8 +44,9 @@ from learnetcd.simulator.world import World
 
 GROUPS = {
     "Time": time_commands.FORMS,
-    "Clients": client_commands.V2_FORMS,
+    "Clients": (*plain_commands.FORMS, *client_commands.OTHER_FORMS),
     "v3 clients": client_commands.V3_FORMS,
+    "v2 clients": client_commands.V2_FORMS,
     "Members": member_commands.FORMS,
     "Network": network_commands.FORMS,
     "Disks": member_commands.DISK_FORMS,
@@ -56,7 +58,7 @@ GROUPS = {
 FORMS = tuple(form for group in GROUPS.values() for form in group)
 """Every kind of command, with its help text."""
 
-CLIENT_VERBS = ("put", "post", "get", "delete", "watch", "v3", "kubectl")
+CLIENT_VERBS = ("put", "post", "get", "delete", "watch", "v2", "v3", "kubectl")
 """The commands that can name their client."""
 
 NAMED_CLIENT = re.compile(rf"([A-Z][\w -]{{0,19}}): (?=(?:{'|'.join(CLIENT_VERBS)}) )")
@@ -100,11 +102,22 @@ def parse(text: str) -> SceneCommand:
         client, line = named[1], line[named.end() :]
     # `#first` is a comment unless it can be a key.
     for candidate in (line, line.partition(" #")[0]):
-        if matched := _match_command_form(candidate):
-            form, match = matched
-            return SceneCommand(candidate, form.plan(match), form.advances_time, client)
+        if command := _parse_command(candidate, client):
+            return command
     _check_client_name(candidate)
     raise UserError(f"{candidate!r} is not a valid command{explain(candidate, GRAMMAR)}")
+
+
+def _parse_command(text: str, client: str) -> SceneCommand | None:
+    v3_plan = plain_commands.parse_v3_only(text)
+    if matched := _match_command_form(text):
+        form, match = matched
+        try:
+            return SceneCommand(text, form.plan(match), form.advances_time, client)
+        except UserError:
+            if v3_plan is None:
+                raise
+    return SceneCommand(text, v3_plan, False, client) if v3_plan else None
 
 
 def _check_client_name(line: str) -> None:

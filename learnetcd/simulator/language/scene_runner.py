@@ -20,16 +20,14 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import field, replace
 from difflib import get_close_matches
-from itertools import chain
 
-from learnetcd.core.tracing import TraceEvent
+from learnetcd.core.tracing import TraceEvent, member_name
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Decision
-from learnetcd.simulator.formatting import client_line
 from learnetcd.simulator.invariants import InvariantChecker, title_of
 from learnetcd.simulator.language import conditions, quotes
-from learnetcd.simulator.language.old_wording import to_old_wording
+from learnetcd.simulator.language.old_wording import result_spellings, state_line_spellings
 from learnetcd.simulator.language.scene_commands import SceneCommand
 from learnetcd.simulator.language.scene_file import Scene, SceneLine, render
 from learnetcd.simulator.sentences import arrival_sentence, event_sentence, intervention_sentence
@@ -238,11 +236,11 @@ def compare(runner: SceneRunner, line: SceneLine) -> Sequence[str] | None:
     """Return None if the expected line matches, otherwise the actual results."""
     match line.symbol:
         case ">":
-            return find_mismatch(line.text, _member_state_lines(runner.world, line.text))
+            return find_state_mismatch(runner.world, line.text)
         case "|":
             return find_mismatch(line.text, runner.recent_sentences)
         case "=":
-            return find_mismatch(line.text, _request_state_lines(runner.world, line.text))
+            return find_result_mismatch(runner.world, line.text)
         case "?":
             holds = conditions.parse(line.text, runner.world.member_ids).holds(runner.world)
             return None if holds else ["the condition is false", *state_lines(runner.world)]
@@ -254,20 +252,26 @@ def find_mismatch(expected: str, found: Sequence[str]) -> Sequence[str] | None:
     """Return None if any text in `found` matches `expected`, otherwise `found`."""
     parts = re.split(r"…|\.\.\.", expected)
     pattern = ".*".join(re.escape(part) for part in parts)
-    texts = chain(found, map(to_old_wording, found))
-    return None if expected and any(re.fullmatch(pattern, text) for text in texts) else found
+    return None if expected and any(re.fullmatch(pattern, text) for text in found) else found
 
 
-def _member_state_lines(world: World, expected: str) -> Sequence[str]:
-    """The state line of the member that `expected` names, or of all members if it is empty."""
+def find_state_mismatch(world: World, expected: str) -> Sequence[str] | None:
+    """Like `find_mismatch`, for the state line of one member, or of all if `expected` is empty."""
     name = expected.split(" ")[0]
-    return [line for line in state_lines(world) if not name or line.startswith(f"{name} ")]
+    members = [member for member in world.member_ids if name in ("", member_name(member))]
+    return _match_any_spelling(expected, [state_line_spellings(world, m) for m in members])
 
 
-def _request_state_lines(world: World, expected: str) -> Sequence[str]:
-    name = expected.split(" ")[0]
-    record = world.clients.get(int(name[1:]))
-    return [client_line(record)] if record is not None else []
+def find_result_mismatch(world: World, expected: str) -> Sequence[str] | None:
+    """Like `find_mismatch`, for the state of a request."""
+    record = world.clients.get(int(expected.split(" ")[0][1:]))
+    return _match_any_spelling(expected, [result_spellings(record)] if record else [])
+
+
+def _match_any_spelling(expected: str, lines: Sequence[Sequence[str]]) -> Sequence[str] | None:
+    if any(find_mismatch(expected, spellings) is None for spellings in lines):
+        return None
+    return [spellings[0] for spellings in lines]
 
 
 def verdicts(judge: InvariantChecker) -> list[str]:

@@ -43,7 +43,7 @@ from learnetcd.simulator.language.limits import LEASE_TTL, NUMBER
 KEYS = r"(?P<key>[^ =,]+)(?: (?P<prefix>prefix)| to (?P<end>[^ =,]+))?"
 """A single key, a prefix, or a range from one key to another."""
 PUT = r"(?P<key>[^ =,]+)=(?P<value>[^ ,]*)(?: lease:(?P<lease>\d+))?"
-GET = rf"{KEYS}(?: revision:(?P<revision>\d+))?(?P<serializable> serializable)?"
+GET = rf"{KEYS}(?: revision:(?P<revision>\d+))?(?:(?P<serializable> serializable)| linearizable)?"
 WATCH = rf"{KEYS}(?: revision:(?P<revision>\d+))?"
 COMPARE = (
     r"(?P<target>version|create|mod|value|lease)\((?P<key>[^ )]+)\)(?P<result>[=<>]|!=)"

@@ -9,6 +9,7 @@ from learnetcd.session.stage.pictures.history import HISTORY
 from learnetcd.session.stage.pictures.kubernetes.picture import KUBERNETES, has_objects
 from learnetcd.session.stage.pictures.member import MEMBER
 from learnetcd.session.stage.pictures.store import STORE
+from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
 RAFT = "raft"
@@ -23,10 +24,11 @@ def default_picture(world: World, *, is_scene: bool = False) -> str:
     """Choose the picture for a run that names none, given the world at its end.
 
     A scene, such as an exercise's file, does not leave Raft just because a client uses the v3 API.
+    Neither does a cluster in which all requests do.
     """
     if has_objects(world):
         return KUBERNETES.name
-    if is_scene:
+    if is_scene or world.setup.api == V3:
         return RAFT
     requests = [record.request for record in world.clients.latest(20)]
     return STORE.name if any(isinstance(request, V3Request) for request in requests) else RAFT
