@@ -5,12 +5,13 @@ from dataclasses import asdict, replace
 
 import pytest
 
+from learnetcd.session.transcript_format import match_output, parse_steps
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.transcript import Transcript
 from learnetcd_book import in_page
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import TerminalPart
-from learnetcd_lessons.content.transcripts import command_lines, transcript_number, transcripts
+from learnetcd_lessons.content.transcripts import transcript_number, transcripts
 from learnetcd_lessons.jupyter.cells import Lesson
 
 TRANSCRIPTS = {
@@ -40,13 +41,13 @@ def type_line(bridge: BrowserBridge, line: str) -> str:
 def test_the_prompt_prints_what_the_chapter_says(name: str):
     part, transcript = TRANSCRIPTS[name]
     bridge = BrowserBridge.for_transcript(transcript)
-    for line in command_lines(part.text):
+    for step in parse_steps(part.text):
         state = bridge.stage.prompt.state()
-        assert line.command == f"$ {state['commands'][state['position']]}"
-        printed = type_line(bridge, line.command.removeprefix("$ "))
-        if line.output.startswith("Error: "):  # a chapter omits the client's log lines
+        assert step.line == state["commands"][state["position"]]
+        printed, expected = type_line(bridge, step.line), step.output.get(step.terminal, [])
+        if "".join(expected).startswith("Error: "):  # a chapter omits the client's log lines
             printed = printed.splitlines()[-1]
-        assert line.matches(printed), f"{line.command}\nsays:\n{line.output}\nprints:\n{printed}"
+        assert match_output(expected, printed, {}) is not None, f"{step}\nprints:\n{printed}"
     assert not any(goal.is_reached for goal in bridge.stage.stage.goals())
     for command in GOAL_SOLUTIONS.get(name, []):
         type_line(bridge, command)

@@ -1,42 +1,23 @@
 """The chapters' commands, typed: what they print is what the text says, with ours and with etcd."""
 
 import json
-import os
 import re
 import shutil
 import subprocess
-import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager
-from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
 
 from learnetcd.verification.bench.servers import Server, measure_rate
 from learnetcd_lessons.content import claims, lesson
-from learnetcd_lessons.content.chapter import chapter_by_number, chapters
-from learnetcd_lessons.content.transcripts import CommandLine, command_lines
+from learnetcd_lessons.content.chapter import chapters
 from tests.conformance.clusters import Cluster
-from tests.processes import OURS, REAL, TIMEOUT_S, Process, environment, free_ports
+from tests.oracle.members import Members
+from tests.oracle.terminals import MismatchError, Typist
+from tests.processes import OURS, REAL, TIMEOUT_S, Process, environment
 
-RESTART = "# Ctrl+C in the first terminal, and the same command again."
-STOP = "# Ctrl+C in the first terminal."
-START = "# Start the member again in the first terminal."
-MORE_SNAPSHOTS = "# Ctrl+C in the first terminal, and the same command with --snapshot-count=5."
-SMALL_QUOTA = (
-    "# Ctrl+C in the first terminal, and the same command with --quota-backend-bytes=2000000."
-)
-START_FAILS = "# Start the member again in the first terminal. It refuses to start."
-RESTART_FOLLOWERS = "# In two more terminals: the followers again, as the first terminal says."
-SECOND_MEMBER = "# In a second terminal: the new member."
-RESTART_LEADER = "# In a third one: the old leader again."
-
-BLOCK_TIMEOUT_S = 4 * TIMEOUT_S
-"""A block may start dozens of processes, while other chapters run beside it."""
-END = "\x1e"
-"""Printed after each command."""
 ETCDCTL = """#!/usr/bin/env bash
 case "$*" in *--endpoints*) unset ETCDCTL_ENDPOINTS ;; esac
 exec {} "$@"
@@ -44,193 +25,8 @@ exec {} "$@"
 """Only the test sets that variable next to the flag, and the real etcdctl rejects having both."""
 ETCDUTL = '#!/bin/sh\nexec learnetcd etcdutl "$@"\n'
 """etcd 3.4 has none."""
-DEFAULT_ENDPOINT = "export ETCDCTL_ENDPOINTS=${ETCDCTL_ENDPOINTS:-http://127.0.0.1:2379}\n"
-"""Explicit, so that it gets a free port."""
 
-
-@dataclass(frozen=True)
-class FirstTerminal:
-    """Members at work: where they listen, which processes they are, what is done with them."""
-
-    ports: dict[str, int | str]
-    processes: Callable[[], dict[str, str]]
-    """Under the names that the chapters give to their numbers."""
-    remarks: dict[str, Callable[[], None]]
-
-
-def second_member_flags() -> str:
-    """Return the flags with which chapter 14 starts its learner."""
-    text = chapter_by_number(14).text("lesson.md").replace("\\\n", "")
-    (flags,) = re.findall(r"^learnetcd serve (--name m2 .*)$", text, re.M)
-    return str(flags)
-
-
-@contextmanager
-def single_member(command: tuple[str, ...], folder: Path) -> Iterator[FirstTerminal]:
-    """One member with the defaults, but for the ports on which it listens."""
-    # Its id is computed from the address that it names, not from the one on which it listens.
-    peer_url = "http://localhost:2380"
-    flags = f"--initial-advertise-peer-urls={peer_url}", f"--initial-cluster=default={peer_url}"
-    started = [Process(command, folder / "default.etcd", *flags).wait_until_ready()]
-    port, peer_port = free_ports(2)  # of a second member
-    joined: list[Process] = []
-
-    def stop() -> None:
-        started[-1].stop()
-
-    def start(*extra_flags: str) -> Process:
-        last = started[-1]
-        ports = last.port, last.peer_port
-        started.append(Process(command, last.data, *flags, *extra_flags, ports=ports))
-        return started[-1]
-
-    def restart(*extra_flags: str) -> None:
-        stop()
-        start(*extra_flags).wait_until_ready()
-
-    def expect_start_failure() -> None:
-        assert start().exit_code() == 1
-
-    def join() -> None:
-        free = {"2380": started[-1].peer_port, "2389": port, "2390": peer_port}
-        typed = re.sub(r"\b23\d\d\b", lambda found: str(free[found[0]]), second_member_flags())
-        joined.append(Process(command, folder / "m2.etcd", *typed.split(), ports=(port, peer_port)))
-
-    remarks = {
-        RESTART: restart,
-        STOP: stop,
-        START: restart,
-        START_FAILS: expect_start_failure,
-        MORE_SNAPSHOTS: lambda: restart("--snapshot-count=5"),
-        SMALL_QUOTA: lambda: restart("--quota-backend-bytes=2000000"),
-        SECOND_MEMBER: join,
-    }
-
-    try:
-        first = {"2379": started[0].port, "2380": started[0].peer_port}
-        yield FirstTerminal(first | {"2389": port, "2390": peer_port}, dict, remarks)
-    finally:
-        for process in (started[-1], *joined):
-            process.kill()
-
-
-class ArticleCluster(Cluster):
-    """The members of the article: each says that clients find it at the first one's address."""
-
-    def start(self, number: int, *options: str) -> Process:
-        urls = dict.fromkeys((self.specs[0].url, self.specs[number - 1].url))
-        return super().start(number, f"--advertise-client-urls={','.join(urls)}", *options)
-
-
-@contextmanager
-def article_cluster(command: tuple[str, ...], folder: Path) -> Iterator[FirstTerminal]:
-    """Three of them, as `learnetcd cluster tutorial` starts them, but on free ports."""
-    with three_members(command, folder, ArticleCluster) as terminal:
-        first, second, third = terminal.ports.values()
-        ports = {
-            "127.16.0.17:2379": f"127.0.0.1:{second}",
-            "127.16.0.14:2379": f"127.0.0.1:{third}",
-            "2379": first,
-        }
-        yield replace(terminal, ports=ports)
-
-
-@contextmanager
-def three_members(
-    command: tuple[str, ...], folder: Path, kind: type[Cluster] = Cluster
-) -> Iterator[FirstTerminal]:
-    """Three of them, as `learnetcd cluster` starts them."""
-    cluster = kind(folder, [command] * 3)
-    leaders: list[int] = []
-    roles: dict[str, str] = {}  # as typed when all of them ran
-
-    def processes() -> dict[str, str]:
-        pids = {number: str(process.process.pid) for number, process in cluster.processes.items()}
-        if (leader := cluster.leader()) is not None:
-            leaders.append(leader)
-            followers = [pid for number, pid in pids.items() if number != leader]
-            roles.update(leader=pids[leader], followers=f'"{" ".join(followers)}"')
-        return {f"m{number}": pid for number, pid in pids.items()} | roles
-
-    def start(predicate: Callable[[int], bool]) -> None:
-        for number in filter(predicate, cluster.numbers):
-            cluster.kill(number)  # it is dead, and forgotten here
-            cluster.start(number)
-
-    remarks = {
-        RESTART_FOLLOWERS: lambda: start(lambda number: number != leaders[0]),
-        RESTART_LEADER: lambda: start(lambda number: number == leaders[0]),
-    }
-
-    try:
-        cluster.wait_until_they_serve()
-        cluster.wait_for_leader()
-        ports = [spec.ports[0] for spec in cluster.specs]
-        yield FirstTerminal(
-            dict(zip(("2379", "2381", "2383"), ports, strict=True)), processes, remarks
-        )
-    finally:
-        cluster.kill_all()
-
-
-SETUPS = {"alone": single_member, "three": three_members, "article": article_cluster}
-
-
-def run_block(block: lesson.TerminalPart, terminal: FirstTerminal, folder: Path) -> list[str]:
-    """Type a block, and say where something else is printed than the chapter says."""
-    mismatches: list[str] = []
-    waiting: list[CommandLine] = []
-    for line in command_lines(block.text):
-        if line.command.startswith("$ "):
-            waiting.append(line)
-            continue
-        mismatches += run_commands(waiting, terminal, folder)
-        waiting.clear()
-        terminal.remarks[line.command]()
-    return mismatches + run_commands(waiting, terminal, folder)
-
-
-def shell_command(line: CommandLine) -> str:
-    """Return a line's command. Of one that fails, chapters show only the last line."""
-    command = line.command[2:]
-    return f"{{ {command}; }} 2>&1 | tail -n 1" if line.output.startswith("Error: ") else command
-
-
-def run_commands(lines: list[CommandLine], terminal: FirstTerminal, folder: Path) -> list[str]:
-    """Commands that follow each other, in one shell."""
-    commands = DEFAULT_ENDPOINT + "".join(
-        f"{shell_command(line)}\nprintf '\\x1e'\n" for line in lines
-    )
-    for documented, port in terminal.ports.items():  # not in the pids, which may look like ports
-        commands = re.sub(rf"\b{documented}\b", str(port), commands)
-    pids = "".join(f"{name}={pid}\n" for name, pid in terminal.processes().items())
-    # What was defined in a block before is still there, as in a terminal that was left open.
-    script = f"touch .shell; . ./.shell\n{pids}{commands}{{ declare -f; export -p; }} > .shell\n"
-    programs = folder / ".bin", Path(sys.executable).parent, os.environ["PATH"]
-    path = os.pathsep.join(map(str, programs))
-    result = subprocess.run(
-        # Unlike `subprocess`, `timeout` also ends what the shell has started.
-        ["timeout", "--signal=KILL", str(BLOCK_TIMEOUT_S), "bash", "-c", script],
-        stdin=subprocess.DEVNULL,
-        cwd=folder,
-        env=environment() | {"PATH": path, "PYTHONPATH": os.pathsep.join(sys.path)},
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=BLOCK_TIMEOUT_S + TIMEOUT_S,
-    )
-    printed = result.stdout.replace("\r", "").split(END)
-    assert len(printed) > len(lines), f"{lines[len(printed) - 1].command} hangs:\n{result.stderr}"
-    for documented, port in terminal.ports.items():
-        printed = [re.sub(rf"\b{port}\b", documented, output) for output in printed]
-    return [
-        f"{line.command}\nit says:\n{line.output}\nit printed:\n{found}{result.stderr}"
-        for line, found in zip(lines, printed, strict=False)
-        if not line.matches(found)
-    ]
-
-
-MismatchesFuture = Future[list[str]]
+MismatchFuture = Future[str]
 
 
 def blocks_of(text: str) -> list[lesson.TerminalPart]:
@@ -252,18 +48,32 @@ def install_tools(folder: Path, server: tuple[str, ...]) -> None:
         (folder / name).chmod(0o755)
 
 
-def run_chapter(slug: str, command: tuple[str, ...], folder: Path) -> list[str]:
-    """All blocks of a chapter, one after the other, each beside the members that it wants."""
-    mismatches = []
-    for setup in dict.fromkeys(block.server for block in COMMAND_BLOCKS[slug]):
-        directory = folder / setup
-        directory.mkdir(parents=True)
-        install_tools(directory / ".bin", command)
-        with SETUPS[setup](command, directory) as terminal:
-            for block in COMMAND_BLOCKS[slug]:
-                if block.server == setup:
-                    mismatches += run_block(block, terminal, directory)
-    return mismatches
+def run_blocks(
+    setup: str, texts: list[str], command: tuple[str, ...], folder: Path, patience_s=TIMEOUT_S
+) -> str:
+    """Type blocks next to new members, and describe the first mismatch."""
+    folder.mkdir(parents=True)
+    install_tools(folder / ".bin", command)
+    members = Members(setup, command, folder)
+    typist = Typist(members, folder, patience_s)
+    try:
+        members.start_all()
+        for text in texts:
+            typist.type_block(text)
+    except MismatchError as error:
+        return str(error)
+    finally:
+        typist.close()
+        members.kill_all()
+    return ""
+
+
+def run_chapter(slug: str, command: tuple[str, ...], folder: Path) -> str:
+    """Type all blocks of a chapter, each next to the members that it needs."""
+    texts: dict[str, list[str]] = {}
+    for block in COMMAND_BLOCKS[slug]:
+        texts.setdefault(block.server, []).append(block.text)
+    return "".join(run_blocks(setup, texts[setup], command, folder / setup) for setup in texts)
 
 
 KINDS = {"ours": OURS, "etcd": REAL}
@@ -271,15 +81,19 @@ KINDS = {"ours": OURS, "etcd": REAL}
 
 @pytest.fixture(scope="module")
 def chapter_results(
-    tmp_path_factory: pytest.TempPathFactory,
-) -> Iterator[dict[tuple[str, str], MismatchesFuture]]:
-    """All chapters with both, some at a time: most of a play is waiting."""
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[dict[tuple[str, str], MismatchFuture]]:
+    """The selected chapters, several at a time, because a run consists mostly of waiting."""
     folder = tmp_path_factory.mktemp("typed")
+    selected = [
+        (item.callspec.params["slug"], item.callspec.params["name"])
+        for item in request.session.items
+        if isinstance(item, pytest.Function) and "chapter_results" in item.fixturenames
+    ]
     with ThreadPoolExecutor(4) as executor:
         yield {
-            (slug, name): executor.submit(run_chapter, slug, command, folder / slug / name)
-            for slug in COMMAND_BLOCKS
-            for name, command in KINDS.items()
+            (slug, name): executor.submit(run_chapter, slug, KINDS[name], folder / slug / name)
+            for slug, name in selected
         }
     shutil.rmtree(folder)
 
@@ -287,16 +101,70 @@ def chapter_results(
 @pytest.mark.parametrize("name", KINDS)
 @pytest.mark.parametrize("slug", COMMAND_BLOCKS)
 def test_chapter_commands_print_the_documented_output(
-    slug: str, name: str, chapter_results: dict[tuple[str, str], MismatchesFuture]
+    slug: str, name: str, chapter_results: dict[tuple[str, str], MismatchFuture]
 ):
-    assert "\n\n".join(chapter_results[slug, name].result()) == ""
+    mismatch = chapter_results[slug, name].result()
+    assert not mismatch, mismatch
 
 
-def test_output_that_differs_from_the_chapter_is_detected(folder: Path):
-    block = lesson.TerminalPart("alone", "$ echo one\none\n$ echo two\nthree\n$ echo 2024\n…2…")
-    terminal = FirstTerminal({}, dict, {})
-    (found,) = run_block(block, terminal, folder)
-    assert "it says:\nthree\nit printed:\ntwo" in found
+WATCH = "Ann$ etcdctl watch k\nBob$ etcdctl put k v\nOK\n"
+MISTAKES = {
+    "other output": ("$ echo 2024\n…2…\n$ echo two\nthree", "three\nit printed:\ntwo"),
+    "an unexpected error": ("$ etcdctl get k --rev=9", "future revision"),
+    "missing output": (WATCH + "Ann: PUT\nAnn: k\nAnn: v\nAnn: more", "v\nmore\nit printed"),
+    "extra output": (WATCH + "Ann$ ^C", "it printed:\nPUT"),
+    "another ID": (
+        "$ etcdctl lease grant 9\nlease 694d8f2b6c1e0a05 granted with TTL(9s)\n" * 2,
+        "granted",
+    ),
+}
+
+
+@pytest.mark.parametrize("mistake", MISTAKES)
+def test_a_mistake_in_a_transcript_is_detected(mistake: str, folder: Path):
+    text, message = MISTAKES[mistake]
+    patience_s = 5 if mistake == "missing output" else 2
+    assert message in run_blocks("alone", [text], REAL, folder / "run", patience_s)
+
+
+MEMBERS_IN_TERMINALS = """\
+$ etcdctl member list
+1609b5a3a078c227, started, m1, http://127.0.0.1:2380, http://127.0.0.1:2379, false
+2609b5a3a078c227, started, m2, http://127.0.0.1:2382, http://127.0.0.1:2381, false
+3609b5a3a078c227, started, m3, http://127.0.0.1:2384, http://127.0.0.1:2383, false
+Ann$ etcdctl watch k
+Bob$ etcdctl txn -i
+compares:
+>
+success requests (get, put, del):
+> put k v
+>
+failure requests (get, put, del):
+>
+SUCCESS
+
+OK
+Ann: PUT
+Ann: k
+Ann: v
+Ann$ ^C
+m2$ ^Z
+m3$ ^\\
+$ etcdctl get k --command-timeout=1s
+Error: …
+m2$ fg
+m3$ learnetcd cluster --member m3
+m1$ ^C
+$ etcdctl --endpoints=127.0.0.1:2383 get k
+k
+v
+"""
+
+
+@pytest.mark.parametrize("name", KINDS)
+def test_members_and_clients_are_controlled_from_their_terminals(name: str, folder: Path):
+    mismatch = run_blocks("three", [MEMBERS_IN_TERMINALS], KINDS[name], folder / "run")
+    assert not mismatch, mismatch
 
 
 # --- what no command shows in one line -----------------------------------------------------------

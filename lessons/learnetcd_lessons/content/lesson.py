@@ -30,6 +30,7 @@ from itertools import takewhile
 
 from learnetcd.errors import UserError
 from learnetcd.session.sources import source_of
+from learnetcd.session.transcript_format import COMMAND
 from learnetcd.simulator.language.goal_line import Goal, parse_goal
 from learnetcd_lessons.content.tables import format_as_list, format_columns
 
@@ -120,7 +121,7 @@ class TerminalPart:
     """What runs in the first terminal: `alone` is one member, `three` is a cluster, and
     `article` is a cluster whose members all advertise the first one's client URL."""
     text: str
-    """Commands begin with `$ ` and comments with `# `; the rest is output. `…` matches any text."""
+    """The commands and their output, as `learnetcd.session.transcript_format` describes them."""
     apis: tuple[str, ...] = ()
     """The APIs that the commands use: `v2`, `v3`, both or neither."""
     goals: tuple[Goal, ...] = ()
@@ -213,17 +214,12 @@ def _parse_terminal_part(arguments: str, body: list[str], number: int) -> Termin
         goals = tuple(parse_goal(line.removeprefix("goal:")) for line in goal_lines)
     except UserError as error:
         raise UserError(f"Line {number}: {error}") from None
-    if (
-        server not in SERVER_COMMANDS
-        or {*apis} - {*APIS}
-        or not body
-        or not body[0].startswith("$ ")
-    ):
+    if server not in SERVER_COMMANDS or {*apis} - {*APIS} or not body or not COMMAND.match(body[0]):
         raise UserError(
             f"Line {number}: {{terminal}} takes alone, three or misconfigured, optionally followed "
             "by v2 or v3. Its body must start with a command: `$ ...`."
         )
-    commands = "\n".join(line for line in body if line.startswith("$ "))
+    commands = "\n".join(line for line in body if COMMAND.match(line))
     apis = apis or [api for api, pattern in APIS.items() if pattern.search(commands)]
     return TerminalPart(server, "\n".join(body), tuple(apis), goals)
 

@@ -8,10 +8,10 @@ that API has a store of its own.
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 from functools import cache
 
 from learnetcd.session.prompt import can_run
+from learnetcd.session.transcript_format import parse_steps
 from learnetcd.widgets.transcript import Transcript
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.lesson import Prose, TerminalPart, strip_markup_roles
@@ -21,25 +21,6 @@ MEMBERS = {"alone": 1, "three": 3}
 REAL_THINGS = re.compile(r"\$(m\d|leader|followers)\b|\.etcd\b|member/|\b[0-9a-f]{15,16}\b")
 """The processes, files and IDs of real members, which simulated ones don't have."""
 HEADING = re.compile(r"^#+ (?:\d+ )?(.+)", re.M)
-
-
-@dataclass(frozen=True, slots=True)
-class CommandLine:
-    """A command or a comment, with its `$ ` or `# `, and what the chapter says that it prints."""
-
-    command: str
-    output: str
-
-    def matches(self, printed: str) -> bool:
-        """Whether this is what the chapter says. There, `…` stands for any text within a line."""
-        pattern = ".*".join(map(re.escape, self.output.strip("\n").split("…")))
-        return re.fullmatch(pattern, printed.strip("\n")) is not None
-
-
-def command_lines(text: str) -> list[CommandLine]:
-    """Split a block's text into its commands."""
-    parts = re.split(r"^(?=[$#] )", text, flags=re.M)[1:]
-    return [CommandLine(*part.rstrip("\n").partition("\n")[::2]) for part in parts]
 
 
 @cache
@@ -53,11 +34,11 @@ def transcripts(chapter: Chapter) -> dict[TerminalPart, Transcript]:
             title = [title, *HEADING.findall(strip_markup_roles(part.text))][-1].replace("`", "")
         if not isinstance(part, TerminalPart) or part.apis == ("v2",) or part.server not in earlier:
             continue
-        lines = [line.command for line in command_lines(part.text)]
-        commands = tuple(line.removeprefix("$ ") for line in lines)
+        steps = parse_steps(part.text)
+        commands = tuple(step.line for step in steps)
         before = tuple(earlier[part.server])
         script = "\n".join([*before, *commands])  # it may call a function of an earlier block
-        has_comment = any(line.startswith("# ") for line in lines)
+        has_comment = any(step.kind != "command" for step in steps)
         if has_comment or REAL_THINGS.search(part.text) or not can_run(script):
             del earlier[part.server]
             continue
