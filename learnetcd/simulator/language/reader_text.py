@@ -14,7 +14,8 @@ import re
 import shlex
 from collections.abc import Callable
 
-from learnetcd.simulator.language import v3_commands
+from learnetcd.errors import UserError
+from learnetcd.simulator.language import scene_commands, v3_commands
 from learnetcd.simulator.language.free_text import OPTION
 
 Rule = str | Callable[[re.Match[str]], str]
@@ -31,6 +32,7 @@ REQUEST = re.compile(
     r"(?P<member>S\d+) (?P<arguments>.+?)(?: as:(?P<user>\S+))?"
 )
 V2_ONLY = re.compile(rf" (?:{OPTION}|recursive|stream|since:\d+)(?= |$)")
+READ_KIND = re.compile(r" (?:serializable|local|linearizable|index|quorum)\b")
 V2_FLAGS = {
     "ttl": "--ttl", "prev_value": "--swap-with-value", "prev_index": "--swap-with-index",
     "since": "--after-index", "stream": "--forever", "recursive": "--recursive", "is_dir": "--dir",
@@ -63,6 +65,20 @@ def reader_text(line: str, api: str = "v3") -> str:
     return f"{client}$ {text}" if client else text
 
 
+def reader_lines(text: str, api: str = "v3") -> str:
+    """Translate the scene commands in a text. Phrases, which cannot be typed, get parentheses."""
+
+    def translate(line: str) -> str:
+        try:
+            command = scene_commands.parse(line)
+        except UserError:
+            return line
+        words = reader_text(f"{command.client}: " * bool(command.client) + command.text, api)
+        return words if TYPED.match(words) else f"({words})"
+
+    return "\n".join(map(translate, text.split("\n")))
+
+
 def _apply(rules: dict[str, Rule], text: str) -> str:
     """Apply the first rule that matches."""
     for pattern, rule in rules.items():
@@ -76,7 +92,7 @@ def _request_line(request: re.Match[str], api: str) -> str:
     program = f"etcdctl --endpoints={request['member']}"
     if verb == "post" or (request["api"] or api) == "v2" or V2_ONLY.search(arguments):
         return f"ETCDCTL_API=2 {program} {_v2_arguments(verb, arguments)}"
-    if verb == "get" and not request["api"] and " " not in arguments:
+    if verb == "get" and not request["api"] and not READ_KIND.search(arguments):
         arguments += " serializable"
     user = f" --user={request['user']}" if request["user"] else ""
     return f"{program}{user} {_v3_arguments(verb, arguments)}"

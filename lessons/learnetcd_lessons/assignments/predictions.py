@@ -31,7 +31,7 @@ Item = TypeVar("Item")
 QUESTIONS = 5
 """The number of questions on a sheet."""
 MEMBERS = ("S1", "S2", "S3", "S4", "S5")
-SETUP = f"members {' '.join(MEMBERS)}"
+SETUP = f"members {' '.join(MEMBERS)}; api v3"
 CATCH_UP = "run 300 ms"
 """Long enough for heartbeats to reach everyone, and too short for an election timeout."""
 

@@ -20,7 +20,7 @@ from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.grading.grader import grade_final_state, initial_run
 
-WRITE = re.compile(r"(v3 )?put S\d+ (\S+=\S+)")
+WRITE = re.compile(r"(v[23] )?put S\d+ (\S+=\S+)")
 LEADER = "{leader}"
 """In a cheat's commands: the member that is the leader at that point."""
 
@@ -35,8 +35,8 @@ def accepted_cheats(chapter: Chapter, exercise: MakeIt | BreakIt) -> Iterator[st
     def passes(commands: list[str]) -> bool:
         return grade_final_state(exercise, run_attempt(stub, commands), start_run).passed
 
-    solution = parse(exercise.name, chapter.attempt(exercise, "solution.txt"))
-    only_waits = all(command.text.startswith("run ") for command in solution.commands)
+    solution = chapter.text(f"{exercise.name}/solution.txt").splitlines()
+    only_waits = all(line.startswith(("run ", "sleep ", "#")) for line in solution if line)
     for name, cheat, honest in generate_cheats(stub, start_run):
         if name == "waiting" and only_waits:
             continue  # waiting is the intended solution

@@ -5,6 +5,7 @@ from __future__ import annotations
 from learnetcd_lessons.belief_test.question import BeliefOption, BeliefRound, Question
 
 ACQUIRE = "v3 txn S1 if version(lock)=0 then put lock"
+INCREMENT = "if value(n)=7 then put n=8"
 LOCK_CHANGES_HANDS = (
     f"v3 lease S1 grant 2 id:7; settle; {ACQUIRE}=ann lease:7; run 6 s; {ACQUIRE}=bob; settle"
 )
@@ -15,8 +16,8 @@ QUESTIONS = (
         "M1",
         before=BeliefRound(
             "S2's process was paused for two seconds. Just as it resumes, a client sends it a "
-            "serializable read of x (v3 API). What is the response?",
-            start="elect S1; v3 put S1 x=5; settle; run 100 ms; pause S2; v3 put S1 x=7; run 2 s",
+            "serializable read of x. What is the response?",
+            start="elect S1; put S1 x=5; settle; run 100 ms; pause S2; put S1 x=7; run 2 s",
             then="resume S2; v3 get S2 x serializable; run 6 s",
             options=(
                 BeliefOption("x is 5", "c3 done x=5"),
@@ -27,12 +28,11 @@ QUESTIONS = (
         ),
         after=BeliefRound(
             "S1 acknowledges a write of x=8. After 300 ms, another client sends S3 a "
-            "serializable read of x (v3 API). A message from S1 to S3 takes 700 ms. What is "
+            "serializable read of x. A message from S1 to S3 takes 700 ms. What is "
             "the response?",
             setup="link S1 S3 700 700",
-            start="elect S1; v3 put S1 x=6; settle; run 900 ms",
-            then="v3 put S1 x=8; run until answered c2; run 300 ms; v3 get S3 x serializable; "
-            "run 6 s",
+            start="elect S1; put S1 x=6; settle; run 900 ms",
+            then="put S1 x=8; run until answered c2; run 300 ms; v3 get S3 x serializable; run 6 s",
             options=(
                 BeliefOption("x is 6", "c3 done x=6"),
                 BeliefOption("x is 8", "c3 done x=8", "M1"),
@@ -47,12 +47,12 @@ QUESTIONS = (
         before=BeliefRound(
             "n was 7. A client asked S3 to compare-and-swap it from 7 to 8, but S3 lost power "
             "before responding. Now the client retries at S1. What is the response?",
-            start="elect S1; put S1 n=7; settle; put S3 n=8 prev_value:7; run 12 ms; crash S3; "
+            start=f"elect S1; put S1 n=7; settle; v3 txn S3 {INCREMENT}; run 12 ms; crash S3; "
             "run 1 s",
-            then="put S1 n=8 prev_value:7; run 1 s",
+            then=f"v3 txn S1 {INCREMENT}; run 1 s",
             options=(
-                BeliefOption("success", "c3 done", "M8"),
-                BeliefOption("compare failed", "c3 refused 101"),
+                BeliefOption("success", "c3 done then:", "M8"),
+                BeliefOption("compare failed", "c3 done else:"),
                 BeliefOption("none again", "c3 pending", "M19"),
             ),
             why="S3 had already forwarded the first attempt, which committed",
@@ -77,36 +77,36 @@ QUESTIONS = (
         "who_holds_the_lock",
         "M13",
         before=BeliefRound(
-            "Ann acquires the key `lock` with a two-second lease (v3 API), and her process "
+            "Ann acquires the key `lock` with a two-second lease, and her process "
             "pauses. Later, Bob acquires the lock and writes job=bob. Ann resumes and writes "
             "job=ann. What is job now?",
             start="elect S1",
             picture="store",
-            then=f"{LOCK_CHANGES_HANDS}; v3 put S1 job=bob; settle; v3 put S1 job=ann; settle",
+            then=f"{LOCK_CHANGES_HANDS}; put S1 job=bob; settle; put S1 job=ann; settle",
             options=(
-                BeliefOption("ann", "S1 applied v3 job=ann and S1 applied v3 lock=bob"),
+                BeliefOption("ann", "S1 applied job=ann and S1 applied lock=bob"),
                 BeliefOption(
                     "bob: Ann lost the lock",
-                    "S1 applied v3 job=bob and S1 applied v3 lock=bob",
+                    "S1 applied job=bob and S1 applied lock=bob",
                     "M13",
                 ),
-                BeliefOption("ann: Bob never got the lock", "S1 applied v3 lock=ann", "M13"),
+                BeliefOption("ann: Bob never got the lock", "S1 applied lock=ann", "M13"),
             ),
             why="a lock is only a key, and etcd does not check it for other writes unless they "
             "ask it to",
         ),
         after=BeliefRound(
-            "Ann acquires the key `lock` with a two-second lease (v3 API), and her process "
+            "Ann acquires the key `lock` with a two-second lease, and her process "
             "pauses. Later, Bob acquires the lock. Ann resumes and deletes `lock` as usual. "
             "Now Cid tries to acquire it. Who holds it?",
             start="elect S1",
             picture="store",
-            then=f"{LOCK_CHANGES_HANDS}; v3 delete S1 lock; settle; {ACQUIRE}=cid; settle",
+            then=f"{LOCK_CHANGES_HANDS}; delete S1 lock; settle; {ACQUIRE}=cid; settle",
             options=(
-                BeliefOption("Bob", "S1 applied v3 lock=bob", "M13"),
-                BeliefOption("Cid", "S1 applied v3 lock=cid"),
+                BeliefOption("Bob", "S1 applied lock=bob", "M13"),
+                BeliefOption("Cid", "S1 applied lock=cid"),
                 BeliefOption(
-                    "nobody", "not S1 applied v3 lock=bob and not S1 applied v3 lock=cid", "M13"
+                    "nobody", "not S1 applied lock=bob and not S1 applied lock=cid", "M13"
                 ),
             ),
             why="Ann's unconditional delete removed Bob's lock",
@@ -116,26 +116,27 @@ QUESTIONS = (
         "between_two_watches",
         "M15",
         before=BeliefRound(
-            "A client watches x (v2 API) and is notified of x=1. While it handles the event, "
+            "A client watches x and is notified of x=1. It loses its connection, and "
             "x becomes 2. Then the client starts the same watch again. What does it receive "
             "within ten seconds?",
             start="elect S1; put S1 x=0; settle",
-            then="watch S1 x; put S1 x=1; settle; put S1 x=2; settle; watch S1 x; run 10 s",
+            then="watch S1 x; put S1 x=1; settle; cancel c2; put S1 x=2; settle; watch S1 x; "
+            "run 10 s",
             options=(
-                BeliefOption("nothing", "c5 watching"),
-                BeliefOption("x=2", "told c5", "M15"),
-                BeliefOption("an error", "c5 refused 401", "M15"),
+                BeliefOption("nothing", "c5 watching and not c5 watching put"),
+                BeliefOption("x=2", "c5 watching put x=2", "M15"),
+                BeliefOption("an error", "not c5 watching", "M15"),
             ),
-            why="a watch without a start index reports only future changes",
+            why="a watch without a start revision reports only future changes",
         ),
         after=BeliefRound(
-            "A client reads x=4 (v3 API). Then x becomes 5, and then 6. Now the client "
+            "A client reads x=4. Then x becomes 5, and then 6. Now the client "
             "watches x without a start revision, and x becomes 7. Which event does it receive "
             "first?",
-            start="elect S1; v3 put S1 x=4; settle; v3 get S1 x; settle; v3 put S1 x=5; "
-            "v3 put S1 x=6; settle",
+            start="elect S1; put S1 x=4; settle; v3 get S1 x; settle; put S1 x=5; "
+            "put S1 x=6; settle",
             picture="store",
-            then="v3 watch S1 x; run 1 s; v3 put S1 x=7; settle",
+            then="watch S1 x; run 1 s; put S1 x=7; settle",
             options=(
                 BeliefOption("x=5", "c5 watching put x=5", "M15"),
                 BeliefOption("x=6", "c5 watching put x=6", "M15"),
@@ -148,31 +149,29 @@ QUESTIONS = (
         "five_events",
         "M15",
         before=BeliefRound(
-            "These members keep only the last five events (v2 API). A client set x, and then "
-            "set y ten times. Now it reads x. What is the response?",
-            setup="knob kept_events 5",
-            start="elect S1; put S1 x=1; put S1 y=1; put S1 y=2; put S1 y=3; put S1 y=4; put S1 "
-            "y=5; put S1 y=6; put S1 y=7; put S1 y=8; put S1 y=9; put S1 y=10; settle",
+            "A client set x at revision 2, and then set y three times. The history before "
+            "revision 5 has been compacted. Now the client reads x. What is the response?",
+            start="elect S1; put S1 x=1; put S1 y=1; put S1 y=2; put S1 y=3; settle; "
+            "v3 compact S1 5; settle",
             then="get S1 x; run 6 s",
             options=(
-                BeliefOption("x is 1", "c12 done x=1"),
-                BeliefOption("error: key not found", "c12 refused 100", "M15"),
-                BeliefOption("error: event cleared", "c12 refused 401", "M15"),
+                BeliefOption("x is 1", "c6 done x=1"),
+                BeliefOption("x does not exist", "c6 done and not c6 done x=1", "M15"),
+                BeliefOption("error: revision compacted", "c6 rejected", "M15"),
             ),
-            why="the event history is limited, but the keys themselves are never discarded",
+            why="compaction discards old versions, but never the current value of a key",
         ),
         after=BeliefRound(
-            "These members keep only the last three events (v2 API). A client watches a from "
-            "its first change, long ago, and then reads a. What does it receive?",
-            setup="knob kept_events 3",
-            start="elect S1; put S1 a=1; put S1 b=1; put S1 b=2; put S1 b=3; put S1 b=4; put S1 "
-            "b=5; settle",
-            then="watch S1 a since:1; settle; get S1 a; run 6 s",
+            "The key a was written once, at revision 2. The history before revision 4 has been "
+            "compacted. A client watches a from revision 2, and then reads a. What does it "
+            "receive?",
+            start="elect S1; put S1 a=1; put S1 b=1; put S1 b=2; settle; v3 compact S1 4; settle",
+            then="watch S1 a revision:2; settle; get S1 a; run 6 s",
             options=(
-                BeliefOption("the event, and then a is 1", "c7 done a=1 and told c7", "M15"),
-                BeliefOption("an error, and then a is 1", "c7 refused 401 and c8 done a=1"),
+                BeliefOption("the event, and then a is 1", "c5 watching put a=1", "M15"),
+                BeliefOption("an error, and then a is 1", "not c5 watching and c6 done a=1"),
                 BeliefOption(
-                    "an error, and then another one", "c7 refused 401 and c8 refused 100", "M15"
+                    "an error, and then another one", "not c5 watching and c6 rejected", "M15"
                 ),
             ),
             why="the old event is gone from the history, but the key is still in the store",
@@ -182,31 +181,31 @@ QUESTIONS = (
         "three_numbers",
         "M17",
         before=BeliefRound(
-            "The key z never existed. Now a client creates the key c (v2 API). What is its "
-            "`modifiedIndex`?",
+            "The store began at revision 1, and the key z never existed. Now a client creates "
+            "the key c. What is the revision afterward?",
             setup="members S1",
             start="elect S1; put S1 a=1; settle; delete S1 z; settle; put S1 b=1; settle; crash "
             "S1; restart S1; elect S1; delete S1 z; settle; delete S1 z; settle",
             then="put S1 c=1; settle",
             options=(
-                BeliefOption("2", "S1 etcd index 2 and not S1 etcd index 3", "M17"),
-                BeliefOption("3", "S1 etcd index 3 and not S1 etcd index 4"),
-                BeliefOption("6", "S1 etcd index 6 and not S1 etcd index 7", "M17"),
+                BeliefOption("2", "S1 revision 2 and not S1 revision 3", "M17"),
+                BeliefOption("4", "S1 revision 4 and not S1 revision 5"),
+                BeliefOption("6", "S1 revision 6 and not S1 revision 7", "M17"),
             ),
-            why="the etcd index counts successful changes to the store, not log entries or terms",
+            why="the revision counts changes to the store, not log entries or terms",
         ),
         after=BeliefRound(
-            "The key z never existed. A client reads b from S3 (v2 API). What is the "
-            "`X-Etcd-Index` header of the response?",
+            "The store began at revision 1, and the key z never existed. A client reads b from "
+            "S3. What is the revision in the header of the response?",
             start="elect S1; put S1 a=1; delete S1 z; put S1 a=2; settle; elect S2; delete S2 z; "
             "put S2 b=1; put S2 b=2; settle; elect S3; settle; run 300 ms",
             then="get S3 b; settle",
             options=(
-                BeliefOption("3", "S3 etcd index 3 and not S3 etcd index 4", "M17"),
-                BeliefOption("4", "S3 etcd index 4 and not S3 etcd index 5"),
-                BeliefOption("6", "S3 etcd index 6 and not S3 etcd index 7", "M17"),
+                BeliefOption("3", "S3 revision 3 and not S3 revision 4", "M17"),
+                BeliefOption("5", "S3 revision 5 and not S3 revision 6"),
+                BeliefOption("6", "S3 revision 6 and not S3 revision 7", "M17"),
             ),
-            why="the etcd index counts successful changes to the store, not log entries or terms",
+            why="the revision counts changes to the store, not log entries or terms",
         ),
     ),
     Question(
@@ -214,7 +213,7 @@ QUESTIONS = (
         "M1",
         before=BeliefRound(
             "S3 was down while x was changed. According to its disk, two entries are "
-            "committed. Just as it restarts, a client sends it a local read of x (v2 API). "
+            "committed. Just as it restarts, a client sends it a serializable read of x. "
             "What is the response?",
             setup="profile etcd-3.3",
             start="elect S1; put S1 x=3; settle; put S1 y=1; settle; run 300 ms; crash S3; put "
@@ -223,22 +222,22 @@ QUESTIONS = (
             options=(
                 BeliefOption("x is 3", "c4 done x=3"),
                 BeliefOption("x is 4", "c4 done x=4", "M1"),
-                BeliefOption("key not found", "c4 refused 100", "M18"),
+                BeliefOption("x does not exist", "c4 done and not request get x done x=*", "M18"),
             ),
-            why="S3 rebuilds its store from its own log, and a local read does not consult the "
-            "leader",
+            why="S3 rebuilds its store from its own log, and a serializable read does not "
+            "consult the leader",
         ),
         after=BeliefRound(
             "S4 is a new member with an empty disk. Just as it starts, a client sends it a "
-            "local read of x (v2 API). What is the response?",
+            "serializable read of x. What is the response?",
             start="elect S1; put S1 x=3; settle; change S1 +S4; settle",
             then="start S4; get S4 x; run 6 s",
             options=(
                 BeliefOption("x is 3", "c3 done x=3", "M1"),
-                BeliefOption("key not found", "c3 refused 100"),
+                BeliefOption("x does not exist", "c3 done and not c3 done x=3"),
                 BeliefOption("none: S4 asks S1 first", "c3 unknown", "M27"),
             ),
-            why="a local read is served from S4's store, which is still empty",
+            why="a serializable read is served from S4's store, which is still empty",
         ),
     ),
     Question(

@@ -152,6 +152,7 @@ QUESTIONS = (
         before=BeliefRound(
             "A v2 client wrote x=1, and then a v3 client wrote x=2. Now the v2 client reads "
             "x. What is the response?",
+            setup="api v2",
             start="elect S1; put S1 x=1; settle; v3 put S1 x=2; settle",
             then="get S1 x; run 1 s",
             options=(
@@ -164,6 +165,7 @@ QUESTIONS = (
         after=BeliefRound(
             "A v2 client wrote x=1, and a v3 client wrote x=2. Now the v2 client deletes x. "
             "What does the v3 client read afterward?",
+            setup="api v2",
             start="elect S1; put S1 x=1; settle; v3 put S1 x=2; settle",
             then="delete S1 x; settle",
             options=(

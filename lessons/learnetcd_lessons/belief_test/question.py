@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from learnetcd_lessons.checks.exercise import Option, Round
+from learnetcd_lessons.checks.exercise import Option, Round, with_default_api
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +29,10 @@ class BeliefRound(Round):
     """A round whose options name misconceptions."""
 
     options: tuple[BeliefOption, ...]
+
+    def __post_init__(self) -> None:
+        """Use the v3 API, unless the setup says `api v2`."""
+        object.__setattr__(self, "setup", with_default_api(self.setup))
 
 
 @dataclass(frozen=True, slots=True)

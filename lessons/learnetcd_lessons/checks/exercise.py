@@ -183,7 +183,7 @@ class Round:
     question: str
     options: tuple[Option, ...]
     setup: str = ""
-    """Semicolon-separated lines of a `Setup`."""
+    """Semicolon-separated lines of a `Setup`. In the course's own chapters, `api v3` is implied."""
     start: str = ""
     """Semicolon-separated commands to run before the question."""
     then: str = "run until leader"
@@ -192,6 +192,11 @@ class Round:
     """The reason for the correct answer, as a clause that follows "because"."""
     picture: str = field(default="raft", kw_only=True)
     """The picture that the question is about, as in a scene's header. The learner cannot switch."""
+
+
+def with_default_api(setup: str) -> str:
+    """Add `api v3` to the setup of a round, unless it names an API."""
+    return setup if "api v" in setup else f"{setup}; api v3".removeprefix("; ")
 
 
 @dataclass(frozen=True, slots=True)

@@ -113,10 +113,8 @@ def reads(run: Run, key: str = "") -> list[Operation]:
 
 def value_at(run: Run, member: int, key: str) -> str | None:
     """Return a key's value in a member's v3 store, or else in its v2 store, or None."""
-    value = world_queries.v3_value_at(run.world, member, key.encode())
-    if value is None:
-        return world_queries.value_at(run.world, member, key)
-    return value.decode(errors="replace")
+    value = world_queries.value_at(run.world, member, key, "v3")
+    return world_queries.value_at(run.world, member, key, "v2") if value is None else value
 
 
 def _written_pairs(record: ClientRecord, response: object = None) -> Iterator[Operation]:

@@ -89,6 +89,8 @@ class Run:
         """The number of times the learner intervened."""
         self.remarks: tuple[str, ...] = ()
         """Notes about commands that had no effect."""
+        self.printed = ""
+        """What the commands of a file printed at the prompt."""
         self.scene: Scene | None = None
         """The scene whose commands produced the run, unless it was recorded."""
         self.start_step = 0

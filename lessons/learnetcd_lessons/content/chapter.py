@@ -25,7 +25,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, fields, replace
 from functools import cache
 from importlib import import_module
 from importlib.resources import files
@@ -38,6 +38,7 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.old_names.moved import old_chapter_name
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.simulator.language import library
+from learnetcd.simulator.language.reader_text import reader_lines
 from learnetcd.simulator.language.scene_file import Scene, parse
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
@@ -50,6 +51,7 @@ from learnetcd_lessons.checks.exercise import (
     Quiz,
     Statement,
     Wrong,
+    with_default_api,
 )
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.first_edition import (
@@ -277,6 +279,10 @@ class Chapter:
         """Return the header of a scene exercise's file, up to the first blank line."""
         return self.text(f"{exercise.name}/stub.txt").rstrip("\n") + "\n\n"
 
+    def for_reader(self, exercise: Exercise, commands: str) -> str:
+        """Return the commands of an attempt at a stage exercise, without scene language."""
+        return reader_lines(commands, parse("stub", self.stub_header(exercise)).setup.api)
+
     def attempts(self, exercise: Exercise) -> Iterator[Attempt]:
         """Yield all sample attempts in an exercise's folder."""
         extension = suffix(exercise)
@@ -302,9 +308,8 @@ class Chapter:
         question, rule, near_solution = exercise.hints.levels
         if not self.has_file(f"{exercise.name}/near.txt"):
             return question, rule, near_solution
-        commands = (
-            WITHHELD_COMMAND.sub("", self.text(f"{exercise.name}/near.txt")).strip().split("\n")
-        )
+        near = WITHHELD_COMMAND.sub("", self.text(f"{exercise.name}/near.txt")).strip()
+        commands = self.for_reader(exercise, near).split("\n")
         lines = "\n".join(f"    {command}" for command in commands)
         return (
             question,
@@ -387,6 +392,8 @@ def read_chapter(
             )
         return position_in_text(quiz)
 
+    if package.startswith("learnetcd_lessons."):  # other authors' rounds keep their meaning
+        exercises = tuple(map(_with_default_api, exercises))
     return Chapter(
         number=int(heading[1]),
         package=package,
@@ -397,6 +404,13 @@ def read_chapter(
         statements=statements,
         is_lettered=is_lettered,
     )
+
+
+def _with_default_api(exercise: Exercise) -> Exercise:
+    if not isinstance(exercise, Predict):
+        return exercise
+    rounds = (replace(round_, setup=with_default_api(round_.setup)) for round_ in exercise.rounds)
+    return replace(exercise, rounds=tuple(rounds))
 
 
 def is_scene_exercise(exercise: Exercise) -> bool:

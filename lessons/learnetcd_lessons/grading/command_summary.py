@@ -9,10 +9,11 @@ from __future__ import annotations
 
 import re
 
+from learnetcd.simulator.language.reader_text import reader_text
 from learnetcd.simulator.language.scene_file import Scene
 
 PHRASES = {
-    r"settle|run until .*|deliver .*": "",
+    r"settle|run until .*|deliver .*|(?:next|step|turn|effect)(?: \d+)?": "",
     r"run (1 m?s)": r"\1 passes",
     r"run (\d+ m?s)": r"\1 pass",
     r"crash (\w+)": r"\1 crashes",
@@ -29,22 +30,23 @@ PHRASES = {
     r"change \w+ \+(\w+) learner": r"\1 is added as a learner",
     r"change \w+ \+(\w+)": r"\1 is added",
     r"change \w+ -(\w+)": r"\1 is removed",
-    r"((?:v3 )?(?:put|get|delete|post|watch)) (S\d+) (.*)": r"\2 receives \1 \3",
 }
-"""How to say a scene command. Any other command is shown as it is."""
+"""How to say a scene command. The others are said as in `reader_text`."""
+
+REQUEST = re.compile(r"(?P<v2>ETCDCTL_API=2 )?etcdctl --endpoints=(?P<member>S\d+) (?P<rest>.+)")
 
 
 def summarize_commands(scene: Scene) -> str:
     """What the picture cannot show: the commands that follow, and any slow links."""
-    phrases = [phrase for command in scene.commands if (phrase := describe_command(command.text))]
-    sentence = f"Then: {'; '.join(phrases) or 'the cluster runs on its own'}."
     setup = scene.setup
+    phrases = (describe_command(one.text, one.client, setup.api) for one in scene.commands)
+    sentence = f"Then: {'; '.join(filter(None, phrases)) or 'the cluster runs on its own'}."
     if slow := [f"{low} ms from S{a} to S{b}" for a, b, low, _ in setup.link_ms]:
         sentence += f" Messages take {setup.network_ms[0]} ms, but {' and '.join(slow)}."
     return sentence
 
 
-def describe_command(command: str) -> str:
+def describe_command(command: str, client: str = "", api: str = "v3") -> str:
     """A scene command as a clause: `crash S2` becomes `S2 crashes`."""
     for pattern, phrase in PHRASES.items():
         if match := re.fullmatch(pattern, command):
@@ -54,7 +56,14 @@ def describe_command(command: str) -> str:
                 if command.startswith(("cut ", "partition "))
                 else clause
             )
-    return command
+    text = reader_text(command, api)
+    if request := REQUEST.fullmatch(text):
+        verb = f"{client} sends {request['member']}" if client else f"{request['member']} receives"
+        return f'{verb} "etcdctl {request["rest"]}"' + " (v2)" * bool(request["v2"])
+    if text.startswith("kubectl "):
+        line, _, contents = text.partition("  # ")
+        return f'{client or "a user"} runs "{line}"' + f" ({contents})" * bool(contents)
+    return text.replace("a client", client, 1) if client else text
 
 
 def expand_member_names(partition: str) -> str:

@@ -57,7 +57,7 @@ TITLED_FOLDERS = "titled_folders"
 NO_PROGRESS = f'{{"{EDITION}": 2, "{TITLED_FOLDERS}": true}}\n'
 QUIZ_FILE = "quiz.txt"
 SCENE_INSTRUCTIONS = """\
-Write one command per line below, such as: time out S1, partition 1|23, step, run 200 ms.
+Write one command per line below, such as: etcdctl put x 1, crash S1, partition 1|23, sleep 2.
 `learnetcd lesson commands` lists the commands. To work in the TUI instead: learnetcd lesson {}
 """
 DOCSTRING = re.compile(r'(    """[^\n]+?)\n\n.*?"""', re.S)

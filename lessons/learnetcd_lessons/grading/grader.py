@@ -35,6 +35,7 @@ from learnetcd_lessons.checks.exercise import (
 from learnetcd_lessons.checks.fairness import find_violation_with_all_rules
 from learnetcd_lessons.checks.run import REJECTIONS_HEADING, CommandFailedError, Run
 from learnetcd_lessons.checks.servers import Servers
+from learnetcd_lessons.checks.typed_commands import read_run
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import (
     LAB_FILE,
@@ -157,17 +158,20 @@ def grade_best_run(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> 
 def grade_run_file(chapter: Chapter, exercise: MakeIt | BreakIt, path: Path) -> ExerciseResult:
     """Grade one run. A failure names the rules that blocked progress."""
     try:
-        run = Run.read(path, exercise.hidden_rule)
+        run = read_run(path, exercise.hidden_rule)
     except CommandFailedError as error:
         verdict = grade_run(chapter, exercise, error.run)
         return verdict if verdict.passed else result_from_error(path, error)
     except UserError as error:
         return result_from_error(path, error)
-    verdict = grade_run(chapter, exercise, run)
+    verdict = replace(grade_run(chapter, exercise, run), printed=run.printed)
     if verdict.passed or not run.decisions:
         return verdict
     feedback = feedback_with_reasons(verdict, run)
     if not exercise.hidden_rule:  # the TUI would reveal it
+        if run.scene is None and path.suffix != RECORDING_SUFFIX:  # the file is not a scene
+            path = path.with_name(f"{path.stem}.attempt{RECORDING_SUFFIX}")
+            run.save(path, exercise.title)
         feedback += f"\n{open_in_tui_command(path)}"
     return replace(verdict, sentence=feedback)
 
@@ -182,9 +186,9 @@ def feedback_with_reasons(verdict: ExerciseResult, run: Run) -> str:
 def grade_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> ExerciseResult:
     """Grade a run from a file, the TUI or a notebook. It passes once it has reached the goal."""
     try:
-        start_run = initial_run(chapter, exercise, run.setup.seed)
+        start_run = initial_run(chapter, exercise, run.setup.seed, run.setup.api)
     except UserError:  # the start commands fail with the learner's seed
-        start_run = initial_run(chapter, exercise)
+        start_run = initial_run(chapter, exercise, api=run.setup.api)
     if changed := describe_setup_change(run, start_run):
         return ExerciseResult(False, changed, run.command_count - start_run.command_count)
     result = grade_final_state(exercise, run, start_run)
@@ -235,9 +239,15 @@ def format_command_count(command_count: int) -> str:
 
 
 @cache
-def initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, seed: int | None = None) -> Run:
-    """Return the run up to where the learner takes over. Its commands are not counted."""
+def initial_run(
+    chapter: Chapter, exercise: MakeIt | BreakIt, seed: int | None = None, api: str = ""
+) -> Run:
+    """Return the run up to where the learner takes over. Its commands are not counted.
+
+    `api` is that of the learner's run, because files from earlier versions start with v2 requests.
+    """
     stub = parse("stub", chapter.text(f"{exercise.name}/stub.txt"))
+    stub = replace(stub, setup=replace(stub.setup, api=api or stub.setup.api))
     if seed is not None:
         stub = replace(stub, setup=replace(stub.setup, seed=seed))
     return Run.from_scene(stub, exercise.hidden_rule)

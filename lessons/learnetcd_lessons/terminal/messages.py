@@ -10,6 +10,7 @@ from textwrap import wrap
 
 from learnetcd.simulator.language import conditions, scene_commands
 from learnetcd.simulator.language.library import load_scene
+from learnetcd.simulator.language.reader_text import reader_text
 from learnetcd.text import read_text
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
@@ -63,6 +64,17 @@ KINDS = {
     BreakIt: "break it",
 }
 COLUMN = 28
+READER_COMMANDS = {
+    "Clients": [
+        ("etcdctl put x 1", "any etcdctl command; --endpoints=S2 chooses the member"),
+        ("sleep 2", "let two seconds pass"),
+    ],
+    "Faults": [
+        (form.example, form.meaning.partition(" (")[0])
+        for form in scene_commands.FORMS
+        if reader_text(form.example) == form.example
+    ],
+}
 OUTPUT_UNAVAILABLE = (
     "To see the output, use the notebook (learnetcd lab) or the book (learnetcd book)."
 )
@@ -207,9 +219,10 @@ def solution_tip(id_: str) -> str:
 
 
 def commands_text() -> str:
-    """List the scene commands and conditions by group."""
+    """List a reader's commands, and then those of the scene language."""
     sections = {
-        "COMMANDS": {
+        "AT THE PROMPT, AND IN THE FILE OF AN EXERCISE": READER_COMMANDS,
+        "SCENE COMMANDS, for writing your own scenes": {
             title: [(f.example, f.meaning) for f in forms]
             for title, forms in scene_commands.GROUPS.items()
         },
@@ -249,9 +262,11 @@ def solution_text(folder: Path, id_: str) -> str:
         return "Each part has its own reference solution, such as `learnetcd lesson solution 3.3`."
     if isinstance(exercise, LabStage) and not exercise.starts_servers:
         return "All stages share one reference solution, which the lab's last exercise shows."
-    reference = strip_header(exercise, chapter.attempt(exercise, f"solution{suffix(exercise)}"))
+    reference = strip_header(
+        chapter, exercise, chapter.attempt(exercise, f"solution{suffix(exercise)}")
+    )
     path = path_of(folder, id_)
-    submitted = strip_header(exercise, read_text(path, "answer"))
+    submitted = strip_header(chapter, exercise, read_text(path, "answer"))
     lines = ["Reference solution:", "", reference.rstrip()]
     difference = difflib.unified_diff(
         submitted.splitlines(), reference.splitlines(), path.name, "reference", n=2, lineterm=""
@@ -259,7 +274,7 @@ def solution_text(folder: Path, id_: str) -> str:
     lines += ["", "Differences from yours:", "", *difference]
     second = f"second{suffix(exercise)}"
     if chapter.has_file(f"{exercise.name}/{second}"):
-        text = strip_header(exercise, chapter.attempt(exercise, second))
+        text = strip_header(chapter, exercise, chapter.attempt(exercise, second))
         lines += ["", "An alternative solution:", "", text.rstrip()]
     if isinstance(exercise, Code) and exercise.reference_symbols:
         lines += ["", "learnetcd's own implementation:"]
@@ -269,12 +284,12 @@ def solution_text(folder: Path, id_: str) -> str:
     return "\n".join(lines)
 
 
-def strip_header(exercise: Exercise, text: str) -> str:
+def strip_header(chapter: Chapter, exercise: Exercise, text: str) -> str:
     """The learner's own lines: without the task, and without the head of a scene."""
     if not is_scene_exercise(exercise):
         return strip_task_comment(text)
     _, _, commands = text.partition("\n\n")
-    return strip_task_comment(commands)
+    return chapter.for_reader(exercise, strip_task_comment(commands))
 
 
 # --- the text of a chapter ------------------------------------------------------------------------

@@ -1,0 +1,72 @@
+"""The file of a stage exercise, which takes the same lines as the prompt.
+
+    etcdctl put color red
+    crash S1
+    etcdctl get color
+
+A file with only scene commands is a scene. Any other is typed, line by line, at the prompt of the
+exercise's cluster, so it gives the same run as typing it there.
+"""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from learnetcd.errors import UserError
+from learnetcd.session.prompt import Prompt, can_run, is_scene_command
+from learnetcd.session.run_tree import Origin, start_history
+from learnetcd.session.session import Session
+from learnetcd.simulator.language.free_text import without_markup
+from learnetcd.simulator.language.scene_file import LINE_SYMBOLS, parse
+from learnetcd.simulator.language.scene_runner import with_broken_rule
+from learnetcd.text import normalize_newlines, read_text
+from learnetcd_lessons.checks.run import CommandFailedError, Run
+
+TERMINAL = re.compile(r"[A-Z][\w -]*\$ |\^[CDZ]$")
+"""A line for a named terminal, or a control key."""
+
+
+def read_run(path: Path, hidden_rule: str = "") -> Run:
+    """Run a learner's file or recording; raise `UserError` if that is impossible."""
+    lines = normalize_newlines(read_text(path, "run")).split("\n")
+    first = next((number for number, line in enumerate(lines) if is_shell_line(line)), None)
+    if first is None or path.suffix == ".recording":
+        return Run.read(path, hidden_rule)
+    scene = parse(path.stem, "\n".join(lines[:first]))
+    if hidden_rule:
+        scene = with_broken_rule(scene, hidden_rule)
+    session = Session(start_history(scene.setup, Origin.of(scene)))
+    prompt, stops, failure = Prompt(session), set[int](), ""
+    for number, line in enumerate(lines, 1):
+        if number > first or any(item.number == number for item in scene.body):
+            stops.add(session.history.timeline.step)
+            try:
+                type_line(session, prompt, line.strip())
+            except UserError as error:
+                failure = f"Line {number}, {line.strip()!r}: {error}"
+                break
+    run = Run(scene.setup, session.history.timeline.decisions())
+    run.stops |= stops
+    run.printed = "\n".join(line.ps1 + line.text for line in prompt.lines())
+    if failure:
+        raise CommandFailedError(failure, run)
+    return run
+
+
+def is_shell_line(line: str) -> bool:
+    """Whether a line is for the prompt's shell, rather than part of a scene."""
+    line = without_markup(line.strip())
+    if not line or line[0] in LINE_SYMBOLS or re.match(r"[\w-]+:", line) or is_scene_command(line):
+        return False
+    return bool(TERMINAL.match(line) or line.startswith("etcdctl ") or can_run(line))
+
+
+def type_line(session: Session, prompt: Prompt, line: str) -> None:
+    """Run one line, which may be the input of an unfinished command."""
+    if not prompt.ps1.endswith("$ "):
+        prompt.run(line.removeprefix(">").strip())
+    elif is_shell_line(line):
+        prompt.run(without_markup(line))
+    elif line and line[0] not in LINE_SYMBOLS:
+        session.act(line)
