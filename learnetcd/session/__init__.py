@@ -28,5 +28,5 @@ The same scene, seed and actions produce the same views and sentences on every m
 
 Modules, in reading order: `run_tree`, `navigation`, `actions`, `branching`, `queries`, `session`,
 `changes`, `next_steps`, `predictions`, `reads`, `spans`, `client_histories`, `comparison`,
-`class_votes`, `goals`, `command_lines`, `sources`, `symbols`, `lock`.
+`class_votes`, `goals`, `command_lines`, `transcript_format`, `sources`, `symbols`, `lock`.
 """

@@ -21,6 +21,7 @@ from typing import Literal
 
 OWN_TERMINAL = "You"
 """The name of the terminal whose prompt is a bare `$`."""
+INPUT = "> "
 NAME = r"[A-Za-z][A-Za-z0-9_-]{0,15}"
 COMMAND = re.compile(rf"({NAME})?\$ (.*)", re.S)
 MEMBER_TERMINAL = re.compile(r"m[1-9]")
@@ -44,7 +45,9 @@ class Step:
 
     @property
     def line(self) -> str:
-        """What to type at the prompt, where all terminals share one input line."""
+        """The step on one line, without the `$ ` of the reader's own terminal."""
+        if self.kind == "input":
+            return INPUT + self.text
         is_named = self.kind == "command" and self.terminal != OWN_TERMINAL
         return f"{self.terminal}$ {self.text}" if is_named else self.text
 
@@ -59,7 +62,7 @@ def parse_steps(text: str, earlier_terminals: Iterable[str] = ()) -> list[Step]:
             terminal = command[1] or OWN_TERMINAL
             names.add(terminal)
             steps.append(Step("command", terminal, command[2]))
-        elif line == ">" or line.startswith("> "):
+        elif f"{line} ".startswith(INPUT):
             steps.append(Step("input", terminal, line[2:]))
         elif line.startswith("# "):
             steps.append(Step("comment", terminal, line))
@@ -88,7 +91,7 @@ def match_output(
 
     def id_pattern(found: re.Match[str]) -> str:
         if found[0] in ids:
-            return f" *{ids[found[0]]}"  # etcdctl pads some IDs
+            return f"[ 0]*{ids[found[0]].lstrip('0')}"  # etcdctl pads some IDs
         is_repeated = found[0] in groups
         groups.add(found[0])
         return f" *(?P=_{found[0]})" if is_repeated else f" *(?P<_{found[0]}>[0-9a-f]{{1,16}})"

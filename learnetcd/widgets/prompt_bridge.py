@@ -7,14 +7,13 @@ use, such as `cut 1|23` and `v3 put S2 x=1`. `stage/types.d.ts` describes the re
 
 from __future__ import annotations
 
-import json
 from typing import Any, NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.prompt import PromptLine, is_scene_command
 from learnetcd.session.stage import Stage
-from learnetcd.simulator.decisions import TypeLine
+from learnetcd.session.transcript_format import COMMAND, INPUT, with_real_ids
 from learnetcd.widgets.transcript import Transcript
 
 MAX_LINES = 300
@@ -41,8 +40,6 @@ class PromptBridge:
         self._controller = controller
         self.is_open = False
         self._transcript = Transcript("", ())
-        self._opening = 0
-        """The step at which the transcript begins."""
         self._received = 0
         self._typed_at = 0
         """The step at which the last line was typed."""
@@ -53,19 +50,19 @@ class PromptBridge:
     def offer_transcript(self, transcript: Transcript) -> None:
         """Run the commands that a transcript continues, and make its own ready."""
         controller = self._controller
-        for line in transcript.earlier:
-            controller.prompt.run(line)
-        self._opening = self._step
-        controller.stage = Stage(controller.session, self._opening)
-        self._history += transcript.earlier
         self.is_open, self._transcript = True, transcript
+        for line in transcript.earlier:
+            self._history.append(with_real_ids(line.removeprefix(INPUT), self._progress()[1]))
+            controller.prompt.run(self._history[-1])
+        controller.stage = Stage(controller.session, self._step)
 
     def run(self, line: str) -> None:
-        """Run a line."""
+        """Run a line, in which the IDs of the transcript's text stand for the real ones."""
+        line = with_real_ids(line, self._progress()[1])
         self._received += 1
         self._typed_at = self._step
         self.is_open = True
-        if line.strip() not in ("", "^C", "^D", *self._history[-1:]):
+        if line.strip() not in ("", "^C", "^Z", "^D", *self._history[-1:]):
             self._history.append(line)
         prompt = self._controller.prompt
         self._echoes = [echo for echo in self._echoes if echo.step <= self._step]
@@ -80,10 +77,10 @@ class PromptBridge:
 
     def run_next_command(self) -> bool:
         """Run the transcript's next command; return False if there is none to run."""
-        remaining = self._transcript.commands[self._position :]
-        if not remaining or self._controller.prompt.ps1 != PS1:
+        position, _ = self._progress()
+        if not self._can_run_command(position):
             return False
-        self.run(remaining[0])
+        self.run(self._transcript.commands[position].removeprefix(INPUT))
         return True
 
     def complete(self, text: str) -> None:
@@ -97,16 +94,19 @@ class PromptBridge:
         for echo in reversed(self._echoes):
             if echo.step <= step and echo.position <= len(lines):
                 lines.insert(echo.position, echo.line)
+        position, ids = self._progress()
+        commands = (line.removeprefix(INPUT) for line in self._transcript.commands)
         return {
             "is_open": self.is_open,
-            "lines": [{"kind": kind, "text": ps1 + text} for kind, text, ps1 in lines[-MAX_LINES:]],
+            "lines": [_line_state(line) for line in lines[-MAX_LINES:]],
             "ps1": prompt.ps1,
             "history": self._history[-MAX_LINES:],
             "is_exercise": self._controller.session.full().history.check_goal is not None,
             "received": self._received,
             "typed_at": self._typed_at,
-            "commands": list(self._transcript.commands),
-            "position": self._position,
+            "commands": [with_real_ids(line, ids) for line in commands],
+            "position": position,
+            "is_next_ready": self._can_run_command(position),
             "completions": list(self._completions),
         }
 
@@ -114,15 +114,17 @@ class PromptBridge:
     def _step(self) -> int:
         return self._controller.session.full().history.timeline.step
 
-    @property
-    def _position(self) -> int:
-        """The index of the transcript's next command, according to the lines typed in this run."""
+    def _progress(self) -> tuple[int, dict[str, str]]:
         if not self._transcript.commands:
-            return 0
-        timeline = self._controller.session.full().history.timeline
-        decisions = map(timeline.decision, range(self._opening + 1, timeline.step + 1))
-        typed = (json.loads(one.quoted) for one in decisions if isinstance(one, TypeLine))
-        return self._transcript.position_after(typed)
+            return 0, {}
+        return self._transcript.progress(self._controller.prompt.lines_at(None, with_cleared=True))
+
+    def _can_run_command(self, position: int) -> bool:
+        """Whether the transcript has a next command, and it is what the prompt waits for."""
+        if position >= len(self._transcript.commands):
+            return False
+        line, is_reading = self._transcript.commands[position], self._controller.prompt.ps1 != PS1
+        return bool(COMMAND.match(line)) or line.startswith(INPUT) == is_reading
 
     def _run_scene_command(self, line: str) -> None:
         position = len(self._controller.prompt.lines())
@@ -132,3 +134,8 @@ class PromptBridge:
         except UserError as error:
             printed.append(PromptLine("error", str(error)))
         self._echoes += (Echo(self._step, position, text) for text in printed)
+
+
+def _line_state(line: PromptLine) -> dict[str, str]:
+    label = {"label": line.label} if line.label else {}
+    return {"kind": line.kind, "text": line.ps1 + line.text, **label}

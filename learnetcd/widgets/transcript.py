@@ -11,8 +11,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
+from learnetcd.session.prompt import PromptLine
 from learnetcd.session.run_tree import Origin, start_history
 from learnetcd.session.session import Session
+from learnetcd.session.transcript_format import COMMAND, INPUT, match_output, with_real_ids
 from learnetcd.simulator.language.scene_file import parse
 
 PROFILE = "etcd-3.5"
@@ -24,11 +26,14 @@ class Transcript:
 
     title: str
     commands: Sequence[str]
+    """Each may begin with a terminal, as in `Ann$ `, or with `> ` if it is a line of input."""
     earlier: Sequence[str] = ()
     """The commands that have already run when the reader begins."""
     members: int = 1
     goals: Sequence[str] = ()
     """What else to try, as in the `goal` lines of a scene."""
+    id_lines: Sequence[Sequence[str]] = ()
+    """For each earlier command and each command, the lines of its output that contain IDs."""
 
     def open_session(self) -> Session:
         """Open an empty cluster that has a leader."""
@@ -44,15 +49,27 @@ class Transcript:
         scene = parse("transcript", "\n".join(header))
         return Session(start_history(scene.setup.with_hold_proposals(), Origin.of(scene)))
 
-    def position_after(self, typed: Iterable[str]) -> int:
-        """The index of the next command, after some lines that may include the reader's own."""
-        position = 0
-        for line in typed:
-            if position < len(self.commands) and _words(line) == _words(self.commands[position]):
-                position += 1
-        return position
+    def progress(self, lines: Iterable[PromptLine]) -> tuple[int, dict[str, str]]:
+        """The index of the next command, and the real ID for each ID of the text so far.
+
+        The lines are all that the prompt has shown, and may include the reader's own commands.
+        """
+        commands, position = [*self.earlier, *self.commands], 0
+        ids: dict[str, str] = {}
+        awaited: Sequence[str] = ()
+        for kind, text, ps1 in lines:
+            if kind == "command":
+                typed = (ps1 if COMMAND.match(ps1) else INPUT).removeprefix("$ ") + text
+                wanted = commands[position] if position < len(commands) else None
+                if wanted is not None and _words(typed) == _words(with_real_ids(wanted, ids)):
+                    awaited = self.id_lines[position] if self.id_lines else ()
+                    position += 1
+            elif kind == "output":
+                for expected in awaited:
+                    ids = match_output([expected], text, ids) or ids
+        return max(0, position - len(self.earlier)), ids
 
 
 def _words(line: str) -> list[str]:
-    """The words of a command, without the optional `etcdctl` before them."""
-    return line.strip().removeprefix("etcdctl ").split()
+    """The words of a command, without the optional `etcdctl`."""
+    return [word for word in line.split() if word != "etcdctl"]

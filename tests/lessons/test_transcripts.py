@@ -29,25 +29,40 @@ GOAL_SOLUTIONS = {
 """What reaches all goals of a transcript, after its own commands."""
 
 
-def type_line(bridge: BrowserBridge, line: str) -> str:
-    """Type a line as a browser does, and return what it prints, without hints."""
+def type_line(bridge: BrowserBridge, line: str) -> dict[str, str]:
+    """Type a line as a browser does, and return what each terminal prints, without hints."""
     known = len(bridge.controller.prompt.lines())
     bridge.handle_message({"stage": {"do": "run", "words": line}})
-    printed = bridge.controller.prompt.lines()[known:]
-    return "\n".join(line.text for line in printed if line.kind in ("output", "error"))
+    printed: dict[str, str] = {}
+    for kind, text, label in bridge.controller.prompt.lines()[known:]:
+        if kind in ("output", "error") and text:
+            name = label.removesuffix(": ")
+            printed[name] = f"{printed.get(name, '')}{text}\n"
+    return printed
+
+
+def check_transcript(bridge: BrowserBridge, transcript: Transcript, text: str) -> None:
+    """Press Enter for each step of a transcript, and compare the output with its text."""
+    ids: dict[str, str] | None = {}
+    terminals = [line.partition("$ ")[0] for line in transcript.earlier if "$ " in line]
+    for position, step in enumerate(parse_steps(text, terminals)):
+        state = bridge.stage.prompt.state()
+        assert (state["position"], state["is_next_ready"]) == (position, True)
+        printed = type_line(bridge, state["commands"][position])
+        printed[step.terminal] = printed.pop("", "") + printed.get(step.terminal, "")
+        for name in {*printed, *step.output}:
+            expected, found = step.output.get(name, []), printed.get(name, "")
+            if "".join(expected).startswith("Error: "):  # a chapter omits the client's log lines
+                found = "".join(found.splitlines()[-1:])
+            ids = match_output(expected, found, ids or {}, step.text)
+            assert ids is not None, f"{step}\n{name} prints:\n{found}"
 
 
 @pytest.mark.parametrize("name", TRANSCRIPTS)
 def test_the_prompt_prints_what_the_chapter_says(name: str):
     part, transcript = TRANSCRIPTS[name]
     bridge = BrowserBridge.for_transcript(transcript)
-    for step in parse_steps(part.text):
-        state = bridge.stage.prompt.state()
-        assert step.line == state["commands"][state["position"]]
-        printed, expected = type_line(bridge, step.line), step.output.get(step.terminal, [])
-        if "".join(expected).startswith("Error: "):  # a chapter omits the client's log lines
-            printed = printed.splitlines()[-1]
-        assert match_output(expected, printed, {}) is not None, f"{step}\nprints:\n{printed}"
+    check_transcript(bridge, transcript, part.text)
     assert not any(goal.is_reached for goal in bridge.stage.stage.goals())
     for command in GOAL_SOLUTIONS.get(name, []):
         type_line(bridge, command)
@@ -88,6 +103,22 @@ def test_the_next_command_waits_for_the_readers_own_and_returns_after_going_back
     assert positions == [1, 1, 1, 2]
     bridge.handle_message({"stage": {"do": "seek", "step": opening}})
     assert bridge.stage.prompt.state()["position"] == 0
+
+
+def test_a_transcript_runs_with_terminals_input_and_the_real_ids(monkeypatch: pytest.MonkeyPatch):
+    first = "$ etcdctl lease grant 60\nlease 694d8f2b6c1e0a05 granted with TTL(60s)\nAnn$ watch k"
+    second = (
+        "Bob$ etcdctl txn -i\ncompares:\n>\nsuccess requests (get, put, del):\n"
+        "> put k v --lease=694d8f2b6c1e0a05\n>\nfailure requests (get, put, del):\n>\n"
+        "SUCCESS\nOK\nAnn: PUT\nAnn: k\nAnn: v\nAnn$ ^C\n"
+        "$ etcdctl lease revoke 694d8f2b6c1e0a05\nlease 694d8f2b6c1e0a05 revoked\n$ get k"
+    )
+    parts = [TerminalPart("alone", text) for text in (first, second)]
+    monkeypatch.setattr(Chapter, "body", lambda _: parts)
+    transcript = transcripts.__wrapped__(chapter_by_number(10))[parts[1]]
+    bridge = BrowserBridge.for_transcript(transcript)
+    assert "694d" not in str(bridge.stage.prompt.state()["commands"])
+    check_transcript(bridge, transcript, second)
 
 
 def test_the_next_button_runs_the_next_command():

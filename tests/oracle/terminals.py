@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
+from tempfile import mkdtemp
 
 from learnetcd.session.transcript_format import Step, match_output, parse_steps, with_real_ids
 from tests.oracle.members import Members
@@ -42,7 +43,8 @@ class Terminal:
         self.name, self.command = name, ""
         self.expected: list[str] = []
         self.is_frozen = self.was_interrupted = False
-        self._files = [folder / f".{name}.{kind}" for kind in ("out", "err", "exit-codes")]
+        streams = Path(mkdtemp(prefix=".terminal-", dir=folder))
+        self._files = [streams / kind for kind in ("out", "err", "exit-codes")]
         self._offsets = [0, 0, 0]
         programs = folder / ".bin", Path(sys.executable).parent, os.environ["PATH"]
         variables = {
@@ -116,11 +118,13 @@ class Typist:
     def __init__(self, members: Members, folder: Path, patience_s: float = TIMEOUT_S) -> None:
         self._members, self._folder, self._patience_s = members, folder, patience_s
         self._terminals: dict[str, Terminal] = {}
+        self._frozen: dict[str, Terminal] = {}
+        """The shells that were frozen with their commands, and replaced for the next command."""
         self._ids: dict[str, str] = {}
         self._has_slept = False
 
     def close(self) -> None:
-        for terminal in self._terminals.values():
+        for terminal in (*self._terminals.values(), *self._frozen.values()):
             terminal.close()
 
     def type_block(self, text: str) -> None:
@@ -140,6 +144,12 @@ class Typist:
             self._wait_for_output(terminal)
 
     def _type(self, step: Step) -> None:
+        current = self._terminals.get(step.terminal)
+        if current and current.is_frozen and step.text != "fg":
+            self._frozen[step.terminal] = self._terminals.pop(step.terminal)
+        elif current and step.text == "fg" and step.terminal in self._frozen:
+            current.close()
+            self._terminals[step.terminal] = self._frozen.pop(step.terminal)
         if step.terminal not in self._terminals:
             endpoint = self._members.with_real_ports("http://127.0.0.1:2379")
             self._terminals[step.terminal] = Terminal(step.terminal, self._folder, endpoint)

@@ -134,7 +134,7 @@
     layout(room => {
       show raw: set text(size: calc.max(6.3pt, calc.min(7.8pt, room.width / columns / 0.605)))
       if caption != "" { block(sticky: true, below: 0.8em, text(size: 8.5pt, fill: dim, emph(caption))) }
-      show raw.line: line => if language == "console" and line.text.starts-with("$ ") { strong(line) } else { line }
+      show raw.line: line => if language == "console" and line.text.starts-with(regex("([A-Za-z][\\w-]*)?\\$ |> ")) { strong(line) } else { line }
       raw(code, block: true, lang: if language == "python" { language })
     }),
   )

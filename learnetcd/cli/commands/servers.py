@@ -26,6 +26,12 @@ def add_real_cluster_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--size", type=parse_cluster_size, metavar="N", help="the number of members (default: 3)"
     )
+    parser.add_argument(
+        "--member",
+        metavar="NAME",
+        help="run only this member, such as m2, with its data in m2.etcd; start the others in "
+        "terminals of their own",
+    )
     parser.add_argument("--profile", metavar="NAME", help="the Raft variant (default: etcd-3.3)")
     parser.add_argument(
         "--etcd", action="store_true", help="run etcd instead of learnetcd; it must be installed"

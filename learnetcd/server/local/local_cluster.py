@@ -28,6 +28,7 @@ from argparse import Namespace
 from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+from typing import NoReturn
 
 import trio
 
@@ -63,6 +64,8 @@ COLOURS = (36, 33, 35, 32, 34, 31)
 
 def run(args: Namespace) -> int:
     """Run a cluster until a signal arrives, then exit with that signal."""
+    if args.member is not None:
+        become_member(args)
     with data_folder(args.data_dir) as folder:
         members = members_from_args(args, folder)
         terminal = Terminal([member.name for member in members])
@@ -74,6 +77,17 @@ def run(args: Namespace) -> int:
     if ended_by:
         exit_with_signal(ended_by)
     return 1  # all members have ended by themselves
+
+
+def become_member(args: Namespace) -> NoReturn:
+    """Replace this process by one member, so that Ctrl+C and Ctrl+Z reach only that member."""
+    members = {member.name: member for member in members_from_args(args, Path(args.data_dir or ""))}
+    if args.member not in members:
+        raise unknown_name_error("member", args.member, list(members))
+    command = members[args.member].command
+    if args.data_dir is None:  # the member's default is NAME.etcd
+        command = tuple(word for word in command if not word.startswith("--data-dir="))
+    os.execvpe(command[0], command, environment())
 
 
 @contextmanager
@@ -101,7 +115,8 @@ def members_from_args(args: Namespace, folder: Path) -> list[LocalMember]:
         args.first_port or FIRST_PORT, args.size or DEFAULT_SIZE, scheme
     )
     urls = [url for address in addresses for url in (address.client_url, address.peer_url)]
-    require_free_ports(urls, "Use --first-port=N to choose other ports.")
+    if args.member is None:  # otherwise, the others may be running
+        require_free_ports(urls, "Use --first-port=N to choose other ports.")
     options = tls_flags(folder / PKI) if args.tls else ()
     if args.etcd:
         require_etcd()
@@ -138,6 +153,7 @@ def tutorial_members(args: Namespace, folder: Path) -> list[LocalMember]:
     """The tutorial cluster, which has no settings."""
     for flag, value in (
         ("--size", args.size),
+        ("--member", args.member),
         ("--profile", args.profile),
         ("--first-port", args.first_port),
         ("--etcd", args.etcd),

@@ -8,9 +8,9 @@ The commands are those of `learnetcd etcdctl`, with a simulated host. Each typed
 of the run, and the output is computed from the run. Rewinding, branching and sharing therefore
 include the transcript, although it is stored nowhere.
 
-Modules, in reading order: `prompt`, `follower`, `shell`, `scheduler`, `etcdctl`, `gateway`,
-`membership`, `endpoints`, `syntax`, `interpreter`, `streams`, `utilities`, `job_control`, `hints`,
-`completion`.
+Modules, in reading order: `prompt`, `follower`, `shell`, `terminals`, `scheduler`, `etcdctl`,
+`gateway`, `membership`, `endpoints`, `syntax`, `interpreter`, `streams`, `utilities`,
+`job_control`, `hints`, `completion`.
 """
 
 from learnetcd.session.prompt.interpreter import can_run

@@ -97,7 +97,8 @@ class SimulatedHost(Host):
         self._scheduler = scheduler = context.scheduler
         self._verb, _ = split_verb(PROGRAM, arguments)
         is_actor = self._verb in ACTORS and "--once" not in arguments
-        name = f"Job {scheduler.current.job.number}" if is_actor else YOU
+        job = scheduler.current.job
+        name = job.terminal or (f"Job {job.number}" if is_actor else YOU)
         self.connection = Connection(scheduler, name, context.hint)
         self.was_interrupted = False
         self._environment = {

@@ -36,7 +36,8 @@ def new_job(scheduler: Scheduler, text: str, *, replaces_current: bool = False) 
     if replaces_current and (current := scheduler.current.job).number == number - 1:
         number, current.number = current.number, number
     scheduler.job_count += 1
-    return Job(number, FIRST_PID + scheduler.job_count, text, now, now + FOREGROUND_MS)
+    terminal = scheduler.current.job.terminal if replaces_current else ""
+    return Job(number, FIRST_PID + scheduler.job_count, text, now, now + FOREGROUND_MS, terminal)
 
 
 def wait_until_started(scheduler: Scheduler, job: Job) -> Steps[None]:
@@ -76,9 +77,8 @@ def list_jobs(context: Context, arguments: list[str]) -> int:
     """List the background jobs."""
     for job in _other_jobs(context):
         is_stopped = any(task.is_stopped for task in context.scheduler.tasks_of(job))
-        context.stdout.write(
-            f"[{job.number}]  {'Stopped' if is_stopped else 'Running'}  {job.text}\n"
-        )
+        text = f"{job.terminal}$ {job.text}" if job.terminal else job.text
+        context.stdout.write(f"[{job.number}]  {'Stopped' if is_stopped else 'Running'}  {text}\n")
     return 0
 
 

@@ -9,8 +9,9 @@ from learnetcd.errors import UserError
 from learnetcd.session.prompt import completion
 from learnetcd.session.prompt.follower import shell_at, shell_through
 from learnetcd.session.prompt.interpreter import can_run
-from learnetcd.session.prompt.shell import END_OF_INPUT, INTERRUPT, PS1
+from learnetcd.session.prompt.shell import PS1
 from learnetcd.session.prompt.streams import PromptLine
+from learnetcd.session.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import Session
@@ -36,7 +37,7 @@ class Prompt:
     def run(self, line: str) -> tuple[PromptLine, ...]:
         """Type one or more lines as one undoable move, and return what that adds to `lines`.
 
-        The line `^C` stands for Ctrl+C, and `^D` for Ctrl+D.
+        The lines `^C`, `^Z` and `^D` stand for those keys. `Ann$ LINE` types in Ann's terminal.
         """
         if not self.is_available:
             raise UserError("The prompt needs a simulated cluster. Use etcdctl in a terminal.")
@@ -50,7 +51,7 @@ class Prompt:
                 decision for text in typed for decision in _plan_line(history, text)
             )
             for text in typed:
-                if text.strip() not in ("", INTERRUPT, END_OF_INPUT, *self._typed[-1:]):
+                if text.strip() not in ("", INTERRUPT, SUSPEND, END_OF_INPUT, *self._typed[-1:]):
                     self._typed.append(text)
             return tuple(transcript.lines[known:])
 
@@ -62,14 +63,15 @@ class Prompt:
         """The transcript up to the current step."""
         return self.lines_at(None)
 
-    def lines_at(self, step: int | None) -> tuple[PromptLine, ...]:
+    def lines_at(self, step: int | None, *, with_cleared: bool = False) -> tuple[PromptLine, ...]:
         """The transcript up to any step of this branch, or else up to the current one."""
         if not self.is_available:
             return ()
         session = self.session.full()
         with session.lock:
             step = session.history.timeline.step if step is None else step
-            return shell_through(session.history, step).transcript.up_to(step)
+            transcript = shell_through(session.history, step).transcript
+            return transcript.up_to(step, with_cleared=with_cleared)
 
     @property
     def ps1(self) -> str:
@@ -91,8 +93,10 @@ class Prompt:
         if not self.is_available:
             return ()
         session = self.session.full()
+        _, command = split_terminal(text)
         with session.lock:
-            return completion.complete(text, session.history.timeline.world)
+            lines = completion.complete(command, session.history.timeline.world)
+        return tuple(text.removesuffix(command) + line for line in lines)
 
 
 def _plan_line(history: History, line: str) -> Iterator[Decision]:

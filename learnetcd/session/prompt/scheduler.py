@@ -51,6 +51,8 @@ class Job:
     text: str
     started_at: int
     foreground_until: int
+    terminal: str = ""
+    """The name of the terminal that it was typed in, which is also its name in the pictures."""
 
 
 @dataclass(eq=False, slots=True)

@@ -1,7 +1,8 @@
 """The shell behind the prompt: it turns typed lines into jobs, and keeps the transcript.
 
 Each complete command is a job, which has the foreground until it ends. A job that only waits, such
-as a watch, moves to the background by itself, because the prompt is the user's only terminal.
+as a watch, moves to the background by itself, because the prompt has only one input line. In a
+named terminal, such a job keeps that terminal until it ends or is frozen.
 """
 
 from __future__ import annotations
@@ -9,17 +10,17 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 
-from learnetcd.session.prompt import hints, job_control
+from learnetcd.session.prompt import hints, job_control, terminals
 from learnetcd.session.prompt.interpreter import Context, run_script
 from learnetcd.session.prompt.scheduler import Job, Scheduler, Steps, Wait, is_settled
 from learnetcd.session.prompt.streams import Pipe, Reader, Terminal, Transcript
 from learnetcd.session.prompt.syntax import IncompleteInputError, Script, ShellError, parse
+from learnetcd.session.prompt.terminals import END_OF_INPUT, INTERRUPT, RESUME, SUSPEND, key_for
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.decisions import Decision, TypeLine
 from learnetcd.simulator.world import World
 
 PS1, PS2 = "$ ", "> "
-INTERRUPT, END_OF_INPUT = "^C", "^D"
 
 SETTLE_MS = 300
 """How long the cluster may run after a command, so that followers and watchers learn of it."""
@@ -36,14 +37,10 @@ class Shell:
         """Start before the first step of a run."""
         self.step, self.branch = 0, ""
         self.scheduler = Scheduler()
-        self.transcript = transcript = Transcript()
-        self._context = Context(
-            self.scheduler,
-            transcript,
-            Reader(Pipe(is_closed=True)),
-            Terminal(transcript, "output"),
-            Terminal(transcript, "error"),
-        )
+        self.transcript = Transcript()
+        self._contexts: dict[str, Context] = {}
+        self._terminal = ""
+        """The terminal in which the latest line was typed."""
         self.is_running_line = False
         """Whether the cluster must run on before the latest line has had its whole effect."""
         self.line_steps: list[range] = []
@@ -53,6 +50,8 @@ class Shell:
         """The lines so far of a command that has several."""
         self._foreground: Job | None = None
         self._input = Reader(Pipe())
+        self._interrupted_inputs: dict[Job, Reader] = {}
+        """The jobs that were waiting for input when a line was typed in another terminal."""
         self._idle_since: int | None = None
         self._prompts = [(0, PS1)]
         """Each change of `ps1`, with its step."""
@@ -88,6 +87,7 @@ class Shell:
         self.scheduler.observe(decision)
         was_busy = self.is_busy
         self._update_foreground(world)
+        self._return_to_input()
         if isinstance(decision, TypeLine):
             self.is_running_line = True
             self.line_steps.append(range(self.step, self.step + 1))
@@ -100,23 +100,43 @@ class Shell:
         ps1 = PS1
         if self.is_reading:
             ps1 = PS2 if self._unfinished else self._input.label or PS2
+            if self._foreground and self._foreground.terminal:
+                ps1 = f"{self._foreground.terminal} {ps1}"
         if ps1 != self._prompts[-1][1]:
             self._prompts.append((self.step, ps1))
 
     def _accept(self, line: str) -> None:
-        self.transcript.add("command", line, self._prompts[-1][1])
-        if line == INTERRUPT:
+        terminal, text = (None, line) if self._unfinished else terminals.split_terminal(line)
+        reader = self._foreground if self._input.is_waiting else None
+        if terminal is None:
+            terminal = self._implied_terminal(text)
+        elif reader and reader.terminal != terminal:
+            self._interrupted_inputs[reader], self._foreground, reader = self._input, None, None
+        is_key = text in (INTERRUPT, SUSPEND)
+        is_input = bool(self._unfinished or reader) and not (is_key and terminal)
+        self.transcript.add("command", text, self._prompts[-1][1] if is_input else terminal + PS1)
+        self._terminal = self.transcript.unlabeled = terminal
+        if error := terminals.member_error(terminal):
+            self.transcript.add("error", error)
+        elif text == INTERRUPT:
             self._interrupt()
-        elif self._foreground and self._input.is_waiting:
-            self._foreground.foreground_until = self.scheduler.world.now + job_control.FOREGROUND_MS
-            if line == END_OF_INPUT:
+        elif text == SUSPEND and not self._unfinished:
+            self._suspend()
+        elif reader:
+            reader.foreground_until = self.scheduler.world.now + job_control.FOREGROUND_MS
+            if text == END_OF_INPUT:
                 self._input.pipe.is_closed = True
             else:
-                self._input.pipe.write(f"{line}\n")
-        elif line == END_OF_INPUT:
+                self._input.pipe.write(f"{text}\n")
+        elif text == END_OF_INPUT:
             self._unfinished = ""
+        elif terminal and (job := self._latest_job()):
+            stop = f"Stop it with {key_for(job, INTERRUPT)}, or use another name."
+            self.transcript.add("error", f"{terminal}'s terminal is busy with `{job.text}`. {stop}")
+        elif text.strip() == RESUME and not self._unfinished:
+            self._resume()
         else:
-            text, self._unfinished = f"{self._unfinished}{line}\n", ""
+            text, self._unfinished = f"{self._unfinished}{text}\n", ""
             try:
                 self._start(parse(text), text.strip())
             except IncompleteInputError:
@@ -124,10 +144,42 @@ class Shell:
             except ShellError as error:
                 self.transcript.add("error", f"sh: {error}")
 
+    def _implied_terminal(self, line: str) -> str:
+        """The terminal of a line that names none. A key is for the command that it can affect."""
+        if self._unfinished:
+            return self._terminal
+        if self._foreground and self._input.is_waiting:
+            return self._foreground.terminal
+        if line not in (INTERRUPT, SUSPEND, RESUME):
+            return ""
+        for terminal in (self._terminal, None):
+            if job := terminals.latest_job(self.scheduler, terminal, is_frozen=line == RESUME):
+                return job.terminal
+        return ""
+
+    def _latest_job(self, *, is_frozen: bool = False) -> Job | None:
+        return terminals.latest_job(self.scheduler, self._terminal, is_frozen=is_frozen)
+
+    def _context(self) -> Context:
+        """The variables and streams of the current terminal."""
+        name, transcript = self._terminal, self.transcript
+        if name not in self._contexts:
+            stdin = Reader(Pipe(is_closed=True))
+            stdout, stderr = (
+                Terminal(transcript, "output", name),
+                Terminal(transcript, "error", name),
+            )
+            context = self._contexts[name] = Context(
+                self.scheduler, transcript, stdin, stdout, stderr
+            )
+            context.files = next(iter(self._contexts.values())).files
+        return self._contexts[name]
+
     def _start(self, script: Script, text: str) -> None:
         job = self._foreground = job_control.new_job(self.scheduler, text)
+        job.terminal = self._terminal
         self._input, self._idle_since = Reader(Pipe(), is_terminal=True), None
-        context = replace(self._context, stdin=self._input)
+        context = replace(self._context(), stdin=self._input)
 
         def steps() -> Steps[int]:
             scheduler = self.scheduler
@@ -141,13 +193,44 @@ class Shell:
         self.scheduler.start(steps(), job, context.report)
 
     def _interrupt(self) -> None:
-        jobs = self.scheduler.jobs()
+        jobs = [job for job in self.scheduler.jobs() if job.terminal == self._terminal]
         if self._unfinished:
             self._unfinished = ""
         elif job := self._foreground or (jobs[-1] if jobs else None):
             job_control.interrupt(self.scheduler, job)
-            if job is not self._foreground:
+            if job is not self._foreground and not job.terminal:
                 self.transcript.add("hint", f"Stopped job {job.number}: {job.text}")
+
+    def _suspend(self) -> None:
+        job = self._latest_job()
+        if job is None:
+            self.transcript.add("hint", "No command is running, so there is nothing to freeze.")
+            return
+        for task in self.scheduler.tasks_of(job):
+            task.is_stopped = True
+        if job is self._foreground:
+            self._interrupted_inputs[job], self._foreground = self._input, None
+        self.transcript.add("hint", f"The command is frozen until {key_for(job, RESUME)}.")
+
+    def _resume(self) -> None:
+        job = self._latest_job(is_frozen=True)
+        if job is None:
+            self.transcript.add("error", "fg: no command is frozen")
+            return
+        for task in self.scheduler.tasks_of(job):
+            task.is_stopped = False
+        job.foreground_until = self.scheduler.world.now + job_control.FOREGROUND_MS
+        self._foreground, self._idle_since = job, None
+        self._input = self._interrupted_inputs.pop(job, Reader(Pipe()))
+
+    def _return_to_input(self) -> None:
+        """Once the foreground is free, give it to the latest job that still waits for input."""
+        for job, reader in reversed([*self._interrupted_inputs.items()]):
+            tasks = self.scheduler.tasks_of(job)
+            if not tasks:
+                del self._interrupted_inputs[job]
+            elif self._foreground is None and reader.is_waiting and not tasks[0].is_stopped:
+                self._foreground, self._input = job, self._interrupted_inputs.pop(job)
 
     def _update_foreground(self, world: World) -> None:
         job = self._foreground
@@ -164,7 +247,8 @@ class Shell:
             is_due = is_due or is_settled(world) or world.now >= self._idle_since + IDLE_MS
         if is_due:
             self._foreground, self._input.pipe.is_closed = None, True
-            self.transcript.add("hint", hints.job_hint(job))
+            keeps = f"The command keeps {job.terminal}'s terminal until {key_for(job, INTERRUPT)}."
+            self.transcript.add("hint", keeps if job.terminal else hints.job_hint(job))
 
 
 def _unquote(quoted: str) -> str:

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_right
 from dataclasses import dataclass
 from typing import Literal, NamedTuple, Protocol
 
 from learnetcd.session.prompt.scheduler import Steps, Wait
 from learnetcd.session.prompt.syntax import ShellError
+from learnetcd.session.transcript_format import NAME, OWN_TERMINAL
 from learnetcd.text import printable
 
 MAX_CHARACTERS = 2_000_000
@@ -22,7 +24,13 @@ class PromptLine(NamedTuple):
     kind: LineKind
     text: str
     ps1: str = ""
-    """What preceded a command when it was typed, such as `$ `."""
+    """What precedes the text: `$ ` or `Ann$ ` for a command, `Ann: ` for another's output."""
+
+    @property
+    def label(self) -> str:
+        """The start of `ps1` that names a terminal, or ""."""
+        found = re.match(rf"{NAME}[$:]? ", self.ps1)
+        return found[0] if found else ""
 
 
 class Transcript:
@@ -35,6 +43,8 @@ class Transcript:
         self._steps: list[int] = []
         self._cleared: list[tuple[int, int]] = [(0, 0)]
         """The step of each `clear`, and the number of lines that it hides."""
+        self.unlabeled: str | None = ""
+        """The terminal of the latest command, until another one prints something."""
 
     def add(self, kind: LineKind, text: str, ps1: str = "") -> None:
         """Add the lines of a text."""
@@ -42,14 +52,20 @@ class Transcript:
             self.lines.append(PromptLine(kind, printable(line.expandtabs()), ps1))
             self._steps.append(self.step)
 
+    def add_output(self, kind: LineKind, text: str, terminal: str) -> None:
+        """Add what a terminal prints, with its name unless it directly follows its command."""
+        if terminal != self.unlabeled:
+            self.unlabeled = None
+        self.add(kind, text, f"{terminal or OWN_TERMINAL}: " if self.unlabeled is None else "")
+
     def clear(self) -> None:
         """Hide the lines so far."""
         self._cleared.append((self.step, len(self.lines)))
 
-    def up_to(self, step: int) -> tuple[PromptLine, ...]:
-        """The lines that are visible at a step."""
+    def up_to(self, step: int, *, with_cleared: bool = False) -> tuple[PromptLine, ...]:
+        """The lines that are visible at a step, and optionally those that `clear` has hidden."""
         first = next(hidden for at, hidden in reversed(self._cleared) if at <= step)
-        return tuple(self.lines[first : bisect_right(self._steps, step)])
+        return tuple(self.lines[0 if with_cleared else first : bisect_right(self._steps, step)])
 
 
 class Writer(Protocol):
@@ -65,11 +81,12 @@ class Terminal:
 
     transcript: Transcript
     kind: LineKind
+    name: str = ""
 
     def write(self, text: str) -> None:
         """Add lines to the transcript."""
         if text:
-            self.transcript.add(self.kind, text)
+            self.transcript.add_output(self.kind, text, self.name)
 
 
 @dataclass(slots=True)

@@ -3,7 +3,7 @@
 //     Enter        run the line; on an empty line, the next command of a chapter's transcript
 //     Tab, Right   accept the gray completion
 //     Up, Down     the history
-//     Ctrl+C       abandon the line, or else stop the latest job; Ctrl+D ends a command's input
+//     Ctrl+C       abandon the line, or else stop the latest command; Ctrl+Z freezes it, and Ctrl+D ends its input
 //     Escape       clear the line, or else return to the stage
 //
 // A line is shown as soon as it is sent, so nothing is lost while Python is starting or busy.
@@ -16,9 +16,19 @@ const TYPING_PAUSE_MS = 60;
 const MAX_OPTIONS = 12;
 const INVITATION = "Type a command, such as etcdctl put x 1";
 const EXERCISE_INVITATION = "Type a command from the task";
+const EMPTY_LINE = "(an empty line)";
+/** The start of a line that is typed in a named terminal, such as `Ann$ `. */
+const TERMINAL = /^[A-Za-z][\w-]*\$ /;
 
 /** @type {PromptState} */
 const EMPTY = { lines: [], ps1: "$ ", history: [], received: 0, commands: [], position: 0, completions: [] };
+
+/** A line of the log, with the name of its terminal highlighted.
+ * @param {PromptState["lines"][number]} line */
+function drawLine({ text, label = "" }) {
+  const name = label ? [html("span", { className: "terminal" }, label)] : [];
+  return html("div", {}, ...name, text.slice(label.length));
+}
 
 export class Prompt {
   #state = EMPTY;
@@ -124,7 +134,8 @@ export class Prompt {
 
   /** @returns {string | undefined} */
   get #nextCommand() {
-    return this.#state.ps1 === EMPTY.ps1 ? this.#state.commands[this.#position] : undefined;
+    const { commands, position, is_next_ready = true } = this.#state;
+    return is_next_ready || this.#position > position ? commands[this.#position] : undefined;
   }
 
   /** The whole lines that continue the typed text. */
@@ -145,7 +156,7 @@ export class Prompt {
     const { lines, ps1 } = this.#state;
     const wanted = [
       ...lines.slice(0, this.#heldFrom),
-      ...this.#pending.map((line) => ({ kind: "command pending", text: ps1 + line })),
+      ...this.#pending.map((line) => ({ kind: "command pending", text: (TERMINAL.test(line) ? "" : ps1) + line })),
     ];
     const isWaiting = this.#pending.length > 0 || this.#heldFrom < lines.length;
     this.#output.classList.toggle("waiting", isWaiting);
@@ -154,7 +165,7 @@ export class Prompt {
     const firstChange = rows.findIndex((row, index) => row.textContent !== wanted[index]?.text);
     const kept = firstChange < 0 ? rows.length : firstChange;
     for (const row of rows.slice(kept)) row.remove();
-    this.#log.append(...wanted.slice(kept).map(({ text }) => html("div", {}, text)));
+    this.#log.append(...wanted.slice(kept).map(drawLine));
     for (const [index, { kind }] of wanted.entries()) this.#log.children[index].className = `is-${kind}`;
     if (kept < wanted.length) this.#scrollToEnd();
   }
@@ -165,10 +176,11 @@ export class Prompt {
     const opening = this.#state.is_exercise ? EXERCISE_INVITATION : INVITATION;
     const invitation = commands.length ? "Now try a command of your own" : lines.length ? "" : opening;
     const isInvited = !text && next === undefined && ps1 === EMPTY.ps1;
-    this.#ps1.textContent = ps1;
+    this.#ps1.textContent = TERMINAL.test(text || next || "") ? "" : ps1;
     this.#typed.textContent = text;
     this.#ghost.textContent = isInvited ? invitation : this.#suggestion.slice(text.length);
-    this.#input.placeholder = next === undefined ? invitation : `Enter runs: ${next}`;
+    if (!text && next === "") this.#ghost.textContent = EMPTY_LINE;
+    this.#input.placeholder = next === undefined ? invitation : `Enter runs: ${next || EMPTY_LINE}`;
     this.#run.textContent =
       text || next === undefined ? "Run" : `Run ${this.#position + 1} of ${commands.length}`;
     this.#run.classList.toggle("ready", Boolean(text) || next !== undefined);
@@ -243,12 +255,12 @@ export class Prompt {
     this.#setText(depth ? lines[lines.length - depth] : draft);
   }
 
-  /** Handle Ctrl+C and Ctrl+D as a terminal does, and return whether it was one of them. @param {string} key */
+  /** Handle Ctrl+C, Z and D as a terminal does, and return whether it was one of them. @param {string} key */
   #onControlKey(key) {
     const { value, selectionStart, selectionEnd } = this.#input;
     const isCopying = selectionStart !== selectionEnd;
     if (key === "c" && value && !isCopying) this.#setText("");
-    else if (!value && (key === "c" || key === "d")) this.#sendLine(`^${key.toUpperCase()}`);
+    else if (!value && ["c", "z", "d"].includes(key)) this.#sendLine(`^${key.toUpperCase()}`);
     else return false;
     return true;
   }

@@ -227,7 +227,8 @@ interface PromptState {
   is_exercise?: boolean;
   /** It is shown without being asked for. */
   is_open?: boolean;
-  lines: { kind: string; text: string }[];
+  /** `label` is the start of the text, if that names a terminal. */
+  lines: { kind: string; text: string; label?: string }[];
   ps1: string;
   history: string[];
   /** How many lines Python has received from the browser. */
@@ -237,6 +238,8 @@ interface PromptState {
   /** The commands of a chapter's transcript, and the index of the next one. */
   commands: string[];
   position: number;
+  /** The next one is what the prompt waits for: a command, or a line of input. */
+  is_next_ready?: boolean;
   /** The whole lines that complete the text of the last `complete` command. */
   completions: string[];
 }

@@ -11,15 +11,20 @@ import re
 from functools import cache
 
 from learnetcd.session.prompt import can_run
-from learnetcd.session.transcript_format import parse_steps
+from learnetcd.session.prompt.terminals import INTERRUPT, RESUME, SUSPEND
+from learnetcd.session.transcript_format import ID, Step, parse_steps
 from learnetcd.widgets.transcript import Transcript
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.lesson import Prose, TerminalPart, strip_markup_roles
 
 MEMBERS = {"alone": 1, "three": 3}
 """The size of each kind of cluster that can be simulated."""
-REAL_THINGS = re.compile(r"\$(m\d|leader|followers)\b|\.etcd\b|member/|\b[0-9a-f]{15,16}\b")
-"""The processes, files and IDs of real members, which simulated ones don't have."""
+REAL_THINGS = re.compile(
+    r"\$(m\d|leader|followers)\b|^m\d\$|\.etcd\b|member/|8e9e05c52164694d"
+    r"|\b(member|endpoint|move-leader)\b(?s:.*)\b[0-9a-f]{15,16}\b",
+    re.M,
+)
+"""The processes, terminals, files and IDs of real members, which simulated ones don't have."""
 HEADING = re.compile(r"^#+ (?:\d+ )?(.+)", re.M)
 
 
@@ -27,25 +32,38 @@ HEADING = re.compile(r"^#+ (?:\d+ )?(.+)", re.M)
 def transcripts(chapter: Chapter) -> dict[TerminalPart, Transcript]:
     """The blocks that run in place, in reading order. Each is titled after its section."""
     found: dict[TerminalPart, Transcript] = {}
-    earlier = {server: list[str]() for server in MEMBERS}
+    earlier = {server: list[Step]() for server in MEMBERS}
     title = chapter.title
     for part in chapter.body():
         if isinstance(part, Prose):
             title = [title, *HEADING.findall(strip_markup_roles(part.text))][-1].replace("`", "")
         if not isinstance(part, TerminalPart) or part.apis == ("v2",) or part.server not in earlier:
             continue
-        steps = parse_steps(part.text)
-        commands = tuple(step.line for step in steps)
-        before = tuple(earlier[part.server])
-        script = "\n".join([*before, *commands])  # it may call a function of an earlier block
-        has_comment = any(step.kind != "command" for step in steps)
-        if has_comment or REAL_THINGS.search(part.text) or not can_run(script):
+        before = earlier[part.server]
+        steps = parse_steps(part.text, {step.terminal for step in before})
+        if REAL_THINGS.search(part.text) or not _can_run_all([*before, *steps]):
             del earlier[part.server]
             continue
-        goals = tuple(" ? ".join(goal) for goal in part.goals)
-        found[part] = Transcript(title, commands, before, MEMBERS[part.server], goals)
-        earlier[part.server] += commands
+        found[part] = Transcript(
+            title,
+            tuple(step.line for step in steps),
+            tuple(step.line for step in before),
+            MEMBERS[part.server],
+            tuple(" ? ".join(goal) for goal in part.goals),
+            tuple(map(_id_lines, [*before, *steps])),
+        )
+        earlier[part.server] += steps
     return found
+
+
+def _can_run_all(steps: list[Step]) -> bool:
+    keys = (INTERRUPT, SUSPEND, RESUME)
+    commands = [step.text for step in steps if step.kind == "command" and step.text not in keys]
+    return all(step.kind != "comment" for step in steps) and can_run("\n".join(commands))
+
+
+def _id_lines(step: Step) -> tuple[str, ...]:
+    return tuple(line for lines in step.output.values() for line in lines if ID.search(line))
 
 
 def transcript_number(chapter: Chapter, part: TerminalPart) -> int:

@@ -12,7 +12,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from learnetcd.session.prompt import Prompt, PromptLine
-from learnetcd.session.prompt.shell import END_OF_INPUT, INTERRUPT, PS1
+from learnetcd.session.prompt.shell import PS1
+from learnetcd.session.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
 from learnetcd_tui.canvas import Line, width_of, wrap
 from learnetcd_tui.line_editor import CURSOR, LineEditor
 from learnetcd_tui.stage.grid import clip_text
@@ -74,6 +75,8 @@ class Console:
             case "ctrl+c":
                 self._set_text("")
                 return None if text else INTERRUPT
+            case "ctrl+z":
+                return SUSPEND
             case "ctrl+d" if not text and prompt.ps1 != PS1:
                 return END_OF_INPUT
             case "escape" | "ctrl+d" if pressed == "escape" or not text:
@@ -126,8 +129,11 @@ def draw_console(state: ConsoleState, width: int, usual_rows: int, max_rows: int
     rows: list[Line] = []
     latest_command = 0
     for line in shown:
-        latest_command = len(rows) if line.ps1 == PS1 else latest_command
-        rows += (Line(f" {text}", STYLES[line.kind]) for text in _break_line(line, room))
+        latest_command = len(rows) if line.ps1.endswith(PS1) else latest_command
+        first, *others = _break_line(line, room) or [""]
+        style = STYLES[line.kind]
+        rows.append(Line(f" {line.label}", "key").add(first.removeprefix(line.label), style))
+        rows += (Line(f" {text}", style) for text in others)
     height = min(max_rows, max(usual_rows, len(rows) - latest_command + 2)) - 2
     end = max(min(height, len(rows)), len(rows) - state.scrolled_rows)
     rows = [*rows[max(0, end - height) : end], _draw_input(state, room)]
@@ -152,9 +158,10 @@ def _break_line(line: PromptLine, width: int) -> list[str]:
 
 def _draw_input(state: ConsoleState, width: int) -> Line:
     before = state.before_cursor[-width:]
-    while before and width_of(state.ps1 + before) >= width:
+    ps1 = state.ps1 if split_terminal(before)[0] is None else ""
+    while before and width_of(ps1 + before) >= width:
         before = before[1:]
-    line = Line(f" {state.ps1}", "key").add(before, "strong").add(CURSOR, "focus")
+    line = Line(f" {ps1}", "key").add(before, "strong").add(CURSOR, "focus")
     rest, style = (
         (state.after_cursor, "strong") if state.after_cursor else (state.suggestion, "dim")
     )
