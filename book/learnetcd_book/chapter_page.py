@@ -111,7 +111,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
 def terminal_block(chapter: Chapter, part: lesson.TerminalPart) -> str:
     """Return a printed transcript. A page with Python runs it in place (`theme/python.js`)."""
     caption = f":caption: {part.label}\n" if part.label else ""
-    printed = f"```{{code-block}} console\n{caption}\n{part.text}\n```"
+    printed = f"```{{code-block}} transcript\n{caption}\n{part.text}\n```"
     if part not in transcripts(chapter):
         return printed
     opening = raw_html(f'<div class="transcript" data-name="{transcript_name(chapter, part)}">')

@@ -5,7 +5,7 @@ Source: the Sphinx manual, "Configuration"; the manual of MyST-NB, "Configuratio
 
 project = "learnetcd"
 copyright = "the learnetcd authors"
-extensions = ["myst_nb"]
+extensions = ["myst_nb", "learnetcd_book.transcript_lexer"]
 exclude_patterns = ["lists"]  # the pages include them
 nitpicky = True  # a link without a target stops the build
 nitpick_ignore_regex = [("py:(class|obj|data)", ".*")]  # signatures also name types not listed

@@ -54,7 +54,7 @@ class Application(StageCommands):
         """Handle keys immediately and in order, and leave all other events to Textual."""
         if not isinstance(event, events.Key):
             await super().on_event(event)
-        elif event.key == "ctrl+z":
+        elif event.key == "ctrl+z" and not self.is_console_shown:
             self.suspend_job()
         else:
             self.handle_key(event.key, event.character)

@@ -55,6 +55,23 @@ class Terminal:
         return found
 
 
+def test_members_in_terminals_of_their_own_form_a_cluster(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    flags, terminals = ("--size=2", f"--first-port={free_port_range(4)}"), []
+    try:
+        for name in ("m1", "m2"):
+            (tmp_path / name).mkdir()
+            terminals.append(Terminal(tmp_path / name, *flags, f"--member={name}"))
+        for terminal in terminals:
+            terminal.wait_for("ready to serve client requests")
+    finally:
+        for terminal in terminals:
+            terminal.process.kill()
+            terminal.process.wait()
+    assert sorted(path.name for path in tmp_path.glob("*.etcd")) == ["m1.etcd", "m2.etcd"]
+    assert main(["cluster", *flags, "--member=m3"]) == 2
+
+
 def test_cluster_prints_usage_reports_a_killed_member_and_stops_all(tmp_path):
     first = free_port_range(6)
     terminal = Terminal(tmp_path, f"--first-port={first}", "--trace-stream")
