@@ -26,7 +26,8 @@ The same scene, seed and actions produce the same views and sentences on every m
 | `real` | sessions over real servers |
 | `data_files` | a real member's data directory, WAL or snapshot, described and drawn |
 
-Modules, in reading order: `run_tree`, `navigation`, `actions`, `branching`, `queries`, `session`,
-`changes`, `next_steps`, `predictions`, `reads`, `spans`, `client_histories`, `comparison`,
-`class_votes`, `goals`, `command_lines`, `transcript_format`, `sources`, `symbols`, `lock`.
+Modules, in reading order: `run_tree`, `navigation`, `stores`, `actions`, `branching`, `queries`,
+`session`, `changes`, `next_steps`, `predictions`, `reads`, `spans`, `client_histories`,
+`comparison`, `class_votes`, `goals`, `command_lines`, `transcript_format`, `sources`, `symbols`,
+`lock`.
 """

@@ -17,14 +17,9 @@ scene commands.
 
 from __future__ import annotations
 
-from learnetcd.core.member.request import (
-    KeyRequest,
-    MembershipRequest,
-    Method,
-    ReadKind,
-    Request,
-    WatchRequest,
-)
+from learnetcd.simulator.setup import V2
+from learnetcd.session import stores
+from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, Request
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
@@ -258,18 +253,44 @@ class Actions(Navigation):
 
     # -- clients --------------------------------------------------------------------------------
 
-    def put(self, member: int, key: str, value: str = "", ttl: int | None = None) -> int:
-        """Set a key as a client of a member, for `ttl` seconds if given. Returns the request's id.
+    @property
+    def user_api(self) -> str:
+        """The API that keys and clicks use."""
+        return self._history.origin.api or self._world.setup.api
 
-        `act` takes conditional writes: `put S1 x=2 prev_value:1`.
+    @locked
+    def api_for(self, key: str, default: str = "") -> str:
+        """The API of a request that names none: the setup's, unless only v2 has the key.
+
+        A TTL and `ctl` write to the v2 store even in a v3 cluster, and such a key stays readable.
         """
-        if ttl is not None:
-            limits.TTL.parse(ttl)
+        is_v2_key = stores.only_store_with(self._world, key) == V2
+        return V2 if is_v2_key else default or self._world.setup.api
+
+    @locked
+    def other_store_note(self, request_id: int) -> str:
+        """If this request reads a key that only the other store has, a sentence that says so."""
+        record = self._world.clients.get(request_id)
+        return stores.other_store_note(self._world, record.request) if record else ""
+
+    def put(
+        self, member: int, key: str, value: str = "", ttl: int | None = None, *, api: str = ""
+    ) -> int:
+        """Set a key as a client of a member, and return the request's id.
+
+        `api` is `"v2"` or `"v3"`, and defaults to the cluster's. Only v2 has a `ttl`, in seconds.
+        """
+        if ttl is None:
+            return self._submit(member, stores.put_request(api or self.api_for(key), key, value))
+        if api not in ("", V2):
+            raise UserError("Only v2 keys have a TTL. In v3, attach the key to a lease.")
+        limits.TTL.parse(ttl)
         return self._submit(member, KeyRequest(Method.PUT, key, value, ttl=ttl))
 
-    def watch(self, member: int, key: str, *, stream: bool = False) -> int:
-        """Watch a key and its descendants through a member, for one event or as a `stream`."""
-        return self._submit(member, WatchRequest(key, recursive=True, stream=stream))
+    def watch(self, member: int, key: str, *, stream: bool = False, api: str = "") -> int:
+        """Watch a key. A v2 watch includes descendants, and ends at an event unless it streams."""
+        request = stores.watch_request(api or self.api_for(key), key, stream=stream)
+        return self._submit(member, request)
 
     def cancel(self, request_id: int) -> None:
         """Close the connection of a client that waits or watches."""
@@ -278,24 +299,19 @@ class Actions(Navigation):
             raise UserError(f"There is no request c{request_id}.")
         self._perform(Cancel(record.member, request_id), member=record.member)
 
-    def get(self, member: int, key: str, read: str = "local") -> int:
-        """Read a key, as a client of a member: `local`, `quorum` or `index`."""
-        kinds = [kind.value for kind in ReadKind]
-        if read not in kinds:
-            raise unknown_name_error("read mode", read, kinds)
-        return self._submit(member, KeyRequest(Method.GET, key, read=ReadKind(read)))
+    def get(self, member: int, key: str, read: str = "local", *, api: str = "") -> int:
+        """Read a key: `serializable` or `linearizable`; in v2's words, `local`, `quorum`, `index`."""
+        return self._submit(member, stores.get_request(api or self.api_for(key), key, read))
 
     def ctl(self, member: int, line: str) -> int:
-        """Send the request that etcdctl would send for `mk /x 1`, `rm --recursive /dir`
-        and so on.
-        """
+        """Send the request of a v2 etcdctl command, such as `mk /x 1` or `rm --recursive /dir`."""
         from learnetcd.session.command_lines import request_of  # lazy: few runs need `ctl`
 
         return self._submit(member, request_of(line))
 
-    def delete(self, member: int, key: str) -> int:
+    def delete(self, member: int, key: str, *, api: str = "") -> int:
         """Delete a key, as a client of a member."""
-        return self._submit(member, KeyRequest(Method.DELETE, key))
+        return self._submit(member, stores.delete_request(api or self.api_for(key), key))
 
     def add_member(self, member: int) -> int:
         """Start a new machine and ask the leader to make it a voter."""

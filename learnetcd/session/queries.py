@@ -98,6 +98,7 @@ class Queries(Branching):
             invariants=len(checker.invariants) if checker else 0,
             violated=tuple(v.name for v in checker.violations) if checker else (),
             is_part=world.setup.others_outside,
+            api=self.user_api,
         )
 
     @locked
@@ -224,9 +225,9 @@ class Queries(Branching):
         return why.why_not(self._timeline, self._history.narrator, subject)
 
     @locked
-    def compare_reads(self, member: int, key: str) -> Explanation:
-        """Read a key in each of the three read modes, without affecting the run."""
-        return reads.compare_reads(self._world, member, key)
+    def compare_reads(self, member: int, key: str, *, api: str = "") -> Explanation:
+        """Read a key in each read mode of an API, without affecting the run."""
+        return reads.compare_reads(self._world, member, key, api or self.api_for(key))
 
     @locked
     def causes(self, event_id: tuple[int, int, int]) -> tuple[CauseView, ...]:

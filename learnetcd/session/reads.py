@@ -1,9 +1,8 @@
-"""Compare the three read modes by reading the same key from the same state with each.
+"""Compare an API's read modes by reading the same key from the same state with each.
 
-    Three ways to get x from S1 at this moment
-    - local: 1, after 0 ms, which is stale: misses c3's put x=2. Cost: nothing.
-    - quorum: no response within 10 s. Cost: 2 messages, 1 log entry, 1 disk write.
-    ...
+    Two ways to get x from S1 at this moment
+    - serializable: x=1 at revision 2, after 0 ms, which is stale: ... Cost: nothing.
+    - linearizable: no response within 10 s. Cost: 2 messages.
 
 Each mode is tried on a fork of the cluster, so the run itself is unaffected. A message or disk
 write counts toward a read's cost if the read caused it, directly or indirectly. Heartbeats and
@@ -12,7 +11,9 @@ other clients continue in the meantime but are not counted.
 
 from __future__ import annotations
 
-from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind
+from learnetcd.simulator.setup import V2, V3
+from learnetcd.session import stores
+from learnetcd.core.member.request import Outcome, Request
 from learnetcd.core.tracing import TraceEvent, member_name
 from learnetcd.core.tracing.replication import LeaderAppended
 from learnetcd.session.build_views.cluster_view import result_text
@@ -24,20 +25,27 @@ from learnetcd.simulator.world import World
 LIMIT_S = 10
 """The limit in seconds of cluster time. A client times out before it."""
 
-CITATIONS = {
-    ReadKind.LOCAL: "etcd v2 API",
-    ReadKind.QUORUM: "etcd v2 API, quorum=true",
-    ReadKind.INDEX: "Thesis §6.4",
+MODES = {
+    V3: {"serializable": "etcd v3 API, --consistency=s", "linearizable": "Thesis §6.4"},
+    V2: {"local": "etcd v2 API", "quorum": "etcd v2 API, quorum=true", "index": "Thesis §6.4"},
 }
+"""The read modes of each API, with their sources."""
 
 
-def compare_reads(world: World, member: int, key: str) -> Explanation:
+def compare_reads(world: World, member: int, key: str, api: str) -> Explanation:
     """Read a key from a member in each mode, and report the results."""
-    lines = tuple(_try_read(world, member, key, kind) for kind in ReadKind)
-    return Explanation(f"Three ways to get {key} from {member_name(member)} at this moment", lines)
+    path = f"/{key.lstrip('/')}" if api == V2 else key
+    note = stores.other_store_note(world, stores.get_request(api, path, "local"))
+    lines: list[Line] = []
+    for mode, citation in MODES[api].items():
+        sign, result = _try_read(world, member, stores.get_request(api, path, mode))
+        lines.append((sign, f"{mode}: {result}", citation))
+    ways = "Three" if api == V2 else "Two"
+    title = f"{ways} ways to get {key} from {member_name(member)} at this moment"
+    return Explanation(title, (*lines, *([(" ", note, "")] if note else [])))
 
 
-def _try_read(world: World, member: int, key: str, kind: ReadKind) -> Line:
+def _try_read(world: World, member: int, request: Request) -> tuple[str, str]:
     """Try one mode and report its response and cost, marked `+` if it returned current data."""
     appended: list[int] = []
 
@@ -47,7 +55,7 @@ def _try_read(world: World, member: int, key: str, kind: ReadKind) -> Line:
 
     trial = world.fork(tracer=record_append)
     number, until = trial.clients.last_id + 1, trial.now + LIMIT_S * 1000
-    trial.decide(Submit(member, number, KeyRequest(Method.GET, f"/{key.lstrip('/')}", read=kind)))
+    trial.decide(Submit(member, number, request))
     caused, messages, entries, writes = {trial.step}, 0, sum(appended), 0
     while trial.now < until and (
         trial.clients[number].answer is None or _has_pending_effects(trial, caused)
@@ -72,7 +80,7 @@ def _try_read(world: World, member: int, key: str, kind: ReadKind) -> Line:
     summary += f", which is {actual}" if is_stale else ""
     is_good = response is not None and response.outcome is Outcome.DONE and not is_stale
     costs = _format_costs(("message", messages), ("log entry", entries), ("disk write", writes))
-    return ("+" if is_good else "-", f"{kind.value}: {summary}. Cost: {costs}.", CITATIONS[kind])
+    return "+" if is_good else "-", f"{summary}. Cost: {costs}."
 
 
 def _has_pending_effects(trial: World, caused: set[int]) -> bool:

@@ -87,6 +87,8 @@ class Origin:
     """The scene's own title, which the stage shows instead of its name."""
     scene: Scene | None = None
     """The whole scene, for its storyboard."""
+    api: str = ""
+    """The API that keys and clicks use, if it is not the setup's. See `Session.open`."""
 
     @staticmethod
     def of(scene: Scene, title: str = "") -> Origin:

@@ -35,7 +35,7 @@ from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language import library
 from learnetcd.simulator.plaintext_secrets import WARNING, run_has_secrets
 from learnetcd.simulator.recording import Recording
-from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.setup import V3, Setup
 from learnetcd.simulator.share import make_share_code, open_recording
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.simulator.timeline import Timeline
@@ -62,11 +62,16 @@ class Session(Queries):
         seed: int | None = None,
         student_code: StudentCode | None = None,
         student_members: Collection[int] = (),
+        api: str | None = None,
     ) -> Session:
         """Open a scene, or a new cluster; for an unknown name a `UserError` lists the known ones.
 
         Without a scene there are three members, the profile `paper` and the seed 1. The members in
         `student_members`, or else all, run the student's code `student_code`.
+
+        `api` chooses the store that `put`, `get`, scene commands and conditions use: `"v3"`, which
+        etcdctl reads, or `"v2"`. It defaults to the scene's. Without a scene it defaults to v2, as
+        existing programs expect, while the keys and clicks of a view use v3.
         """
         if members is not None and not 1 <= members <= 7:
             raise UserError(f"A cluster must have 1 to 7 members, not {members}.")
@@ -80,11 +85,12 @@ class Session(Queries):
             members=setup.members if members is None else tuple(range(1, members + 1)),
             profile=setup.profile if profile is None else profile,
             seed=setup.seed if seed is None else seed,
+            api=setup.api if api is None else api,
         )
         if student_code is not None:
             setup = _with_student_code(setup, student_code, student_members)
         if opened is None:
-            return Session(start_history(setup, Origin()))
+            return Session(start_history(setup, Origin(api=api or V3)))
         return Session(start_history(setup, Origin.of(opened, scene)))
 
     @staticmethod

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 
+from learnetcd.session.views import ClusterView
 from learnetcd.core.tracing import member_name
 from learnetcd.session.views import ClientView, Mark, MemberView, Narration, PacketView, ProxyView
 from learnetcd.simulator.formatting import outcome_text
@@ -164,3 +165,9 @@ def proxy_text(proxy: ProxyView) -> str:
     avoids = "".join(f", skips {name}" for name, _ in proxy.avoided)
     waits = "".join(f", {request} waits for {name}" for request, name in proxy.under_way)
     return f"P :{proxy.url.rpartition(':')[2]} {forwards}{avoids}{waits}"
+
+
+def no_keys_text(view: ClusterView, api: str) -> str:
+    """What the pane of an empty store says."""
+    can_put = view.api == api and not view.is_part
+    return "no keys: P puts one" if can_put else f"no {api} keys"

@@ -15,6 +15,7 @@ from contextlib import suppress
 from time import monotonic
 from typing import Any
 
+from learnetcd.session.controller.keys import panes_of
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError
 from learnetcd.figures.svg import Markup
@@ -122,7 +123,8 @@ class BrowserBridge:
         elif key.action == "safety":
             self.expanded_pane = "safety"
         elif key.action == "show":
-            self.expanded_pane = next_expanded_pane(key.argument.split(), was_unfolded)
+            names = panes_of(key.argument, self.controller.session.view().api)
+            self.expanded_pane = next_expanded_pane(names, was_unfolded)
         elif key.action == "escape":
             self.controller.card = None
         elif key.action == "enter":

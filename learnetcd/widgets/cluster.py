@@ -1,6 +1,6 @@
 """The cluster widget, which lets a notebook step a cluster, inject faults and ask questions.
 
-    c = Cluster(3, profile="paper", seed=7)     a new cluster
+    c = Cluster(3, api="v3", seed=7)            a new cluster
     Cluster(scene="cut-leader")                 a scene; Next follows its script
     Cluster(recording="run.recording")          a recorded run, at its end
 
@@ -52,12 +52,17 @@ class Cluster(ClusterMethods, anywidget.AnyWidget):
         profile: str | None = None,
         seed: int | None = None,
         session: Session | None = None,
+        api: str | None = None,
     ) -> None:
-        """Open a new cluster, a scene or a recording, or display an existing session."""
-        is_modified = (members, profile, seed, session) != (None, None, None, None)
+        """Open a new cluster, a scene or a recording, or display an existing session.
+
+        With `api="v3"`, the methods `put`, `get`, `delete` and `watch` use the store that etcdctl
+        reads, as keys and clicks do. In a new cluster without it, they use the v2 store.
+        """
+        is_modified = (members, profile, seed, session, api) != (None, None, None, None, None)
         is_new = (scene, recording, session) == (None, None, None)
         if session is None:
-            session = open_session(members, scene, recording, profile, seed)
+            session = open_session(members, scene, recording, profile, seed, api)
         ClusterMethods.__init__(self, session)
         self.bridge.stage.offers_next_scene = scene is not None and not is_modified
         self.bridge.stage.prompt.is_open = is_new
@@ -121,12 +126,13 @@ def open_session(
     recording: str | Path | None,
     profile: str | None,
     seed: int | None,
+    api: str | None = None,
 ) -> Session:
     """Open a session. Arguments can override a scene's settings, but not a recording's."""
     check_members_and_seed(members, seed)
     if recording is None:
-        return Session.open(scene, members=members, profile=profile, seed=seed)
-    if (members, scene, profile, seed) != (None, None, None, None):
+        return Session.open(scene, members=members, profile=profile, seed=seed, api=api)
+    if (members, scene, profile, seed, api) != (None, None, None, None, None):
         raise UserError(
             "A recording includes its cluster's settings, so it cannot be combined with other "
             "arguments."

@@ -15,11 +15,13 @@ Not every action has a method, but `act` accepts any line of a scene.
 
 from __future__ import annotations
 
+import sys
 import warnings
 from collections.abc import Callable
 from pathlib import Path
 from threading import RLock
 
+from learnetcd.simulator.setup import V2
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.figures.cluster_map import cluster_map
 from learnetcd.figures.exports import PICTURES, ExportRequest, draw_requested_figure
@@ -32,6 +34,9 @@ from learnetcd.session.views import ClusterView, Narration
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.results import ActionResult, Output, RunResult, WhyResult
 from learnetcd.widgets.tables import TABLES, Row
+
+USE_V3 = """ In this cluster, `put` and `get` use v2, and etcdctl uses v3. \
+With Cluster(api="v3"), they share a store."""
 
 
 def parse_member_id(name: int | str) -> int:
@@ -197,7 +202,7 @@ class ClusterMethods:
         return self._perform_action(self.session.put, parse_member_id(member), key, value, ttl)
 
     def get(self, member: int | str, key: str, read: str = "local") -> ActionResult:
-        """Send a member a `"local"`, `"quorum"` or `"index"` read request."""
+        """Send a member a read: `"serializable"` (or `"local"`), `"linearizable"`, `"quorum"`."""
         return self._perform_action(
             self.session.get, parse_member_id(member), require_str(key, "A key"), read
         )
@@ -214,6 +219,7 @@ class ClusterMethods:
             before = self.view()
             lines = self.bridge.controller.prompt.run(require_str(line, "A command"))
             self._refresh(before)
+            self._report_other_store(before)
         return Output("\n".join(text for kind, text, _ in lines if kind in ("output", "error")))
 
     def delete(self, member: int | str, key: str) -> ActionResult:
@@ -223,7 +229,7 @@ class ClusterMethods:
         )
 
     def watch(self, member: int | str, key: str) -> ActionResult:
-        """Watch a member for the next event on a key or its descendants."""
+        """Send a member a request to watch a key."""
         return self._perform_action(
             self.session.watch, parse_member_id(member), require_str(key, "A key")
         )
@@ -242,7 +248,7 @@ class ClusterMethods:
         return to_cell_explanation(explanation)
 
     def compare_reads(self, member: int | str, key: str) -> WhyResult:
-        """Read a key from a member in each of the three modes, and compare their costs."""
+        """Read a key from a member in each mode, and compare their costs."""
         with self.lock:
             found = self.session.compare_reads(parse_member_id(member), require_str(key, "A key"))
         return WhyResult(found.title, tuple(found.lines))
@@ -291,11 +297,20 @@ class ClusterMethods:
             before = self.view()
             result = action(*arguments)
             self._refresh(before)
+            self._report_other_store(before)
             after, sentences = self.view(), tuple[Narration, ...]()
             if after.step > before.step and after.branch == before.branch:
                 sentences = self.session.narration(before.step + 1, after.step)
             where = f"At step {after.step} of branch {after.branch}."
             return ActionResult(sentences, where, result if isinstance(result, int) else 0)
+
+    def _report_other_store(self, before: ClusterView) -> None:
+        """Explain a new read that looked in the wrong store. Its result stays as it is."""
+        known = {client.id for client in before.clients}
+        new = (client.id for client in self.view().clients if client.id not in known)
+        if note := next(filter(None, map(self.session.other_store_note, new)), ""):
+            is_v2 = self.session.history.timeline.setup.api == V2
+            print(f"Note: {note}{USE_V3 * is_v2}", file=sys.stderr)  # noqa: T201
 
     def _refresh(self, before: ClusterView) -> None:
         """Update the controller and the display after an action."""

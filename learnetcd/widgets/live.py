@@ -3,7 +3,7 @@
     live = LiveCluster(3)
     live.urls                                        ["http://127.0.0.1:41379", ...]
 
-    ! curl {live.urls[0]}/v2/keys/msg -XPUT -d value=hello      this cell waits ...
+    ! etcdctl --endpoints={live.urls[0]} --command-timeout=10m put msg hello     this cell waits ...
                                                      ... until the widget above is stepped
 
 The members are paused until the user steps them, so their clients have to wait. Their history is an
@@ -43,6 +43,7 @@ class LiveCluster(Cluster):
         folder: str | Path | None = None,
         seed: int | None = None,
         profile: str = "etcd-3.3",
+        api: str | None = None,
     ) -> None:
         """Start members in `folder` or a temporary directory, and wait for a leader."""
         check_members_and_seed(members, seed)
@@ -51,7 +52,7 @@ class LiveCluster(Cluster):
             warnings.warn(FROZEN_WIDGET_WARNING, stacklevel=2)
         wall_ms = time.time_ns() // 1_000_000
         seed = wall_ms if seed is None else seed
-        self._live = LiveSession(members, folder, seed=seed, profile=profile, wall_ms=wall_ms)
+        self._live = LiveSession(members, folder, seed=seed, profile=profile, api=api, wall_ms=wall_ms)
         try:
             self._live.make_ready()
             super().__init__(session=self._live)

@@ -46,8 +46,8 @@ TITLES = {
     "clients": "Clients",
     "why": "Why",
     "disk": "Disk",
-    "keyspace": "Keys and watchers",
     "v3": "The v3 store",
+    "keyspace": "The v2 store",
     "safety": "Invariants",
     "source": "Source",
 }

@@ -1,6 +1,6 @@
 """Prompts: questions shown above the figure. Esc closes them.
 
-question(P)               put at S2: x=1, or x=1 ttl:5   [          ] put
+question(P)               put at S2: x=1   [          ] put
 render_prediction(A)      what comes next? A S1, B S2, ...
 render_selection_list(S)  a list: scenes, rules, profiles, branches, conditions
 render_key_help()         F1

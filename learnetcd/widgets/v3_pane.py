@@ -32,7 +32,7 @@ def v3_store(member: MemberView, selected: Target | None) -> Markup:
     rows = [row for key in store.keys for row in versions(key, member.id, key in opened)]
     return Markup(
         paragraph(f"{member.name}: {store.title}", "strong")
-        + (html_list(rows) if rows else paragraph("no keys: c puts one", "dim"))
+        + (html_list(rows) if rows else paragraph("no v3 keys", "dim"))
         + html_list([*leases(store, member.id), *watchers(store)])
         + (
             html_list([span(account, "dim") for account in store.accounts])

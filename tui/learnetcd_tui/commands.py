@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from learnetcd.session.controller.keys import KEYS, SAVE_PROMPT_KEY, Key
+from learnetcd.simulator.setup import V3
+from learnetcd.session.controller.keys import KEYS, SAVE_PROMPT_KEY, Key, panes_of
 from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.session import Session
 from learnetcd_tui import selection
@@ -134,7 +135,7 @@ class Commands(Shell):
         elif name == start.OWN_CLUSTER:
             self.guide = None
             if self.controller.session.view().scene:
-                self.controller.switch_run(Session.open())
+                self.controller.switch_run(Session.open(api=V3))
             self.focus_state.focus_pane("")
         else:
             self.controller.do("play", name)
@@ -188,7 +189,7 @@ class Commands(Shell):
 
     def show(self, names: str) -> None:
         """Bring a pane to the front; repeating the key cycles through `names` and then back."""
-        panes = ["", *names.split(), ""]
+        panes = ["", *panes_of(names, self.controller.session.view().api), ""]
         focus = self.focus_state.focus
         self.focus_state.focus_pane(panes[panes.index(focus) + 1] if focus in panes else panes[1])
         self.is_peeking &= self.focus_state.focus in panes

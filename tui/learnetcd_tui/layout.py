@@ -4,7 +4,7 @@
     header                                     header
     members and logs      | next               members and logs
     flight                | clients            tabs: next+story flight clients why ...
-    tabs: story disk ...  | tabs: why keys     (one of them)
+    tabs: story disk ...  | tabs: why v3     (one of them)
     timeline, status, keys                     timeline, status, keys
 
 An open lesson is shown on the left if there are at least 110 columns, and as another tab otherwise.
@@ -22,12 +22,12 @@ MIN_SIZE = (60, 16)
 NARROW_TABS = (
     (
         *("next", "flight", "clients", "explain", "source"),
-        *("disk", "wire", "http", "keys", "v3", "safety", "tasks", "quiz", "space", "start"),
+        *("disk", "wire", "http", "v3", "keys", "safety", "tasks", "quiz", "space", "start"),
     ),
 )
 MEDIUM_TABS = (
     ("story", "source", "disk", "wire", "http", "tasks", "quiz", "space", "start"),
-    ("explain", "keys", "v3", "safety"),
+    ("explain", "v3", "keys", "safety"),
 )
 WIDE_TABS = (("story", "wire", "http", "tasks", "quiz", "space", "start"), MEDIUM_TABS[1])
 """For each layout, the groups of panes that share one position as tabs."""
@@ -53,6 +53,13 @@ class PaneLayout:
 
     rects: dict[str, Rect]
     groups: tuple[tuple[str, ...], ...]
+
+    def for_api(self, api: str) -> PaneLayout:
+        """Leave out the tab of the v2 store, unless that API is in use or the pane is open."""
+        if api == "v2" or "keys" in self.rects:
+            return self
+        groups = (tuple(name for name in group if name != "keys") for group in self.groups)
+        return PaneLayout(self.rects, tuple(groups))
 
 
 def lay_out(

@@ -22,6 +22,7 @@ from pkgutil import resolve_name
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+from learnetcd.simulator.setup import V2, V3
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.ctl import credentials
 from learnetcd.errors import UserError, unknown_name_error
@@ -179,7 +180,10 @@ def open_session(args: argparse.Namespace) -> ReadableSession:
         from learnetcd.session.stage import Stage
 
         return Stage.open(args.scene).session
-    return Session.open(args.scene, student_code=student_code, student_members=own_at, **given)
+    api = None if args.scene else V3
+    return Session.open(
+        args.scene, student_code=student_code, student_members=own_at, api=api, **given
+    )
 
 
 def use_exercise_picture(session: Session, lookup: str) -> None:
@@ -268,6 +272,7 @@ def open_live_session(args: argparse.Namespace) -> Session:
         profile=profile,
         scene=scene,
         proxy=args.proxy,
+        api=None if scene else V2 if args.proxy else V3,  # the proxy forwards only v2
         wall_ms=wall_ms,
     )
     try:

@@ -111,7 +111,7 @@ class TimingDriver(HeadlessDriver):
 
 def build_long_run() -> Session:
     """Build five members with long logs, just before a checkpoint, where rewinding is slowest."""
-    session = Session.open(members=5)
+    session = Session.open(members=5, api="v3")
     session.time_out(1)
     session.run_until("S1 leads")
     for number in range(ENTRIES):

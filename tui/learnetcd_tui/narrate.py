@@ -20,7 +20,7 @@ from string import ascii_uppercase
 
 from learnetcd.errors import UserError
 from learnetcd.session.controller.controller import ACTIONS, Controller
-from learnetcd.session.controller.keys import GROUPS, KEYS, Key, key_of_label
+from learnetcd.session.controller.keys import GROUPS, KEYS, Key, key_of_label, panes_of
 from learnetcd.session.controller.lists import LISTS
 from learnetcd.session.controller.view_state import PredictionCard, ViewState
 from learnetcd.session.symbols import proxy_text, with_citation
@@ -92,7 +92,7 @@ def execute_key(controller: Controller, key: Key, args: str, emit: Callable[[str
     elif key.action == "safety":
         print_invariants(controller, emit)
     elif key.action == "show":
-        for name in key.argument.split():
+        for name in panes_of(key.argument, before.api):
             print_pane(controller, name, emit)
     elif key.action == "run":
         controller.session.advance(RUN_MS)

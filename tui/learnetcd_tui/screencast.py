@@ -106,6 +106,7 @@ def render_screen(controller: Controller) -> list[Line]:
         guide=None,
     )
     layout = lay_out(width, height, preferred_heights(len(picture.view.members)), ())
+    layout = layout.for_api(picture.view.api)
     rows = [Line() for _ in range(height)]
     for name, rect in sorted(layout.rects.items(), key=lambda item: item[1].x):
         pane = Pane(CONTENTS[name], CONTENTS)

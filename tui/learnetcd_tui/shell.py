@@ -208,7 +208,8 @@ class Shell(App[int]):
         width, height = self.size
         guided = self.guide is not None
         members = preferred_heights(len(picture.view.members), picture.view.proxy is not None)
-        focus_state.plan = lay_out(width, height, members, focus_state.recent, guided)
+        layout = lay_out(width, height, members, focus_state.recent, guided)
+        focus_state.plan = layout.for_api(picture.view.api)
         if stage is not None:
             focus_state.plan = lay_out_stage(width, height, self.side_pane)
         self.needs_redraw = self.is_terminal_blocked()

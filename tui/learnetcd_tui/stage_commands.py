@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
+from learnetcd.simulator.setup import V3
 from learnetcd.session.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.session.controller.lists import Row, scene_rows
 from learnetcd.session.controller.start_here import START_HERE
@@ -156,7 +157,7 @@ class StageCommands(Commands):
             self.player.follows_leader = True
             if name == TOUR:
                 self.guide = None
-                self.controller.switch_run(Session.open())
+                self.controller.switch_run(Session.open(api=V3))
             else:
                 self.open_start_item(name)
             if not self.controller.was_rejected:

@@ -17,6 +17,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
+from learnetcd.session.stores import other_store_note
 from learnetcd.core.member.api_v3.v3_descriptions import describe_event
 from learnetcd.core.member.api_v3.v3_request import LOGGED_TYPES, V3Command, V3Request
 from learnetcd.core.member.command import Command, decode_command
@@ -60,6 +61,8 @@ class RequestOutcomes:
         """Describe a request's actual outcome; empty if the client already knows everything."""
         if isinstance(record.request, WatchRequest):
             return ""  # a watch is not logged, and has no outcome beyond its events
+        if note := other_store_note(self.world, record.request):
+            return note.removesuffix(".")
         if isinstance(record.request, V3Request) and is_read(record.request):
             return self._describe_v3_read(record)
         if is_read(record.request) and not _goes_through_the_log(record):

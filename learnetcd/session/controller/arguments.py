@@ -1,4 +1,4 @@
-"""Parses the text typed after a key: `x=1` after P, `x quorum` after G, `skew 900` after Z."""
+"""Parses the text typed after a key: `x=1` after P, `x watch` after G, `skew 900` after Z."""
 
 from __future__ import annotations
 
@@ -11,9 +11,13 @@ from learnetcd.session.views import MemberView, PacketView
 from learnetcd.simulator.language.free_text import OPTION, parse_value, without_comment
 from learnetcd.simulator.language.scene_commands import FORMS
 
-READS = ("local", "quorum", "index", "watch", "stream")
+READS = ("linearizable", "serializable", "watch")
+V2_READS = ("local", "quorum", "index", "stream")
+"""These words read the v2 store if only it has the key, whichever API the cluster uses."""
+CONSISTENCIES = {"--consistency=l": "linearizable", "--consistency=s": "serializable"}
+
 PROCESS, GATES, CLOCKS, MEMBERS = "process", "gates", "clocks", "members"
-MESSAGES, DISKS, OTHERS = "messages", "disks", "leadership and keys"
+MESSAGES, DISKS, OTHERS = "messages", "disks", "leadership"
 EXTRA_ACTION_EXAMPLES = (
     ("pause", "suspend its process: it sends and receives nothing, but time passes", PROCESS),
     ("resume", "resume its process", PROCESS),
@@ -34,8 +38,6 @@ EXTRA_ACTION_EXAMPLES = (
     ("learner 4", "add S4 as a learner, which receives the log but does not vote", MEMBERS),
     ("remove 3", "remove S3 from the cluster", MEMBERS),
     ("transfer 2", "transfer leadership to S2", OTHERS),
-    ("delete x", "delete the key x, as a client", OTHERS),
-    ("ctl mk /x 1", "send the request that this etcdctl command would send", OTHERS),
 )  # fmt: skip
 """The actions offered by `Z`, each with an example, a description and a group."""
 
@@ -47,26 +49,6 @@ MESSAGE_LOSS_EXAMPLES = (
     ("1 S2>S1", "whatever S2 sends to S1 next"),
 )
 """Example arguments for `l`: a count, an optional message kind and an optional link."""
-
-V3_REQUESTS = (
-    ("put x=1", "set a key; put x=1 lease:7 attaches it to a lease"),
-    ("get x", "read a key; get x revision:3 reads an earlier revision"),
-    ("get x serializable", "read from this member's own store, which may be stale"),
-    ("delete x", "delete a key; delete a prefix deletes all keys that start with a"),
-    ("txn if version(x)=0 then put x=1",
-     "a transaction, with an optional else; join comparisons with `and`, operations with commas"),
-    ("lease grant 30 id:7", "grant a 30 s lease; also: lease keep-alive 7, lease revoke 7"),
-    ("watch x", "watch a key; watch x revision:3 starts at revision 3"),
-    ("compact 5", "discard the history before revision 5"),
-    ("user add alice", "add a user; user grant-role alice clerk gives the user a role"),
-    ("role add clerk", (
-"add a role; role grant-permission clerk write a to c grants it a key range"
-)),
-    ("auth enable", (
-"require authentication (put x=1 as:alice); root must have the root role first"
-)),
-)  # fmt: skip
-"""The v3 requests offered by `c`, each with an example and a description."""
 
 V3_VERBS = tuple(form.example.split()[1] for form in FORMS if form.example.startswith("v3 "))
 
@@ -82,6 +64,8 @@ SCENE_VERBS = tuple(form.example.partition(" ")[0] for form in FORMS)
 EXTRA_ACTIONS = tuple(
     dict.fromkeys(example.partition(" ")[0] for example, _, _ in EXTRA_ACTION_EXAMPLES)
 )
+UNLISTED_ACTIONS = ("delete", "ctl")
+"""`Z` accepts these, but does not offer them, because the prompt does the same."""
 
 
 def parse_key_value(text: str) -> tuple[str, str, list[str]]:
@@ -103,20 +87,24 @@ def parse_key_value(text: str) -> tuple[str, str, list[str]]:
 
 
 def parse_key_and_read_mode(text: str, last_key: str) -> tuple[str, str]:
-    """Parse a key and a read mode, such as `x quorum` or `x watch`; the default mode is local."""
+    """Parse a key and an optional read mode, such as `x --consistency=s` or `x watch`."""
     parts = without_comment(text).split() or [last_key]
-    read = parts[1] if len(parts) > 1 else "local"
-    if read not in READS:
-        raise unknown_name_error("read mode", read, READS)
+    if len(parts) == 1:
+        return parts[0], ""
+    if re.fullmatch(r"etcdctl|get|--\w.*", parts[0]) and parts[1] not in (*READS, *V2_READS):
+        raise UserError("Type the key first, as in x --consistency=s. $ takes etcdctl commands.")
+    read = CONSISTENCIES.get(parts[1], parts[1])
+    if read not in (*READS, *V2_READS):
+        raise unknown_name_error("read mode", read, (*CONSISTENCIES, *READS, *V2_READS))
     if parts[2:]:
-        raise UserError(f"Unexpected {' '.join(parts[2:])!r} after {read!r}.")
+        raise UserError(f"Unexpected {' '.join(parts[2:])!r} after {parts[1]!r}.")
     return parts[0], read
 
 
 def parse_extra_action(text: str) -> tuple[str, str]:
     """Split text such as `skew 900` into an action and its arguments."""
     action, _, rest = text.strip().partition(" ")
-    if action not in EXTRA_ACTIONS:
+    if action not in (*EXTRA_ACTIONS, *UNLISTED_ACTIONS):
         raise unknown_name_error("act", action, EXTRA_ACTIONS)
     if action != "ctl":
         rest = without_comment(f" {rest}")

@@ -30,6 +30,9 @@ class Key:
     """A fixed argument for the action, such as a member number or a pane name."""
 
 
+HIDDEN = "hidden"
+"""The group of a key that still works, but that no help lists because another key replaces it."""
+
 MEMBER_KEYS = tuple(
     Key(str(n), str(n), "choose_member", "choose", f"select member S{n}", argument=str(n))
     for n in range(1, 8)
@@ -46,7 +49,7 @@ KEYS = (
     Key("space", "space", "run", "go", "run or pause; idle time passes faster", "run"),
     Key("question_mark", "?", "why", "ask", "explain the selected item", "why"),
     Key("P", "P", "put", "ask", "put a key, as a client", "put",
-        "put at the selected member: x=1, or x=1 ttl:5"),
+        "put at the selected member: x=1"),
     Key("T", "T", "time_out", "break", "fire the selected member's timer now", "time out"),
     Key("K", "K", "crash", "break", "crash the selected member; its disk survives", "crash"),
     Key("U", "U", "restart", "break", "restart the selected member from its disk", "restart"),
@@ -57,7 +60,7 @@ KEYS = (
     Key("s", "s", "start", "open", "start here: the scenes and the lessons"),
     Key("f1", "F1", "help", "open", "list all keys, symbols and lessons", "all keys"),
     Key("G", "G", "get", "ask", "get a key", "",
-        "get from the selected member: x, x quorum, x index, x watch"),
+        "get from the selected member: x, x --consistency=s, x watch"),
     Key("e", "e", "effect", "go", "step by a single effect"),
     Key("m", "m", "turn", "go", "step through one member's next input"),
     Key("u,colon", "u", "conditions", "go", "run until a condition holds"),
@@ -89,8 +92,9 @@ KEYS = (
     Key("Z", "Z", "more", "break", "more faults: processes, clocks, links, disks"),
     Key("dollar_sign", "$", "etcdctl", "ask", "type etcdctl commands", "",
         "an etcdctl command: put x 1, get x --rev=2, help"),
-    Key("c", "c", "v3", "ask", "send a v3 request: put, txn, lease, watch ..."),
-    Key("R", "R", "compare_reads", "ask", "compare three ways to read a key", "",
+    Key("c", "c", "ask_v3", HIDDEN, "send a v3 request", "",
+        "a v3 request (for etcdctl commands, press Esc and $): put x=1"),
+    Key("R", "R", "compare_reads", "ask", "compare the ways to read a key", "",
         "read from the selected member: x"),
     Key("A", "A", "predict", "ask", "turn prediction questions on or off"),
     Key("E", "E", "watch", "ask", "watch a value", "",
@@ -112,8 +116,8 @@ KEYS = (
         argument="wire"),
     Key("h", "h", "show", "open", "show a client's HTTP request and response",
         argument="http"),
-    Key("k", "k", "show", "open", "show keys and watchers; press again for the v3 store",
-        argument="keys v3"),
+    Key("k", "k", "show", "open", "show the store: keys, leases and watchers",
+        argument="v3 keys"),
     Key("i", "i", "show", "open", "show a real member's tasks",
         argument="tasks"),
     Key("t", "t", "light", "open", "switch between light and dark colors"),
@@ -151,6 +155,11 @@ LABEL_ALIASES = {
     **dict.fromkeys(("←", "<-", "pageup", "pgup"), ","),
 }
 """The ways in which people write the keys that step forward and back."""
+
+
+def panes_of(argument: str, api: str) -> list[str]:
+    """The panes that a key cycles through. The store of the API in use comes first."""
+    return sorted(argument.split(), key=lambda name: name != ("v3" if api == "v3" else "keys"))
 
 
 def key_of_label(label: str) -> Key | None:

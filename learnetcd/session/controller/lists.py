@@ -157,11 +157,6 @@ def disk_rows(controller: Controller) -> list[Row]:
     return [Row(fault, "", describe_fault(controller.member, fault)) for fault in DISK_FAULTS]
 
 
-def v3_rows(controller: Controller) -> list[Row]:
-    """Examples of v3 API requests."""
-    return [Row(example, "", meaning) for example, meaning in arguments.V3_REQUESTS]
-
-
 def message_loss_rows(controller: Controller) -> list[Row]:
     """Examples of messages to drop."""
     return [Row(example, "", meaning) for example, meaning in arguments.MESSAGE_LOSS_EXAMPLES]
@@ -181,9 +176,6 @@ LISTS = {
     "conditions": SelectionList("Run until", "until", condition_rows, allows_free_text=True),
     "more": SelectionList(
         "More actions on the selected member", "more", extra_action_rows, allows_free_text=True
-    ),
-    "v3": SelectionList(
-        "Send a v3 request to the selected member", "ask_v3", v3_rows, allows_free_text=True
     ),
     "next_lost": SelectionList(
         "Drop the next messages", "lose_next", message_loss_rows, allows_free_text=True

@@ -105,7 +105,7 @@ def open_cluster(
         knobs=(("election_ticks", settings.election_ms // TICK_MS), ("step_down_on_removal", True)),
         network_ms=(DEFAULTS.latency_ms, DEFAULTS.latency_ms),
     )
-    session = Session(start_history(setup.with_hold_proposals(), Origin()))
+    session = Session(start_history(setup.interactive(), Origin()))
     for command in (f"elect S{DISTANT_MEMBER}", "settle"):
         session.act(command)
     session.execute([*faults, *settings.decisions(setup.members)])

@@ -59,6 +59,7 @@ class FilteredSession(LiveSession):
         scene: Scene | None = None,
         proxy: bool = False,
         default_ports: bool = True,
+        api: str | None = None,
         wall_ms: int,
     ) -> None:
         """Start the members. Passes begin with `make_ready`."""
@@ -81,6 +82,7 @@ class FilteredSession(LiveSession):
             scene=scene,
             proxy=proxy,
             default_ports=default_ports,
+            api=api,
             wall_ms=wall_ms,
         )
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from learnetcd.simulator.setup import V3
 from learnetcd.core.kubernetes.keys import key_of
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
@@ -38,7 +39,7 @@ class KubernetesSession(FilteredSession):
         """Start the members on free ports. `stop_at` replaces the usual prefixes."""
         control_plane.find_programs()
         self._prefixes = tuple(stop_at) or DEFAULT_PREFIXES
-        super().__init__(stop_at=(), seed=seed, default_ports=False, wall_ms=wall_ms)
+        super().__init__(stop_at=(), seed=seed, default_ports=False, api=V3, wall_ms=wall_ms)
 
     def make_ready(self) -> None:
         """Start Kubernetes. Its own writes pass, and only later ones stop."""

@@ -2,7 +2,7 @@
 
     session = LiveSession(size=3)             # ports are open, nothing happens yet
     session.run_until("leader")
-    ...                                       # elsewhere, etcdctl set /msg hello hangs ...
+    ...                                       # elsewhere, etcdctl put msg hello hangs ...
     session.forward(Grain.MESSAGE)            # ... until a step applies and answers it
 
 Every input to a real member waits at a gate (`learnetcd.server.stepped.held_cluster`). Alongside
@@ -50,7 +50,7 @@ from learnetcd.simulator.language.scene_file import Scene
 from learnetcd.simulator.language.storyboard import Storyboard
 from learnetcd.simulator.live_recorder import changed_settings
 from learnetcd.simulator.recording import Recording
-from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.setup import V2, V3, Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.simulator.timeline import Timeline
 
@@ -74,9 +74,14 @@ class LiveSession(LiveStepping):
         scene: Scene | None = None,
         proxy: bool = False,
         default_ports: bool = True,
+        api: str | None = None,
         wall_ms: int,
     ) -> None:
-        """Start members in `folder` or a temporary directory, optionally with a proxy."""
+        """Start members in `folder` or a temporary directory, optionally with a proxy.
+
+        `api` is as for `Session.open`.
+        """
+        api = api or (scene.setup.api if scene else None)
         self._scene = scene
         """The initial scene (see `real_scene`)."""
         self._temp_folder: TemporaryFolder | None = None
@@ -113,6 +118,7 @@ class LiveSession(LiveStepping):
             seed=seed,
             profile=profile,
             knobs=changed_settings(config, profile),
+            api=api or V2,
             wall_ms=wall_ms,
             beginnings=tuple(
                 InitialDisk.from_stored(member, found) for member, found in stored.items()
@@ -122,7 +128,8 @@ class LiveSession(LiveStepping):
             setup = setup.with_delays_of(scene.setup)
         ports = " ".join(url.removeprefix("http://127.0.0.1") for url in self.client_urls)
         title = f"live {ports}" if scene is None else f"live {scene.name} {ports}"
-        super().__init__(History(Timeline(setup, InvariantChecker()), Origin(title)))
+        super().__init__(
+ History(Timeline(setup, InvariantChecker()), Origin(title, api=api or V3)))
         self._history.storyboard = Storyboard(self.picture if scene is None else scene.picture)
         self._thread = ClusterThread(self._cluster)
         first_url = self.proxy_url or self.client_urls[0]
@@ -189,8 +196,8 @@ class LiveSession(LiveStepping):
 
     @property
     def invitation(self) -> tuple[str, ...]:
-        """Example commands that write a key from another terminal."""
-        return self._details.example_commands
+        """Example commands that write a key from another terminal. A proxy serves only v2."""
+        return self._details.example_commands(V2 if self.proxy_url else self.user_api)
 
     def past(self) -> Session:
         """Return the run so far as a simulated session, which can be rewound."""
@@ -198,6 +205,7 @@ class LiveSession(LiveStepping):
             recording = Recording.from_timeline(self._timeline, self._history.origin.title)
         past = Session.of(recording)
         past.history.storyboard = self._history.storyboard
+        past.history.origin = replace(past.history.origin, api=self.user_api)
         return past
 
     # -- inspecting -----------------------------------------------------------------------------

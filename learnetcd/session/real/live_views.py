@@ -17,6 +17,8 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
+from learnetcd.simulator.setup import V2
+from learnetcd.session.stores import put_request
 from learnetcd.core.member.api_v3.v3_request import AccountRequest, V3Request
 from learnetcd.core.member.effects import Apply
 from learnetcd.core.member.inputs import (
@@ -70,17 +72,11 @@ class LiveDetails:
         self._urls = urls
         self._first_url = first_url
 
-    @property
-    def example_commands(self) -> tuple[str, ...]:
-        """The curl and etcdctl commands that write a key through the v2 and v3 APIs."""
-        v2, v3 = (
-            exchange_view(ClientRecord(0, 1, request, 0, 0), self._first_url, LONG_TIMEOUT_FLAGS)
-            for request in (
-                KeyRequest(Method.PUT, "/msg", "hello"),
-                V3Request(PutRequest(b"msg", b"hello")),
-            )
-        )
-        return v2.curl, v3.etcdctl, v2.etcdctl
+    def example_commands(self, api: str) -> tuple[str, ...]:
+        """The etcdctl and curl commands that write a key, with the API's usual client first."""
+        record = ClientRecord(0, 1, put_request(api, "/msg" if api == V2 else "msg", "hello"), 0, 0)
+        view = exchange_view(record, self._first_url, LONG_TIMEOUT_FLAGS)
+        return (view.curl, view.etcdctl) if api == V2 else (view.etcdctl, view.curl)
 
     def proxy(self, url: str) -> ProxyView:
         """The proxy at a URL, with the requests that it is forwarding."""

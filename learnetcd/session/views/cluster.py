@@ -158,6 +158,8 @@ class ClusterView:
     """
     proxy: ProxyView | None = None
     """A proxy that clients can use instead of contacting a member directly."""
+    api: str = "v3"
+    """The API that keys and clicks use, whose store is shown first."""
 
     @property
     def violated_titles(self) -> tuple[str, ...]:

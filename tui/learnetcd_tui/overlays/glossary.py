@@ -136,8 +136,10 @@ def member_terms(picture: Picture, member: MemberView) -> Iterator[tuple[str, Te
                 f"█ at entry {member.applied_index}", "entry", index=member.applied_index
             ),
         )
-        yield "store", make_location("its keys", pane="keys")
-        yield "etcd index", make_location("the first line of the keys pane", pane="keys")
+        is_v2 = picture.view.api == "v2"
+        yield "store", make_location("its keys", pane="keys" if is_v2 else "v3")
+        if is_v2:
+            yield "etcd index", make_location("the first line of its v2 keys", pane="keys")
     v3_store = member.v3_store(1)
     if v3_store.revision > 1:
         revision = v3_store.revision

@@ -43,7 +43,7 @@ SHARED_LINES = {
     "hold": ("L D", "hold or duplicate the selected message"),
     "align_timers": ("V W", "align or spread the election timers"),
     "choose_member": ("1 to 7", "select that member"),
-    "show": ("d b h k i", "disk, bytes, HTTP, keys (twice: v3), tasks"),
+    "show": ("d b h k i", "disk, bytes, HTTP, store, tasks"),
 }
 """The keys that share a line, indexed by the first key's action."""
 

@@ -1,4 +1,4 @@
-"""The selected member's keys, watchers and recent events.
+"""The selected member's v2 store: its keys, watchers and recent events.
 
     S2: etcd index 9
       msg = hello            7
@@ -15,6 +15,8 @@ error and must read the keys again.
 
 from __future__ import annotations
 
+from learnetcd.simulator.setup import V2
+from learnetcd.session.symbols import no_keys_text
 from learnetcd.session.views import KeyspaceView, KeyView
 from learnetcd_tui.canvas import Line, Target, fit, visible_lines
 from learnetcd_tui.picture import Picture
@@ -38,7 +40,7 @@ def draw(picture: Picture, width: int, height: int) -> list[Line]:
     below += draw_events(keyspace, width, target)
     keys = [draw_key(key, width, target) for key in keyspace.keys]
     if not keys:
-        keys = [Line("   no keys: P puts one", "dim", target)]
+        keys = [Line(f"   {no_keys_text(picture.view, V2)}", "dim", target)]
     room = max(1, height - len(lines) - len(below))
     return [*lines, *visible_lines(keys, skip, room), *below][:height]
 

@@ -16,6 +16,8 @@ from __future__ import annotations
 
 from itertools import zip_longest
 
+from learnetcd.simulator.setup import V3
+from learnetcd.session.symbols import no_keys_text
 from learnetcd.session.views.v3_store import LeaseView, V3KeyView, V3StoreView
 from learnetcd.text import count, format_lease_id
 from learnetcd_tui.canvas import Line, Target, fit, visible_lines, wrap
@@ -76,7 +78,7 @@ def draw_keys(store: V3StoreView, picture: Picture, width: int) -> tuple[list[Li
         if expanded and key is expanded[0]:
             first = len(lines)
         lines += draw_key(key, picture, key in expanded, width)
-    return lines or [Line("   no keys: c puts one", "dim")], first
+    return lines or [Line(f"   {no_keys_text(picture.view, V3)}", "dim")], first
 
 
 def expanded_keys(store: V3StoreView, picture: Picture) -> tuple[V3KeyView, ...]:

@@ -132,9 +132,9 @@ def more(controller: Controller, text: str) -> None:
         case "transfer":
             session.full().transfer(member, parse_number(rest, "The new leader"))
         case "delete":
-            session.full().delete(member, rest)
+            session.full().delete(member, rest, api=session.full().user_api)
         case "ctl":
-            session.full().ctl(member, rest)
+            controller.notice = session.full().other_store_note(session.full().ctl(member, rest))
         case "add":
             session.full().add_member(parse_number(rest, "The member to add"))
         case "learner":

@@ -5,10 +5,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from learnetcd.simulator.setup import V3
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.search import search
 from learnetcd.session.controller.arguments import (
+    V2_READS,
     V3_VERBS,
     parse_key_and_read_mode,
     parse_key_value,
@@ -41,10 +43,17 @@ def put(controller: Controller, text: str) -> None:
     session = controller.session.full()
     controller.last_key, value, options = parse_key_value(text)
     if options:
-        session.act(f"put {member_name(controller.member)} {text}")
+        session.act(f"v2 put {member_name(controller.member)} {text}")
         request_id = session.view().clients[-1].id
+        if session.user_api == V3:
+            controller.notice = (
+                f"Only v2 has {options[0]}, so {controller.last_key} goes to the v2 store, which "
+                "etcdctl does not read."
+            )
     else:
-        request_id = session.put(controller.member, controller.last_key, value)
+        request_id = session.put(
+            controller.member, controller.last_key, value, api=session.user_api
+        )
     controller.select(Target("client", index=request_id))  # so that `?` explains its outcome
 
 
@@ -68,20 +77,26 @@ def etcdctl(controller: Controller, text: str) -> None:
 
 def get(controller: Controller, text: str) -> None:
     """Get or watch a key on the selected member."""
-    controller.last_key, read = parse_key_and_read_mode(text, controller.last_key)
+    session, member = controller.session.full(), controller.member
+    key, read = parse_key_and_read_mode(text, controller.last_key)
+    controller.last_key = key
+    api = session.api_for(key, session.user_api) if read in V2_READS else session.user_api
     if read in ("watch", "stream"):
-        request_id = controller.session.full().watch(
-            controller.member, controller.last_key, stream=read == "stream"
-        )
+        request_id = session.watch(member, key, stream=read == "stream", api=api)
     else:
-        request_id = controller.session.full().get(controller.member, controller.last_key, read)
+        default = "linearizable" if api == V3 else "local"
+        request_id = session.get(member, key, read or default, api=api)
+    controller.notice = session.other_store_note(request_id)
     controller.select(Target("client", index=request_id))
 
 
 def compare_reads(controller: Controller, text: str) -> None:
-    """Read a key in each of the three modes, and report the cost of each."""
+    """Read a key in each mode, and report the cost of each."""
     controller.last_key = text.strip() or controller.last_key
-    explanation = controller.session.full().compare_reads(controller.member, controller.last_key)
+    session = controller.session.full()
+    explanation = session.compare_reads(
+        controller.member, controller.last_key, api=session.user_api
+    )
     controller.explanation, controller.explained_target = (
         ExplanationView(explanation.title, tuple(explanation.lines)),
         None,
