@@ -17,13 +17,12 @@ scene commands.
 
 from __future__ import annotations
 
-from learnetcd.simulator.setup import V2
-from learnetcd.session import stores
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, Request
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name_error
+from learnetcd.session import stores
 from learnetcd.session.lock import locked
 from learnetcd.session.navigation import Navigation
 from learnetcd.session.views import PacketView
@@ -59,6 +58,7 @@ from learnetcd.simulator.disks.disk_faults import DISK_FAULTS, describe_fault
 from learnetcd.simulator.formatting import NAMES, kind_from_name
 from learnetcd.simulator.language import limits, scene_commands
 from learnetcd.simulator.network import parse_cut
+from learnetcd.simulator.setup import V2
 from learnetcd.simulator.step_sizes import StepSize
 
 __all__ = ["DISK_FAULTS", "Actions"]
@@ -300,7 +300,7 @@ class Actions(Navigation):
         self._perform(Cancel(record.member, request_id), member=record.member)
 
     def get(self, member: int, key: str, read: str = "local", *, api: str = "") -> int:
-        """Read a key: `serializable` or `linearizable`; in v2's words, `local`, `quorum`, `index`."""
+        """Read a key: `serializable` or `linearizable`, or v2's `local`, `quorum` or `index`."""
         return self._submit(member, stores.get_request(api or self.api_for(key), key, read))
 
     def ctl(self, member: int, line: str) -> int:

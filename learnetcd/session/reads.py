@@ -11,15 +11,15 @@ other clients continue in the meantime but are not counted.
 
 from __future__ import annotations
 
-from learnetcd.simulator.setup import V2, V3
-from learnetcd.session import stores
 from learnetcd.core.member.request import Outcome, Request
 from learnetcd.core.tracing import TraceEvent, member_name
 from learnetcd.core.tracing.replication import LeaderAppended
+from learnetcd.session import stores
 from learnetcd.session.build_views.cluster_view import result_text
 from learnetcd.session.build_views.request_outcomes import RequestOutcomes
 from learnetcd.session.explain.subjects import Explanation, Line
 from learnetcd.simulator.decisions import Deliver, Drop, FireTimer, Submit, Sync
+from learnetcd.simulator.setup import V2, V3
 from learnetcd.simulator.world import World
 
 LIMIT_S = 10

@@ -11,9 +11,16 @@ from __future__ import annotations
 
 import re
 
-from learnetcd.session.views import ClusterView
 from learnetcd.core.tracing import member_name
-from learnetcd.session.views import ClientView, Mark, MemberView, Narration, PacketView, ProxyView
+from learnetcd.session.views import (
+    ClientView,
+    ClusterView,
+    Mark,
+    MemberView,
+    Narration,
+    PacketView,
+    ProxyView,
+)
 from learnetcd.simulator.formatting import outcome_text
 
 MARKS = {Mark.STORED: "·", Mark.DURABLE: "▪", Mark.COMMITTED: "▣", Mark.APPLIED: "█"}

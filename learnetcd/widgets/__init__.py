@@ -6,7 +6,7 @@
     c.run_until("leader")                        # from another cell: the widget above updates
     c.why("S1", 1)                               # an explanation in words
 
-    live = LiveCluster(3)                        # real members; a request from a cell waits for a step
+    live = LiveCluster(3)                        # real members; a request waits for a step
 
 The widget offers two views of the same run. The *stage* animates it beat by beat: Python sends the
 beats (`stage_script`), and the ES modules in `stage/` draw them. *Inspect* shows every detail:

@@ -21,7 +21,6 @@ from collections.abc import Callable
 from pathlib import Path
 from threading import RLock
 
-from learnetcd.simulator.setup import V2
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.figures.cluster_map import cluster_map
 from learnetcd.figures.exports import PICTURES, ExportRequest, draw_requested_figure
@@ -31,6 +30,7 @@ from learnetcd.session.controller.target import Target
 from learnetcd.session.controller.view_state import ExplanationView
 from learnetcd.session.session import Session, StepSize
 from learnetcd.session.views import ClusterView, Narration
+from learnetcd.simulator.setup import V2
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.results import ActionResult, Output, RunResult, WhyResult
 from learnetcd.widgets.tables import TABLES, Row
@@ -310,7 +310,7 @@ class ClusterMethods:
         new = (client.id for client in self.view().clients if client.id not in known)
         if note := next(filter(None, map(self.session.other_store_note, new)), ""):
             is_v2 = self.session.history.timeline.setup.api == V2
-            print(f"Note: {note}{USE_V3 * is_v2}", file=sys.stderr)  # noqa: T201
+            print(f"Note: {note}{USE_V3 * is_v2}", file=sys.stderr)
 
     def _refresh(self, before: ClusterView) -> None:
         """Update the controller and the display after an action."""

@@ -52,7 +52,9 @@ class LiveCluster(Cluster):
             warnings.warn(FROZEN_WIDGET_WARNING, stacklevel=2)
         wall_ms = time.time_ns() // 1_000_000
         seed = wall_ms if seed is None else seed
-        self._live = LiveSession(members, folder, seed=seed, profile=profile, api=api, wall_ms=wall_ms)
+        self._live = LiveSession(
+            members, folder, seed=seed, profile=profile, api=api, wall_ms=wall_ms
+        )
         try:
             self._live.make_ready()
             super().__init__(session=self._live)

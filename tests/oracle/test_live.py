@@ -9,6 +9,7 @@ import time
 
 import pytest
 
+from learnetcd.session.controller.controller import Controller
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.wire.rpcpb.kv import (
     CompactionRequest,
@@ -277,11 +278,10 @@ def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_pat
     try:
         assert "h for example requests" in terminal.wait_for("Real members").replace("\n", "")
         terminal.press("h")
-        screen = terminal.wait_for("set /msg hello")
-        begin, end = screen.index("ETCDCTL_API=2"), screen.index("set /msg hello")
-        line = f"{screen[begin:end]}set /msg hello"
+        screen = terminal.wait_for("curl")
+        line = screen[screen.index("ETCDCTL_API=3") : screen.index("curl")].strip()
         client = subprocess.Popen(
-            line, shell=True, stdout=subprocess.PIPE, env={**os.environ, "ETCDCTL_API": "3"}
+            line, shell=True, stdout=subprocess.PIPE, env={**os.environ, "ETCDCTL_API": "2"}
         )
         terminal.wait_for("put msg=hello → S1")
         terminal.press(".")
@@ -292,7 +292,7 @@ def test_displayed_command_can_be_copied_and_blocks_until_commit(folder, tmp_pat
             if client.poll() is not None:
                 break
             time.sleep(0.1)
-        assert client.communicate(timeout=TIMEOUT_S)[0] == b"hello\n"
+        assert client.communicate(timeout=TIMEOUT_S)[0] == b"OK\n"
         terminal.wait_for("✓ done")
     finally:
         terminal.kill()
@@ -305,5 +305,16 @@ def test_suggested_commands_work_unmodified(folder):
             wait_for(session.waiting_requests)
             step_until(session, lambda client=client: client.poll() is not None)
             output = client.communicate()[0]
-            assert output == b"OK\n" if "API=3" in line else b"hello" in output
+            assert output == b"OK\n" if "API=3" in line else b'"revision"' in output
             assert client.returncode == 0
+
+
+def test_etcdctl_reads_what_the_put_key_wrote(folder):
+    with ready_session(folder) as session:
+        Controller(session).do("put", "x=1")
+        assert session.run_until("request put x=1 done").came_true
+        line = session.invitation[0].replace("put msg hello", "get x")
+        client = subprocess.Popen(line, shell=True, stdout=subprocess.PIPE, env=environment())
+        wait_for(session.waiting_requests)
+        step_until(session, lambda: client.poll() is not None)
+        assert client.communicate()[0] == b"x\n1\n"

@@ -34,7 +34,7 @@ STILL_FRAME = 8
 
 def first_election() -> str:
     """The whole SVG."""
-    application = Application(Controller(Session.open()), stage=True, animates=False)
+    application = Application(Controller(Session.open(api="v3")), stage=True, animates=False)
     return asyncio.run(animate(application, ELECTION, STILL_FRAME))
 
 

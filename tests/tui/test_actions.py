@@ -172,7 +172,7 @@ def test_a_client_puts_and_gets():
     driver = KeyDriver("u leader", "n", "n", "2", "P x=1", "n", "n")
     assert any("[x=1@1]" in line for line in driver.states)
     assert driver.do("G x").view.clients[-1].text.startswith("get x")
-    assert driver.do("G x quorum").view.clients[-1].text != driver.view.clients[-2].text
+    assert driver.do("G x --consistency=s").view.clients[-1].text != driver.view.clients[-2].text
     assert "There is no read mode" in driver.do("G x soon").notice
 
 

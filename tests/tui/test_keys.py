@@ -38,7 +38,7 @@ def press_keys(app: Application, script: str, size: tuple[int, int] = (80, 24)) 
 
 def new_app() -> Application:
     """An application in front of a new cluster."""
-    return Application(Controller(Session.open()))
+    return Application(Controller(Session.open(api="v3")))
 
 
 # --- the table of keys ---------------------------------------------------------------------------
@@ -405,7 +405,7 @@ def test_long_claims_and_error_messages_are_not_truncated():
     screen = press_keys(Application(Controller(Session.open("cut-leader"))), "")
     assert "its new entries are later discarded." in " ".join(screen.split())
     screen = press_keys(new_app(), 'Z "foo" enter')
-    assert "pause, remove, resume, skew, timer,\n transfer, weather." in screen
+    assert "resume, skew, timer, transfer, weather." in " ".join(screen.split())
     assert "F1 all keys" in press_keys(new_app(), 'Z "foo" enter 1')
 
 

@@ -113,7 +113,7 @@ def test_the_c_key_sends_v3_requests():
     assert narration_output("c put x")[-1].endswith("For example: v3 put S1 x=1.")
     for line in ("c put x=1", "c put S1 x=1", "c v3 put S1 x=1"):
         assert any(
-            "receives request c" in output and "v3 put x=1" in output
+            "receives request c" in output and "put x=1" in output
             for output in narration_output(line)
         )
 

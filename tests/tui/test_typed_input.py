@@ -68,13 +68,14 @@ def test_the_prompt_shows_its_cursor():
     assert "x=2▏1" in play(application, "P", "x", "equals_sign", "1", "left", "2", size=(80, 24))
 
 
-def test_a_put_takes_a_comment_and_conditions():
-    controller = Controller(Session.open())
+@pytest.mark.parametrize(("api", "result"), [("v2", "refused"), ("v3", "done else")])
+def test_a_put_takes_a_comment_and_conditions(api, result):
+    controller = Controller(Session.open(api=api))
     controller.session.act("elect S1")
     for text in ("x=1 # first", "x=2 prev_value:1", "x=3 prev_value:1"):
         controller.do("put", text)
         controller.session.act("settle")
-    assert controller.session.run_until("S1 applied x=2 and c3 refused", 0).came_true
+    assert controller.session.run_until(f"S1 applied x=2 and c3 {result}", 0).came_true
 
 
 def test_a_tilde_is_the_home_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):

@@ -92,11 +92,11 @@ def test_while_a_question_is_open_its_letters_answer_it_as_in_the_terminal(c: Cl
 def test_the_v3_store_is_queried_shown_and_explained_as_in_the_terminal():
     cluster = Cluster(scene="v3-history")
     send_message(cluster, key="k")
-    assert cluster.shown["opened"] == "keyspace"
-    send_message(cluster, key="k")
     assert cluster.shown["opened"] == "v3"
+    send_message(cluster, key="k")
+    assert cluster.shown["opened"] == "keyspace"
     send_message(cluster, key="c")
-    assert "txn if version(x)=0" in pane_text(cluster, "ask")
+    assert "a v3 request" in pane_text(cluster, "ask")
     send_message(cluster, act="ask_v3", words="txn if version(x)=0 then put x=0 else get x")
     cluster.run_until("answered c4")
     assert "S1: revision 4" in pane_text(cluster, "v3")

@@ -22,7 +22,6 @@ from pkgutil import resolve_name
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from learnetcd.simulator.setup import V2, V3
 from learnetcd.core.raft.config import PROFILES
 from learnetcd.ctl import credentials
 from learnetcd.errors import UserError, unknown_name_error
@@ -31,6 +30,7 @@ from learnetcd.progress import show_elapsed
 from learnetcd.session.data_files.paths import DataPaths, locate
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
+from learnetcd.simulator.setup import V2, V3
 from learnetcd.text import normalize_newlines, printable
 from learnetcd_tui.preferences import Preferences
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from learnetcd.simulator.setup import V3
 from learnetcd.session.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.session.controller.lists import Row, scene_rows
 from learnetcd.session.controller.start_here import START_HERE
 from learnetcd.session.session import Session
+from learnetcd.simulator.setup import V3
 from learnetcd_tui.canvas import Target
 from learnetcd_tui.commands import Commands
 from learnetcd_tui.overlays.list_overlay import ListOverlay

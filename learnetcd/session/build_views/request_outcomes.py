@@ -17,7 +17,6 @@ from __future__ import annotations
 
 from functools import cached_property
 
-from learnetcd.session.stores import other_store_note
 from learnetcd.core.member.api_v3.v3_descriptions import describe_event
 from learnetcd.core.member.api_v3.v3_request import LOGGED_TYPES, V3Command, V3Request
 from learnetcd.core.member.command import Command, decode_command
@@ -40,6 +39,7 @@ from learnetcd.core.raft.configuration import ConfigChange
 from learnetcd.core.raft.entry import Entry
 from learnetcd.core.store.path import is_below
 from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.session.stores import other_store_note
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.formatting import request_text

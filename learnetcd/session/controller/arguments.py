@@ -86,6 +86,22 @@ def parse_key_value(text: str) -> tuple[str, str, list[str]]:
     return key, parse_value(value or ""), options
 
 
+def as_transaction(key: str, value: str, options: list[str]) -> str:
+    """A put with v2's conditions as a v3 transaction; empty if it has no such form."""
+    comparisons = []
+    for name, _, wanted in (option.partition(":") for option in options):
+        match name:
+            case "prev_value":
+                comparisons.append(f"value({key})={wanted}")
+            case "prev_index":
+                comparisons.append(f"mod({key})={wanted}")
+            case "prev_exist":
+                comparisons.append(f"version({key}){'>' if wanted == 'on' else '='}0")
+            case _:
+                return ""
+    return f"if {' and '.join(comparisons)} then put {key}={value}" if " " not in value else ""
+
+
 def parse_key_and_read_mode(text: str, last_key: str) -> tuple[str, str]:
     """Parse a key and an optional read mode, such as `x --consistency=s` or `x watch`."""
     parts = without_comment(text).split() or [last_key]

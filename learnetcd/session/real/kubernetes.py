@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from learnetcd.simulator.setup import V3
 from learnetcd.core.kubernetes.keys import key_of
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
@@ -18,6 +17,7 @@ from learnetcd.server.local import control_plane
 from learnetcd.server.local.control_plane import CONTROLLER_MANAGER, ControlPlane
 from learnetcd.session.lock import locked
 from learnetcd.session.real.filtered import FilteredSession
+from learnetcd.simulator.setup import V3
 
 CONTROLLED_KINDS = ("Deployment", "ReplicaSet", "Pod")
 DEFAULT_PREFIXES = tuple(

@@ -128,8 +128,7 @@ class LiveSession(LiveStepping):
             setup = setup.with_delays_of(scene.setup)
         ports = " ".join(url.removeprefix("http://127.0.0.1") for url in self.client_urls)
         title = f"live {ports}" if scene is None else f"live {scene.name} {ports}"
-        super().__init__(
- History(Timeline(setup, InvariantChecker()), Origin(title, api=api or V3)))
+        super().__init__(History(Timeline(setup, InvariantChecker()), Origin(title, api=api or V3)))
         self._history.storyboard = Storyboard(self.picture if scene is None else scene.picture)
         self._thread = ClusterThread(self._cluster)
         first_url = self.proxy_url or self.client_urls[0]

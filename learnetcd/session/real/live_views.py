@@ -17,8 +17,6 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from learnetcd.simulator.setup import V2
-from learnetcd.session.stores import put_request
 from learnetcd.core.member.api_v3.v3_request import AccountRequest, V3Request
 from learnetcd.core.member.effects import Apply
 from learnetcd.core.member.inputs import (
@@ -28,11 +26,10 @@ from learnetcd.core.member.inputs import (
     SnapshotReported,
     WalSynced,
 )
-from learnetcd.core.member.request import KeyRequest, Method, Request
+from learnetcd.core.member.request import Request
 from learnetcd.core.raft.messages import Message
 from learnetcd.core.tracing import member_name
 from learnetcd.core.wire import etcdserverpb, raftpb, walpb
-from learnetcd.core.wire.rpcpb.kv import PutRequest
 from learnetcd.errors import UserError
 from learnetcd.etcd.disk import mapping
 from learnetcd.etcd.disk.record import RecordType
@@ -42,6 +39,7 @@ from learnetcd.server.stepped.held_cluster import HeldCluster
 from learnetcd.session.build_views import dissector, marks
 from learnetcd.session.build_views.exchange import annotate_exchange, exchange_view
 from learnetcd.session.build_views.grpc_exchange import REDACTED_EXCHANGE
+from learnetcd.session.stores import put_request
 from learnetcd.session.views import (
     ClientView,
     ExchangeView,
@@ -55,6 +53,7 @@ from learnetcd.session.views import (
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk import Disk
 from learnetcd.simulator.formatting import hard_state_text, message_text, payload_text, request_text
+from learnetcd.simulator.setup import V2
 
 LONG_TIMEOUT_FLAGS = ("--timeout", "10m", "--total-timeout", "10m")
 """By default etcdctl gives up after a second or two, too soon for a cluster stepped by hand."""

@@ -97,7 +97,9 @@ def comparison_overlay(branch: str, controller: Controller) -> TextOverlay:
 
 def command_palette(press: Callable[[Key], None]) -> ListOverlay:
     """Build the command palette, which searches the key help and presses the selected key."""
-    offered = {key.label: key for key in KEYS if key.action not in NOT_OFFERED and key.group in GROUPS}
+    offered = {
+        key.label: key for key in KEYS if key.action not in NOT_OFFERED and key.group in GROUPS
+    }
     rows = [Row(key.label, "", key.help, GROUPS[key.group]) for key in offered.values()]
     rows.sort(key=lambda row: list(GROUPS.values()).index(row.group))
     return ListOverlay("All actions", rows, lambda picked: press(offered[picked]))

@@ -5,19 +5,20 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from learnetcd.simulator.setup import V3
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.search import search
 from learnetcd.session.controller.arguments import (
     V2_READS,
     V3_VERBS,
+    as_transaction,
     parse_key_and_read_mode,
     parse_key_value,
 )
 from learnetcd.session.controller.glossary import ENTRIES, GLOSSARY
 from learnetcd.session.controller.target import Target
 from learnetcd.session.controller.view_state import ExplanationView
+from learnetcd.simulator.setup import V3
 
 if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
@@ -41,19 +42,22 @@ def choose_member(controller: Controller, text: str) -> None:
 def put(controller: Controller, text: str) -> None:
     """Send a put request to the selected member."""
     session = controller.session.full()
-    controller.last_key, value, options = parse_key_value(text)
-    if options:
-        session.act(f"v2 put {member_name(controller.member)} {text}")
-        request_id = session.view().clients[-1].id
-        if session.user_api == V3:
-            controller.notice = (
-                f"Only v2 has {options[0]}, so {controller.last_key} goes to the v2 store, which "
-                "etcdctl does not read."
-            )
+    key, value, options = parse_key_value(text)
+    controller.last_key, member = key, member_name(controller.member)
+    if not options:
+        request_id = session.put(controller.member, key, value, api=session.user_api)
     else:
-        request_id = session.put(
-            controller.member, controller.last_key, value, api=session.user_api
-        )
+        is_v3 = session.api_for(key, session.user_api) == V3
+        if is_v3 and (transaction := as_transaction(key, value, options)):
+            session.act(f"v3 txn {member} {transaction}")
+        else:
+            session.act(f"v2 put {member} {text}")
+            if session.user_api == V3:
+                controller.notice = (
+                    f"{options[0]} is a v2 option, so {key} goes to the v2 store, which etcdctl "
+                    "does not read."
+                )
+        request_id = session.view().clients[-1].id
     controller.select(Target("client", index=request_id))  # so that `?` explains its outcome
 
 
