@@ -42,7 +42,9 @@ def test_etcdctl_reads_what_a_click_wrote(open_session):
     assert cluster.etcdctl("get msg") == "msg\ntwo words"
 
 
-@pytest.mark.parametrize("mode", ["", "--consistency=s", "serializable", "local", "quorum", "index"])
+@pytest.mark.parametrize(
+    "mode", ["", "--consistency=s", "serializable", "local", "quorum", "index"]
+)
 def test_the_get_key_reads_what_etcdctl_wrote(mode):
     cluster = elected()
     cluster.etcdctl("put x blue")
