@@ -17,6 +17,8 @@ scene commands.
 
 from __future__ import annotations
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, Request
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.raft.quorum import majority
@@ -302,6 +304,20 @@ class Actions(Navigation):
     def get(self, member: int, key: str, read: str = "local", *, api: str = "") -> int:
         """Read a key: `serializable` or `linearizable`, or v2's `local`, `quorum` or `index`."""
         return self._submit(member, stores.get_request(api or self.api_for(key), key, read))
+
+    @locked
+    def append_first_entry(self) -> bool:
+        """Give a leader an entry of its term if it has none, and return whether it needed one.
+
+        Without one it serves no linearizable read, and in the paper's Raft it appends none by
+        itself. Like the prompt, this sends `alarm list`, which changes nothing.
+        """
+        leader = world_queries.leader_of_latest_term(self._world)
+        raft = world_queries.raft_of(self._world, leader) if leader else None
+        if raft is None or raft.log.last_term == raft.term or self._world.paused(leader):
+            return False
+        self._submit(leader, V3Request(AlarmRequest()))
+        return True
 
     def ctl(self, member: int, line: str) -> int:
         """Send the request of a v2 etcdctl command, such as `mk /x 1` or `rm --recursive /dir`."""

@@ -24,7 +24,7 @@ ELECTION = "right right right right"
 
 
 def on_stage(session: Session | None = None, **options) -> Application:
-    controller = Controller(session or Session.open())
+    controller = Controller(session or Session.open(api="v3"))
     return Application(controller, stage=True, **{"animates": False} | options)
 
 

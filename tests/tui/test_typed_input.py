@@ -68,7 +68,7 @@ def test_the_prompt_shows_its_cursor():
     assert "x=2▏1" in play(application, "P", "x", "equals_sign", "1", "left", "2", size=(80, 24))
 
 
-@pytest.mark.parametrize(("api", "result"), [("v2", "refused"), ("v3", "done else")])
+@pytest.mark.parametrize(("api", "result"), [("v2", "refused"), ("v3", "done else:")])
 def test_a_put_takes_a_comment_and_conditions(api, result):
     controller = Controller(Session.open(api=api))
     controller.session.act("elect S1")

@@ -1,4 +1,4 @@
-"""What a key, a click or a notebook call writes, etcdctl reads; a read in the wrong store says so."""
+"""Keys, clicks and notebook calls share the store of etcdctl, or else a read says so."""
 
 import pytest
 
@@ -19,7 +19,7 @@ def press(controller, action, text):
     """Perform a key's action to its end, and return its notice and its client."""
     controller.do(action, text)
     notice = controller.notice
-    controller.session.act("settle")
+    controller.session.act("run 500 ms")
     return notice, controller.session.view().clients[-1]
 
 
@@ -49,7 +49,18 @@ def test_the_get_key_reads_what_etcdctl_wrote(mode):
     cluster = elected()
     cluster.etcdctl("put x blue")
     notice, client = press(cluster.bridge.controller, "get", f"x {mode}")
-    assert "x=blue" in client.result and not notice
+    assert "x=blue" in client.result
+    assert not notice
+
+
+def test_the_get_key_reads_from_a_new_leader():
+    cluster = elected()
+    cluster.etcdctl("put x blue")
+    cluster.crash(1)
+    cluster.run_until("can commit")
+    controller = cluster.bridge.controller
+    controller.do("choose_member", "2")
+    assert "x=blue" in press(controller, "get", "x")[1].result
 
 
 def test_the_keys_watch_and_delete_in_the_v3_store():
@@ -78,7 +89,8 @@ def test_methods_share_the_store_of_etcdctl_in_a_v3_cluster(capsys):
     assert cluster.etcdctl("get x") == "x\n1"
     cluster.delete(2, "x")
     cluster.act("settle")
-    assert cluster.etcdctl("get x") == "" and capsys.readouterr().err == ""
+    assert cluster.etcdctl("get x") == ""
+    assert capsys.readouterr().err == ""
 
 
 def test_a_program_that_names_no_api_keeps_v2_and_learns_why_etcdctl_finds_nothing(capsys):
@@ -88,7 +100,8 @@ def test_a_program_that_names_no_api_keeps_v2_and_learns_why_etcdctl_finds_nothi
     assert [key.value for key in cluster.view().members[0].keyspace(9).keys] == ["1"]
     assert cluster.etcdctl("get x") == ""
     note = capsys.readouterr().err
-    assert "x is in the v2 store" in note and 'api="v3"' in note
+    assert "x is in the v2 store" in note
+    assert 'api="v3"' in note
 
 
 def test_a_key_with_a_ttl_stays_readable_in_a_v3_cluster():
@@ -96,7 +109,8 @@ def test_a_key_with_a_ttl_stays_readable_in_a_v3_cluster():
     controller = cluster.bridge.controller
     assert "v2 store" in press(controller, "put", "x=1 ttl:50")[0]
     notice, client = press(controller, "get", "x")
-    assert "x is in the v2 store" in notice and "v2 store" in client.truth
+    assert "x is in the v2 store" in notice
+    assert "v2 store" in client.truth
     assert press(controller, "get", "x quorum")[1].result == "1"
     cluster.get(1, "x")
     assert cluster.view().clients[-1].result == "1"

@@ -16,6 +16,7 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import groupby
 
+from learnetcd.simulator.setup import V3
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import StepSize
@@ -245,7 +246,8 @@ class Outline:
     def default_picture(self) -> str:
         """The picture that the scene names, or else the one that suits the run."""
         named = self.storyboard.picture.partition(" ")[0]
-        return named or default_picture(self.end, is_scene=self.history.origin.scene is not None)
+        origin = self.history.origin  # a new cluster stays with Raft, as a scene does
+        return named or default_picture(self.end, is_scene=bool(origin.scene or origin.api == V3))
 
     def lazy_beats(self, picture: str) -> list[Passage]:
         """All beats of a picture, starting with the opening."""

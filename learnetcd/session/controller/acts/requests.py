@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from learnetcd.core.member.request import ReadKind
+from learnetcd.session.stores import READ_MODES
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.search import search
@@ -22,6 +24,8 @@ from learnetcd.simulator.setup import V3
 
 if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
+
+FIRST_ENTRY = "A new leader must commit an entry before it serves reads, so `alarm list` goes first."
 
 
 def choose_member(controller: Controller, text: str) -> None:
@@ -88,9 +92,13 @@ def get(controller: Controller, text: str) -> None:
     if read in ("watch", "stream"):
         request_id = session.watch(member, key, stream=read == "stream", api=api)
     else:
-        default = "linearizable" if api == V3 else "local"
-        request_id = session.get(member, key, read or default, api=api)
-    controller.notice = session.other_store_note(request_id)
+        read = read or ("linearizable" if api == V3 else "local")
+        is_linearizable = api == V3 and READ_MODES[read] is not ReadKind.LOCAL
+        can_read = any(other.id == member and other.alive for other in session.view().members)
+        if is_linearizable and can_read and session.append_first_entry():
+            controller.notice = FIRST_ENTRY
+        request_id = session.get(member, key, read, api=api)
+    controller.notice = session.other_store_note(request_id) or controller.notice
     controller.select(Target("client", index=request_id))
 
 
