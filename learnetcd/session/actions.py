@@ -18,11 +18,11 @@ scene commands.
 from __future__ import annotations
 
 from learnetcd.core.member.api_v3.v3_request import V3Request
-from learnetcd.core.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, Request
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.session import stores
 from learnetcd.session.lock import locked

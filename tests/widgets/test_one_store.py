@@ -57,7 +57,7 @@ def test_the_get_key_reads_from_a_new_leader():
     cluster = elected()
     cluster.etcdctl("put x blue")
     cluster.crash(1)
-    cluster.run_until("can commit")
+    cluster.act("run 3 s")
     controller = cluster.bridge.controller
     controller.do("choose_member", "2")
     assert "x=blue" in press(controller, "get", "x")[1].result

@@ -16,7 +16,6 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import groupby
 
-from learnetcd.simulator.setup import V3
 from learnetcd.old_names.scenes import current_scene_name
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import StepSize
@@ -34,6 +33,7 @@ from learnetcd.session.stage.steps import MINOR_KINDS
 from learnetcd.session.stage.typist import in_second_person
 from learnetcd.simulator.decisions import TypeLine
 from learnetcd.simulator.language.storyboard import Caption
+from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
 WINDOW = 1_500

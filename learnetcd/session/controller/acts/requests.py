@@ -6,7 +6,6 @@ import re
 from typing import TYPE_CHECKING
 
 from learnetcd.core.member.request import ReadKind
-from learnetcd.session.stores import READ_MODES
 from learnetcd.core.tracing import member_name
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.search import search
@@ -20,12 +19,15 @@ from learnetcd.session.controller.arguments import (
 from learnetcd.session.controller.glossary import ENTRIES, GLOSSARY
 from learnetcd.session.controller.target import Target
 from learnetcd.session.controller.view_state import ExplanationView
+from learnetcd.session.stores import READ_MODES
 from learnetcd.simulator.setup import V3
 
 if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
 
-FIRST_ENTRY = "A new leader must commit an entry before it serves reads, so `alarm list` goes first."
+FIRST_ENTRY = (
+    "A new leader must commit an entry before it serves reads, so `alarm list` goes first."
+)
 
 
 def choose_member(controller: Controller, text: str) -> None:
