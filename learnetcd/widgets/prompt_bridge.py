@@ -12,6 +12,8 @@ from typing import Any, NamedTuple
 from learnetcd.errors import UserError
 from learnetcd.session.controller.controller import Controller
 from learnetcd.session.prompt import PromptLine, is_scene_command
+from learnetcd.session.prompt.faults import ambiguity_note
+from learnetcd.session.prompt.tables import fit_tables
 from learnetcd.session.stage import Stage
 from learnetcd.session.transcript_format import COMMAND, INPUT, with_real_ids
 from learnetcd.widgets.transcript import Transcript
@@ -98,7 +100,7 @@ class PromptBridge:
         commands = (line.removeprefix(INPUT) for line in self._transcript.commands)
         return {
             "is_open": self.is_open,
-            "lines": [_line_state(line) for line in lines[-MAX_LINES:]],
+            "lines": [_line_state(line) for line in fit_tables(lines[-MAX_LINES:])],
             "ps1": prompt.ps1,
             "history": self._history[-MAX_LINES:],
             "is_exercise": self._controller.session.full().history.check_goal is not None,
@@ -131,6 +133,7 @@ class PromptBridge:
         printed = [PromptLine("command", line, PS1)]
         try:
             self._controller.session.full().act(line)
+            printed += [PromptLine("hint", note)] if (note := ambiguity_note(line)) else []
         except UserError as error:
             printed.append(PromptLine("error", str(error)))
         self._echoes += (Echo(self._step, position, text) for text in printed)

@@ -9,12 +9,13 @@ of the run, and the output is computed from the run. Rewinding, branching and sh
 include the transcript, although it is stored nowhere.
 
 Modules, in reading order: `prompt`, `follower`, `shell`, `terminals`, `scheduler`, `etcdctl`,
-`gateway`, `membership`, `endpoints`, `syntax`, `interpreter`, `streams`, `utilities`,
-`job_control`, `hints`, `completion`.
+`gateway`, `membership`, `endpoints`, `syntax`, `interpreter`, `streams`, `arithmetic`,
+`utilities`, `filters`, `job_control`, `faults`, `pasted`, `hints`, `tables`, `completion`.
 """
 
+from learnetcd.session.prompt.faults import is_scene_command
 from learnetcd.session.prompt.interpreter import can_run
-from learnetcd.session.prompt.prompt import Prompt, is_scene_command
+from learnetcd.session.prompt.prompt import Prompt
 from learnetcd.session.prompt.streams import PromptLine
 
 __all__ = ["Prompt", "PromptLine", "can_run", "is_scene_command"]

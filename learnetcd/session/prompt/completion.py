@@ -5,17 +5,19 @@ from __future__ import annotations
 import re
 import shlex
 
+from learnetcd.core.tracing import member_name
 from learnetcd.core.wire.rpcpb.kv import RangeRequest
 from learnetcd.ctl.v3 import completion
 from learnetcd.ctl.v3.commands import keys
 from learnetcd.ctl.v3.programs import ETCDCTL
 from learnetcd.ctl.v3.settings import FORMATS
-from learnetcd.session.prompt import endpoints, hints
+from learnetcd.session.prompt import endpoints, faults, hints
 from learnetcd.simulator.world import World
 from learnetcd.text import bytes_to_text, text_to_bytes
 
-SHELL_COMMANDS = ("etcdctl", "sleep", "jobs", "kill", "clear", "help")
+SHELL_COMMANDS = ("etcdctl", "sleep", "jobs", "kill", "clear", "help", *faults.VERBS)
 LEASE_ARGUMENT = re.compile(r"(--lease[= ]|lease (revoke|timetolive|keep-alive) (-\S+ )*)(\w*)$")
+MEMBER_ARGUMENT = re.compile(rf"(^(?:{'|'.join(faults.MEMBER_VERBS)}) |--endpoints[= ])(\w*)$")
 FORMAT_ARGUMENT = re.compile(r"(-w[= ]|--write-out[= ])(\w*)$")
 
 
@@ -26,11 +28,13 @@ def complete(text: str, world: World) -> tuple[str, ...]:
     if found := LEASE_ARGUMENT.search(command):
         start = found[4]
         words = [f"{lease.ID:016x}" for lease in store.leases.all()] if store else []
+    elif found := MEMBER_ARGUMENT.search(command):
+        start, words = found[2], [*map(member_name, world.member_ids)]
     elif found := FORMAT_ARGUMENT.search(command):
         start, words = found[2], list(FORMATS)
     else:
         start = command.rpartition(" ")[2]
-        line = command.removeprefix("etcdctl ")
+        line = re.sub(r"^(\$ |sudo |ETCDCTL_\S+ )*\S*etcdctl ", "", command)
         words = completion.candidates(line, {}, ETCDCTL, lambda flags, key: _keys(world, key))
         if " " not in line:
             words = [word for word in words if word not in hints.REAL_VERBS]

@@ -16,6 +16,7 @@ from learnetcd.simulator import world_queries
 from learnetcd.simulator.world import World
 
 FIRST_PORT = 2379
+LOCAL_HOSTS = ("127.0.0.1", "localhost", "::1", "0.0.0.0")
 
 
 def client_url(member: int) -> str:
@@ -34,7 +35,7 @@ def member_at(endpoint: Endpoint) -> int:
     if name := re.fullmatch("[sS]([1-7])", host):
         return int(name[1])
     offset, is_peer_port = divmod(port - FIRST_PORT, 2)
-    is_local = host in ("127.0.0.1", "localhost") and endpoint.scheme == "http"
+    is_local = host in LOCAL_HOSTS and endpoint.scheme in ("http", "https")
     return offset + 1 if is_local and offset >= 0 and not is_peer_port else 0
 
 

@@ -33,10 +33,11 @@ from learnetcd.ctl.v3.lookup import split_verb
 from learnetcd.ctl.v3.programs import ETCDCTL, Program
 from learnetcd.ctl.v3.session import FIRST_LIMIT_S, Session
 from learnetcd.ctl.v3.supervision import GRACE
-from learnetcd.session.prompt import endpoints, hints
+from learnetcd.session.prompt import endpoints, hints, pasted
 from learnetcd.session.prompt.gateway import Connection
 from learnetcd.session.prompt.scheduler import Interrupted, Steps, Wait
 from learnetcd.session.prompt.streams import Terminal, Writer
+from learnetcd.session.prompt.syntax import UnsupportedError
 from learnetcd.session.stage.typist import YOU
 from learnetcd.simulator import world_queries
 from learnetcd.text import bytes_to_text, text_to_bytes
@@ -49,8 +50,13 @@ Result = TypeVar("Result")
 ACTORS = ("watch", "lock", "elect", "lease keep-alive")
 """The verbs that keep running. Each such command is a client of its own in the pictures."""
 TRANSACTION_PARTS = ("compares> ", "success> ", "failure> ")
-VARIABLES = ("ENDPOINTS", "WRITE_OUT", "COMMAND_TIMEOUT", "HEX", "WATCH_KEY", "WATCH_RANGE_END")
+VARIABLES = (
+    *("ENDPOINTS", "WRITE_OUT", "HEX", "DEBUG", "COMMAND_TIMEOUT", "DIAL_TIMEOUT"),
+    *("WATCH_KEY", "WATCH_RANGE_END"),
+)
 """The `ETCDCTL_` variables that have an effect here. The others name files or users."""
+TLS_VARIABLES = ("CACERT", "CERT", "KEY", "INSECURE_TRANSPORT", "INSECURE_SKIP_TLS_VERIFY")
+KEY_NOT_FOUND = 4
 
 
 class _ProgramByShortName(Program):
@@ -71,10 +77,15 @@ class _Abandoned(BaseException):
 
 def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
     """Run the words after `etcdctl`, and return the exit code."""
+    if context.variables.get("ETCDCTL_API") == "2":
+        return _get_from_v2(context, arguments)
+    typed, arguments = list(arguments), pasted.without_tls(arguments)
+    _check_variables(context)
     if reason := hints.reason_for_real_machine(arguments):
         context.stderr.write(f"Error: {reason}, so it cannot run on a simulated cluster\n")
         context.hint(hints.REAL_MACHINE)
         return 1
+    context.hint_once(hints.NO_TLS if typed != arguments else "")
     host = SimulatedHost(context, arguments)
     while (ended := host.run_from_start()) is None:
         yield from host.await_result()
@@ -84,8 +95,45 @@ def run(context: Context, arguments: Sequence[str]) -> Steps[int]:
         raise Interrupted
     if ended.exit_code and isinstance(context.stderr, Terminal):
         world, member = context.scheduler.world, host.connection.member
-        context.hint(hints.error_hint(world, arguments, ended.text, member))
+        is_misaddressed = host.address_hint and (not member or "unhealthy" in ended.text)
+        hint = hints.error_hint(world, arguments, ended.text, member)
+        context.hint(host.address_hint if is_misaddressed else hint)
+    elif split_verb(PROGRAM, arguments)[0] == "get":
+        context.hint(host.connection.miss_hint)
     return ended.exit_code
+
+
+def _check_variables(context: Context) -> None:
+    """Refuse or point out the `ETCDCTL_` variables that do not work as in a real shell."""
+    for variable, value in context.variables.items():
+        name = variable.removeprefix("ETCDCTL_")
+        if name == variable or not value or (name, value) == ("API", "3"):
+            continue
+        if name in TLS_VARIABLES:
+            context.hint_once(hints.NO_TLS)
+        elif name not in VARIABLES:
+            raise UnsupportedError(f"{variable}={value}", f"Type `unset {variable}`.")
+        elif variable not in context.exported:
+            context.hint_once(f"In a real shell, etcdctl sees {variable} only after `export`.")
+
+
+def _get_from_v2(context: Context, arguments: Sequence[str]) -> int:
+    """Read a member's own copy of a v2 key, which involves no other member."""
+    if len(arguments) != 2 or arguments[0] != "get" or arguments[1].startswith("-"):
+        raise UnsupportedError("this command with ETCDCTL_API=2", "It has only `get KEY` for v2.")
+    members = world_queries.running_members(context.scheduler.world)
+    if not members:
+        context.stderr.write("Error:  client: etcd cluster is unavailable or misconfigured\n")
+        return KEY_NOT_FOUND
+    member, key = max(members, key=lambda one: one.applied_index), "/" + arguments[1].lstrip("/")
+    if (node := member.node_at(key)) is None:
+        context.stderr.write(f"Error:  100: Key not found ({key}) [{member.store.etcd_index}]\n")
+        return KEY_NOT_FOUND
+    if node.is_dir:
+        context.stderr.write(f"{key}: is a directory\n")
+        return 1
+    context.stdout.write(f"{node.value}\n")
+    return 0
 
 
 class SimulatedHost(Host):
@@ -101,6 +149,8 @@ class SimulatedHost(Host):
         name = job.terminal or (f"Job {job.number}" if is_actor else YOU)
         self.connection = Connection(scheduler, name, context.hint)
         self.was_interrupted = False
+        self.address_hint = ""
+        """Advice if an endpoint belongs to no member."""
         self._environment = {
             f"ETCDCTL_{name}": context.variables.get(f"ETCDCTL_{name}", "") for name in VARIABLES
         }
@@ -229,6 +279,12 @@ class SimulatedHost(Host):
 
     def connect(self, settings: Settings) -> EndpointClient:
         """Return a client for simulated members."""
+        world = self._scheduler.world
+        for endpoint in settings.endpoints:
+            if endpoints.member_at(endpoint) not in world.member_ids:
+                self.address_hint = hints.address_hint(world, endpoint.text)
+            elif endpoint.scheme == "https":
+                self._context.hint_once(hints.NO_TLS)
         return _SimulatedClient(settings, self)
 
     def preferred_member(self) -> int:

@@ -14,7 +14,7 @@ from learnetcd.core.mvcc.hash_kv import hash_kv
 from learnetcd.core.mvcc.transaction import is_read_only
 from learnetcd.core.wire.proto3 import Message
 from learnetcd.core.wire.rpcpb.errors import Code, RpcError, Status
-from learnetcd.core.wire.rpcpb.kv import RangeRequest, TxnRequest
+from learnetcd.core.wire.rpcpb.kv import RangeRequest, RangeResponse, TxnRequest
 from learnetcd.core.wire.rpcpb.lease import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from learnetcd.core.wire.rpcpb.maintenance import (
     AlarmRequest,
@@ -49,6 +49,8 @@ class Connection:
         self._hint = hint
         self.member = 0
         """The member that was contacted last."""
+        self.miss_hint = ""
+        """Why the latest read may have found nothing."""
         self._request: Submit | None = None
         self._events_read = 0
 
@@ -138,6 +140,8 @@ class Connection:
             raise RpcError(Status(Code.UNAVAILABLE, cause))
         if response.refused is not None:
             raise RpcError(response.refused.status)
+        if isinstance(message, RangeRequest) and not cast("RangeResponse", response.response).count:
+            self.miss_hint = hints.miss_hint(self.world, member, message)
         if not isinstance(message, UnloggedRequest):
             for decision in maintenance_commands.plan_size_updates(self.world, []):
                 yield from self.decide(getattr(decision, "member", member), decision)

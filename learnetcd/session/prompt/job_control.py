@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from learnetcd.session.prompt.scheduler import Job, Scheduler, Steps, Wait
-from learnetcd.session.prompt.syntax import ShellError
+from learnetcd.session.prompt.syntax import ShellError, UnsupportedError
 from learnetcd.session.prompt.utilities import UsageError
 
 if TYPE_CHECKING:
@@ -75,6 +75,8 @@ def sleep(context: Context, arguments: list[str]) -> Steps[int]:
 
 def list_jobs(context: Context, arguments: list[str]) -> int:
     """List the background jobs."""
+    if arguments:
+        raise UnsupportedError(f"`jobs {arguments[0]}`")
     for job in _other_jobs(context):
         is_stopped = any(task.is_stopped for task in context.scheduler.tasks_of(job))
         text = f"{job.terminal}$ {job.text}" if job.terminal else job.text

@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from learnetcd.errors import UserError
 from learnetcd.session.prompt import completion
 from learnetcd.session.prompt.follower import shell_at, shell_through
-from learnetcd.session.prompt.interpreter import can_run
 from learnetcd.session.prompt.shell import PS1
 from learnetcd.session.prompt.streams import PromptLine
 from learnetcd.session.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
@@ -16,9 +15,6 @@ from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Decision, PassTime, TypeLine
-from learnetcd.simulator.language import scene_commands
-
-SCENE_VERBS = {form.example.split()[0] for form in scene_commands.FORMS}
 
 
 class Prompt:
@@ -115,12 +111,3 @@ def _plan_line(history: History, line: str) -> Iterator[Decision]:
             elif (decision := world.next_decision()) is None:
                 return
         yield decision
-
-
-def is_scene_command(line: str) -> bool:
-    """Whether a line is a scene command, or a mistake in one."""
-    try:
-        scene_commands.parse(line)
-    except UserError:
-        return line.strip().partition(" ")[0] in SCENE_VERBS and not can_run(line)
-    return True

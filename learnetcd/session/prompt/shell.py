@@ -106,6 +106,7 @@ class Shell:
             self._prompts.append((self.step, ps1))
 
     def _accept(self, line: str) -> None:
+        self._abandon_unsent_command()
         terminal, text = (None, line) if self._unfinished else terminals.split_terminal(line)
         reader = self._foreground if self._input.is_waiting else None
         if terminal is None:
@@ -116,6 +117,8 @@ class Shell:
         is_input = bool(self._unfinished or reader) and not (is_key and terminal)
         self.transcript.add("command", text, self._prompts[-1][1] if is_input else terminal + PS1)
         self._terminal = self.transcript.unlabeled = terminal
+        for note in hints.typography_notes(text):
+            self.transcript.add("hint", note)
         if error := terminals.member_error(terminal):
             self.transcript.add("error", error)
         elif text == INTERRUPT:
@@ -139,10 +142,23 @@ class Shell:
             text, self._unfinished = f"{self._unfinished}{text}\n", ""
             try:
                 self._start(parse(text), text.strip())
-            except IncompleteInputError:
+            except IncompleteInputError as error:
                 self._unfinished = text
+                if text.count("\n") == 1 or "closing" in str(error):  # a quote swallows commands
+                    self.transcript.add("hint", hints.unfinished_hint(str(error)))
             except ShellError as error:
-                self.transcript.add("error", f"sh: {error}")
+                self._context().report(error)
+
+    def _abandon_unsent_command(self) -> None:
+        """End a command that the run has passed by, such as one that an older version rejected."""
+        job, world = self._foreground, self.scheduler.world
+        tasks = self.scheduler.tasks_of(job) if job and self.is_busy else []
+        is_new = not (world.clients.last_id or world_queries.has_leader(world))
+        is_held = is_new or any(task.wait.decision for task in tasks)
+        if tasks and is_held and not any(task.request for task in tasks):
+            for task in tasks:
+                self.scheduler.end(task, 1)
+            self.transcript.add("hint", "That command sent no request in this run.")
 
     def _implied_terminal(self, line: str) -> str:
         """The terminal of a line that names none. A key is for the command that it can affect."""

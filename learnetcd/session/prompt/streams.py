@@ -41,6 +41,8 @@ class Transcript:
         self.step = 0
         self.lines: list[PromptLine] = []
         self._steps: list[int] = []
+        self._open_line: tuple[int, int, LineKind, str] | None = None
+        """Identifies the latest line if it lacks a newline, so that output can continue it."""
         self._cleared: list[tuple[int, int]] = [(0, 0)]
         """The step of each `clear`, and the number of lines that it hides."""
         self.unlabeled: str | None = ""
@@ -56,7 +58,12 @@ class Transcript:
         """Add what a terminal prints, with its name unless it directly follows its command."""
         if terminal != self.unlabeled:
             self.unlabeled = None
+        if self._open_line == (self.step, len(self.lines), kind, terminal):
+            text = check_size(self.lines.pop().text + text)
+            self._steps.pop()
         self.add(kind, text, f"{terminal or OWN_TERMINAL}: " if self.unlabeled is None else "")
+        is_open = not text.endswith("\n")
+        self._open_line = (self.step, len(self.lines), kind, terminal) if is_open else None
 
     def clear(self) -> None:
         """Hide the lines so far."""

@@ -5,7 +5,7 @@
     x=1  "$x"  $(a)  $((x + 1))        variables and substitutions
     if  while  until  for  name() { }  compound commands and functions
 
-Left out: globs, subshells, `case`, and the operators inside `${...}`.
+Whatever else means something to bash is refused by name, and never taken literally.
 """
 
 from __future__ import annotations
@@ -23,7 +23,15 @@ class ShellError(Exception):
 
 
 class IncompleteInputError(ShellError):
-    """The command continues on the next line."""
+    """The command continues on the next line. The message is what it lacks."""
+
+
+class UnsupportedError(ShellError):
+    """Something that a real shell can do. It ends the whole command line."""
+
+    def __init__(self, construct: str, advice: str = "") -> None:
+        """Name the construct, and say what to type instead."""
+        super().__init__(f"the prompt does not support {construct}. {advice}".strip())
 
 
 class Part(NamedTuple):
@@ -33,6 +41,7 @@ class Part(NamedTuple):
     text: str
     is_quoted: bool
     script: Script = ()
+    expression: Word = ()
 
 
 Word: TypeAlias = tuple[Part, ...]
@@ -82,6 +91,42 @@ Script: TypeAlias = tuple[Statement, ...]
 NAME = r"[A-Za-z_][A-Za-z0-9_]*"
 WORD_END = r"(?=[\s;&|()<>]|$)"
 CLOSERS = rf"(?:then|elif|else|fi|do|done|\}}){WORD_END}|\)"
+LINKS = r"(partition|cut) +([0-9Ss][^;&#\n]*?) *(?=[;&#\n]|$)"
+"""In these fault commands, `|` and `>` are not operators."""
+PLACEHOLDER = r"<[A-Za-z][\w.:/-]*(?: [A-Za-z][\w-]*)*>"
+
+AS_TEXT = "If it is text, put it in single quotes."
+UNSUPPORTED_COMMANDS = {
+    r"\(\(": ("arithmetic commands", "Use `x=$((x + 1))` or `[ $x -lt 3 ]`."),
+    r"for\s*\(\(": ("counting loops", "Use `for i in $(seq 3)`."),
+    r"\(": ("subshells", "Group commands with `{ a; b; }`."),
+    rf"\[\[{WORD_END}": ("extended tests", "Use `[ ... ]`."),
+    rf"(?:case|select|coproc){WORD_END}": ("this keyword", ""),
+    rf"function{WORD_END}": ("this keyword", "Use `name() { ...; }`."),
+}
+UNSUPPORTED_ASSIGNMENTS = {
+    rf"{NAME}(?:=\(|\[[^\]\s]*\]\+?=)": ("arrays", ""),
+    rf"{NAME}\+=": ("appending", 'Use `x="${x}more"`.'),
+}
+UNSUPPORTED_OPERATORS = {
+    r"[<>]\(": ("process substitution", "Use a pipe."),
+    r"\|&|&>>": ("this redirection", "Use `2>&1`."),
+    rf"[0-9]*(?:<&|<>|>\||>&(?! *[12]{WORD_END}))|(?:[0-9]+<|(?![12]>)[0-9]+>|\{{{NAME}\}}[<>])": (
+        "this redirection",
+        "",
+    ),
+    r"![^\s=(;&|]\S*": ("history expansion", f"Press ↑ for earlier lines. {AS_TEXT}"),
+}
+UNSUPPORTED_SUBSTITUTIONS = {
+    r"`[^`\n]*`?": ("backticks", "Use `$(...)`."),
+    rf"\$\{{(?!(?:{NAME}|[0-9]{{1,3}}|[!?])\}})[^}}\n]*\}}?": (
+        "parameter operators",
+        "Use `$NAME`.",
+    ),
+    r"\$[-@*#$]": ("this special parameter", AS_TEXT),
+    r"\$\[": ("this form of arithmetic", "Use `$((...))`."),
+}
+UNSUPPORTED_QUOTES = {r"\$['\"]": ("dollar quotes", "Use `\"$(printf 'a\\tb')\"`.")}
 
 
 def parse(text: str) -> Script:
@@ -91,7 +136,7 @@ def parse(text: str) -> Script:
     if parser.rest:
         raise parser.unexpected()
     if parser.here_documents:
-        raise IncompleteInputError("a here-document has no end")
+        raise IncompleteInputError(f"the line {literal(parser.here_documents[0].target)}")
     return script
 
 
@@ -107,9 +152,20 @@ def commands_in(script: Script) -> list[Command]:
         for command in (one for pipeline in statement.pipelines for one in pipeline.commands):
             words = (*command.words, *(word for _, word in command.assignments))
             found.append(command)
-            for inner in (*command.scripts, *(part.script for word in words for part in word)):
+            parts = [inner for word in words for part in word for inner in (part, *part.expression)]
+            for inner in (*command.scripts, *(part.script for part in parts)):
                 found += commands_in(inner)
     return found
+
+
+def _check_expansions(word: Word, *, is_value: bool = False) -> None:
+    """Refuse braces and tildes. Bash does not expand braces in the value of an assignment."""
+    bare = "".join("…" if part.is_quoted or part.kind != "text" else part.text for part in word)
+    if not is_value and (braces := re.search(r"\{.*,.*\}|\{[-+\w]+\.\.[-+\w.]+\}", bare)):
+        advice = "To count, use `$(seq 1 3)`." if ".." in braces[0] else AS_TEXT
+        raise UnsupportedError(f"brace expansion: {braces[0]}", advice)
+    if re.match(r"(.*:)?~" if is_value else rf"({NAME}=(.*:)?)?~", bare):
+        raise UnsupportedError("tilde expansion: ~", AS_TEXT)
 
 
 class _Parser:
@@ -124,9 +180,9 @@ class _Parser:
     def rest(self) -> str:
         return self.text[self.at :]
 
-    def unexpected(self) -> ShellError:
+    def unexpected(self, wanted: str = "a command") -> ShellError:
         if not self.rest.strip():
-            return IncompleteInputError("syntax error: unexpected end of file")
+            return IncompleteInputError(wanted)
         return ShellError(f"syntax error near unexpected token `{self.rest.split()[0]}'")
 
     def match(self, pattern: str) -> re.Match[str] | None:
@@ -139,10 +195,19 @@ class _Parser:
         self.match(r"(?:[^\S\n]|\\\n(?=.))*(?:#[^\n]*)?")
         return self.match(pattern)
 
-    def expect(self, pattern: str) -> re.Match[str]:
-        if found := self.take(pattern):
-            return found
-        raise self.unexpected()
+    def expect(self, word: str) -> None:
+        if not self.take(re.escape(word) + WORD_END * (word != ")")):
+            raise self.unexpected(f"`{word}`")
+
+    def refuse(self, constructs: dict[str, tuple[str, str]]) -> None:
+        for pattern, (name, advice) in constructs.items():
+            if found := self.match(pattern):
+                raise UnsupportedError(f"{name}: {found[0]}", advice)
+
+    def descend(self) -> None:
+        self.depth += 1
+        if self.depth > MAX_DEPTH:
+            raise ShellError("the commands are nested too deeply")
 
     def skip_newlines(self) -> None:
         while self.take("\n"):
@@ -150,21 +215,20 @@ class _Parser:
                 self.read_here_document(self.here_documents.pop(0))
 
     def read_here_document(self, redirection: Redirection) -> None:
-        end = re.escape(literal(redirection.target))
-        found = self.match(rf"((?:[^\n]*\n)*?)\t*{end}(?:\n|$)")
+        end, tabs = literal(redirection.target), r"\t*" * (redirection.operator == "<<-")
+        found = self.match(rf"((?:[^\n]*\n)*?){tabs}{re.escape(end)}(?:\n|$)")
         if found is None:
-            raise IncompleteInputError("a here-document has no end")
+            raise IncompleteInputError(f"the line {end}")
+        text = re.sub(f"(?m)^{tabs}", "", found[1])
         if any(part.is_quoted for part in redirection.target):
-            redirection.target = (Part("text", found[1], True),)
+            redirection.target = (Part("text", text, True),)
         else:
-            redirection.target = tuple(_Parser(found[1], self.depth).quoted_parts(end=""))
+            redirection.target = tuple(_Parser(text, self.depth).quoted_parts(end=""))
 
     # -- commands -------------------------------------------------------------------------------
 
     def script(self) -> Script:
-        self.depth += 1
-        if self.depth > MAX_DEPTH:
-            raise ShellError("the commands are nested too deeply")
+        self.descend()
         statements = []
         self.skip_newlines()
         while not self.take(rf"(?={CLOSERS})|\Z"):
@@ -173,6 +237,8 @@ class _Parser:
                 self.skip_newlines()
                 pipelines.append(self.pipeline(operator[0]))
             text, end = self.text[start : self.at].strip(), self.take("[;&]")
+            if not (end or self.take(rf"(?=\n|{CLOSERS})|\Z")):
+                raise self.unexpected()
             statements.append(Statement(tuple(pipelines), bool(end and end[0] == "&"), text))
             self.skip_newlines()
         self.depth -= 1
@@ -180,10 +246,13 @@ class _Parser:
 
     def script_until(self, keyword: str) -> Script:
         script = self.script()
-        self.expect(rf"{keyword}{WORD_END}")
+        if not script and self.rest:
+            raise self.unexpected()
+        self.expect(keyword)
         return script
 
     def pipeline(self, operator: str) -> Pipeline:
+        self.take(r"\$(?= +\S)")  # the prompt of a guide, copied with the command
         is_negated, commands = bool(self.take(r"!(?=\s)")), [self.command()]
         while self.take(r"\|(?!\|)"):
             self.skip_newlines()
@@ -191,18 +260,27 @@ class _Parser:
         return Pipeline(operator, is_negated, tuple(commands))
 
     def command(self) -> Command:
+        if fault := self.take(LINKS):
+            return Command(words=[(Part("text", text, True),) for text in fault.groups()])
+        self.refuse(UNSUPPORTED_COMMANDS)
         command = self.compound_command()
         while True:
+            if placeholder := self.take(PLACEHOLDER):
+                raise ShellError(f"{placeholder[0]} is a placeholder. Replace it with a value.")
+            self.refuse(UNSUPPORTED_OPERATORS)
+            self.refuse({} if command.words else UNSUPPORTED_ASSIGNMENTS)
             if operator := self.take(r"<<<|<<-?|<|[12]?>&|[12]?>>?|&>"):
-                redirection = Redirection(operator[0].rstrip("-"), self.word())
+                redirection = Redirection(operator[0], self.word())
                 if not redirection.target:
+                    self.refuse(UNSUPPORTED_OPERATORS)
                     raise ShellError(f"syntax error: `{operator[0]}' needs a word after it")
                 command.redirections.append(redirection)
-                self.here_documents += [redirection] if redirection.operator == "<<" else []
+                self.here_documents += [redirection] if operator[0] in ("<<", "<<-") else []
             elif command.keyword:
                 return command
             elif not command.words and (name := self.take(f"({NAME})=")):
                 command.assignments.append((name[1], self.adjacent_word()))
+                _check_expansions(command.assignments[-1][1], is_value=True)
             elif word := self.word():
                 command.words.append(word)
             elif command.words or command.assignments or command.redirections:
@@ -212,12 +290,12 @@ class _Parser:
 
     def compound_command(self) -> Command:
         """Parse a compound command, or return an empty simple one."""
-        if function := self.take(rf"({NAME})\(\)\s*\{{"):
-            return Command("function", function[1], scripts=[self.script_until(r"\}")])
+        if function := self.take(rf"({NAME}) *\(\)\s*\{{(?=\s)"):
+            return Command("function", function[1], scripts=[self.script_until("}")])
         found = self.take(rf"(?:\{{|if|while|until|for){WORD_END}")
         match found[0] if found else "":
             case "{":
-                return Command("{", scripts=[self.script_until(r"\}")])
+                return Command("{", scripts=[self.script_until("}")])
             case "if":
                 scripts = [self.script_until("then"), self.script()]
                 while self.take("elif"):
@@ -230,10 +308,12 @@ class _Parser:
             case "until":
                 return Command("until", scripts=[*map(self.script_until, ("do", "done"))])
             case "for":
-                name, words = self.expect(rf"({NAME})\s+in{WORD_END}")[1], [*iter(self.word, ())]
+                if not (variable := self.take(rf"({NAME})\s+in{WORD_END}")):
+                    raise UnsupportedError("this form of `for`", "Use `for NAME in WORDS; do`.")
+                name, words = variable[1], [*iter(self.word, ())]
                 self.take(";")
                 self.skip_newlines()
-                self.expect(f"do{WORD_END}")
+                self.expect("do")
                 return Command("for", name, words=words, scripts=[self.script_until("done")])
         return Command()
 
@@ -241,12 +321,15 @@ class _Parser:
 
     def word(self) -> Word:
         self.take("")
-        return self.adjacent_word()
+        word = self.adjacent_word()
+        _check_expansions(word)
+        return word
 
     def adjacent_word(self) -> Word:
         parts: list[Part] = []
         while True:
-            if found := self.match(r"[^\s;&|()<>'\"\\$]+"):
+            self.refuse(UNSUPPORTED_SUBSTITUTIONS | UNSUPPORTED_QUOTES)
+            if found := self.match(r"[^\s;&|()<>'\"\\$`]+"):
                 parts.append(Part("text", found[0], False))
             elif found := self.match(r"'([^']*)'|\\([^\n])"):
                 parts.append(Part("text", found[1] or found[2] or "", True))
@@ -254,8 +337,8 @@ class _Parser:
                 parts += self.quoted_parts(end='"')
             elif self.match(r"\$"):
                 parts.append(self.substitution(is_quoted=False))
-            elif self.match(r"'|\\\n?\Z"):
-                raise IncompleteInputError("unexpected end of file")
+            elif found := self.match(r"'|\\\n?\Z"):
+                raise IncompleteInputError("a closing '" if found[0] == "'" else "the next line")
             elif not self.match(r"\\\n"):
                 return tuple(parts)
 
@@ -263,21 +346,40 @@ class _Parser:
         """Parse up to a closing quote, or to the end of a here-document if `end` is empty."""
         parts = [Part("text", "", True)]
         while not self.match(end or r"\Z"):
-            if found := self.match(rf"\\([$\\{end}])|([^$\\{end}]+|\\)"):
-                parts.append(Part("text", found[1] or found[2], True))
+            self.refuse(UNSUPPORTED_SUBSTITUTIONS)
+            if found := self.match(rf"\\\n|\\([$`\\{end}])|([^$`\\{end}]+|\\)"):
+                parts.append(Part("text", found[1] or found[2] or "", True))
             elif self.match(r"\$"):
                 parts.append(self.substitution(is_quoted=True))
             else:
-                raise IncompleteInputError("unexpected end of file")
+                raise IncompleteInputError('a closing "')
         return parts
 
     def substitution(self, *, is_quoted: bool) -> Part:
-        if found := self.match(r"\(\(([^()]*)\)\)"):
-            return Part("arithmetic", found[1], is_quoted)
+        if self.match(r"\(\("):
+            return Part("arithmetic", "", is_quoted, expression=self.expression())
+        if self.match(r"\(\s*<(?!<)"):
+            raise UnsupportedError("this substitution: $(< FILE)", "Use `$(cat FILE)`.")
         if self.match(r"\("):
             script = self.script()
-            self.expect(r"\)")
+            self.expect(")")
             return Part("command", "", is_quoted, script)
-        if found := self.match(rf"({NAME}|[0-9!?])|\{{({NAME})\}}"):
+        if found := self.match(rf"({NAME}|[0-9!?])|\{{({NAME}|[0-9]{{1,3}}|[!?])\}}"):
             return Part("variable", found[1] or found[2], is_quoted)
         return Part("text", "$", is_quoted)
+
+    def expression(self) -> Word:
+        """Parse up to the `))` that ends an arithmetic expression."""
+        self.descend()
+        parts, open_parentheses = list[Part](), 0
+        while open_parentheses or not self.match(r"\)\)"):
+            self.refuse(UNSUPPORTED_SUBSTITUTIONS)
+            if self.match(r"\$"):
+                parts.append(self.substitution(is_quoted=True))
+            elif found := self.match(r"[^$`()]+|\(" + r"|\)" * bool(open_parentheses)):
+                open_parentheses += (found[0] == "(") - (found[0] == ")")
+                parts.append(Part("text", found[0], True))
+            else:
+                raise self.unexpected("`))`")
+        self.depth -= 1
+        return tuple(parts)

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 from learnetcd.session.prompt import Prompt, PromptLine
 from learnetcd.session.prompt.shell import PS1
+from learnetcd.session.prompt.tables import fit_tables
 from learnetcd.session.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND, split_terminal
 from learnetcd_tui.canvas import Line, width_of, wrap
 from learnetcd_tui.line_editor import CURSOR, LineEditor
@@ -128,7 +129,7 @@ def draw_console(state: ConsoleState, width: int, usual_rows: int, max_rows: int
     room, shown = width - 2, state.lines[-(max_rows + state.scrolled_rows) :]
     rows: list[Line] = []
     latest_command = 0
-    for line in shown:
+    for line in fit_tables(shown, room):
         latest_command = len(rows) if line.ps1.endswith(PS1) else latest_command
         first, *others = _break_line(line, room) or [""]
         style = STYLES[line.kind]

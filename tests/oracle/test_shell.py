@@ -1,0 +1,176 @@
+"""Each line prints at the prompt what it prints in bash, or the prompt refuses it."""
+
+import os
+import random
+import subprocess
+
+import pytest
+
+from learnetcd.session.prompt import Prompt
+from learnetcd.session.session import Session
+
+SUPPORTED = r"""
+x='a  b'; printf '<%s>' $x "$x" v=$x '' "" a""b
+x='a b'; export y=$x; sh -c 'echo "$x,$y"'; z=1 sh -c 'echo $z'; echo "[$z]"
+f() { echo $(($1 * 2)); }; f 21
+echo $(( $(echo 4) + 1 )) $(( (1 + 2) * -3 )) $((-7 / 2)) $((-7 % 2))
+x=-1; echo $((1 - x)) $((1-$x)) $((9223372036854775807 + 1)) $(()) $((nothing))
+false; x=$?; echo $x; x=$(false); echo $?; false; x=1; echo $?
+f() { y=$x; }; x=1 f; echo "$x,$y"; g() { echo g; }; export -f g; bash -c g
+echo a | f() { :; }; f; echo $?
+printf '%03d|%5s|%-5s|%x|%x|%d|%%\n' 7 é b 255 -1 0x1f; printf -- '%s-%s\n' a b c
+echo -n -e 'a\tb\n'; echo -E 'a\n'; echo -e 'a\qb'; echo -x; echo - a
+printf a; printf 'b\n'; echo -n c; echo d
+echo {} {a} a{b '{a,b}' \{a,b} a~ '~' x* [a] $ "$" a$ "a\b" a#b \`; x={a,b}; echo $x
+printf 'b\n10\na\n9\nb\n' > f; sort f; sort -n f; sort -ru f; sort -nu f; sort f | uniq -c
+echo '"revision":42,' | egrep -o '"revision":[0-9]*' | egrep -o '[0-9].*'
+echo 'a+b' | grep -c 'a+b'; echo ab | grep -o 'x*'; echo a | grep -qc b; echo A | grep -i 'a\|b'
+echo a b | wc; echo a b > f; wc f; wc -l f; wc -c < f; cat f missing - < f; echo $?
+echo YQ==Yg== | base64 --decode; echo; echo '!' | base64 -d; echo $?
+[ a = a; echo $?; test a = a; echo $?; [ ! ]; echo $?; [ ! = x ]; echo $?; [ $u -eq 1 ]; echo $?
+echo a > /dev/stdout; echo b > /dev/stderr; echo c >&2; cat /dev/null
+cat <<< "a  b"; echo 2 >f; cat f
+if false; then echo a; elif true; then echo b; fi; until true; do echo c; done; { echo d; } | cat
+""".strip().split("\n")
+SUPPORTED += [
+    "cat <<-EOF\n\ta\n\tEOF",
+    'cat <<EOF\n\tEOF\n\\$x \\` \\" a\\\nb\nEOF',
+    'echo "a\\\nb" c\\\nd \\\n e',
+]
+
+REFUSED = {
+    "brace expansion": ["echo n{1..3}", 'echo {"a":1,"b":2}', "for i in {a,b}; do :; done"],
+    "parameter operators": ["echo ${PORT:-80}", 'echo "${#x}"', "cat <<E\n${x%a}\nE"],
+    "backticks": ["echo `echo a`", 'echo "`echo a`"', "echo $((`echo 1`))"],
+    "tilde": ["echo ~", "x=a:~/b", "echo x=~"],
+    "wildcards": ["touch a; echo *", "touch a; x='?'; echo $x", "touch a; cat < [^b]"],
+    "special parameter": ["echo $$", "echo $#", 'echo "$@"', "echo $*", "echo $-"],
+    "the variable": ["echo $RANDOM", "echo $HOME", "echo $0", "echo $((RANDOM % 2))"],
+    "dollar quotes": ["echo $'a\\n'", 'echo $"a"'],
+    "arithmetic": ["((x = 1))", "echo $[1]", *(f"echo $(({x}))" for x in ("010", "++x", "2**3"))],
+    "redirection": ["echo 3>f", "echo >&f", "cat <&0", "echo >|f", "echo |& cat", "cat 0<f"],
+    "process substitution": ["cat <(echo a)", "cat < <(echo a)"],
+    "subshells": ["(echo a)"],
+    "arrays": ["a=(1 2)", "a[0]=1"],
+    "appending": ["a+=1"],
+    "IFS": ["IFS=,", "export IFS=,"],
+    "history": ["sudo !!", "echo !$"],
+    "keyword": ["case a in a) ;; esac", "function f { :; }"],
+    "extended tests": ["[[ a = a ]]"],
+    "`break`": ["for i in 1 2; do break; echo $i; done"],
+    "`set`": ["set -e; false; echo a"],
+    "`date`": ['echo "$(date)"', "date | cat", "date 2> /dev/null > f; echo a"],
+    "`printf": ["printf %.2f 1", "printf -v x a", "printf '\\x41'", "printf %d 010"],
+    "`grep -A`": ["echo a | grep -A1 a 2> /dev/null | wc -l"],
+    "pattern": ["echo 1 | grep '[[:digit:]]'", "echo 1 | grep '\\d'", "echo a | egrep 'a+?'"],
+    "number": ["seq 3 | tail -n +2", "seq 3 | head -n -1", "echo a | cut -f1-2"],
+    "`jobs": ["jobs -l"],
+}
+
+PIECES = [
+    *("a", "b1", "é", "1", "07", "-n", "=", ",", ":", "%", "/", ".", "..", "^", "#", "!", "]", "-"),
+    *("$x", "${x}", "$n", "$u", "$1", "$?", "$", "${x:-d}", "$#", '"$x"', "'$x'", '""', "''"),
+    *("{", "}", "{a,b}", "{1..2}", "*", "?", "[f]", "~", "\\ ", "\\$", "\\\\", '"\\a"', "$'a'"),
+    *("$(echo a b)", '"$(echo "a  b")"', "`echo a`", "$((n + 1))", " ", " ", " ", " "),
+]
+TERMS = ["1", "7", "010", "0x1", "n", "$n", "u", "(n - 9)", "-2", "$(echo 3)", "x"]
+OPERATORS = [*"++--**//%", " - -", "**", "<", "==", "&", ",", "++", " "]
+PATTERN_PIECES = [
+    *"ab1.*+?|()^$",
+    "\\|",
+    "\\+",
+    "\\.",
+    "[ab]",
+    "[^a]",
+    "{2}",
+    "\\{2\\}",
+    "\\w",
+    "\\d",
+]
+FORMAT_PIECES = [
+    "%s",
+    "%d",
+    "%3s",
+    "%03d",
+    "%-3d",
+    "%x",
+    "%%",
+    "%c",
+    "%b",
+    "\\n",
+    "\\t",
+    "\\0",
+    "a",
+]
+FILTERS = ["cat", "sort", "uniq", "wc", "head", "tail", "base64", "cut -d' ' -f2", "grep a"]
+LETTERS = "abcdefhilmnoqrsuvwxzEF12"
+
+
+def random_line(choose):
+    def some(pieces, most):
+        return "".join(choose.choices(pieces, k=choose.randint(1, most)))
+
+    text = "printf 'b a\\n10 x\\nab\\nab\\n9\\naab+\\nA|1\\n\\n-1 d'"
+    match choose.randrange(6):
+        case 0 | 1:
+            return f"touch f; x=' p  q'; n=4; printf '<%s>' {some(PIECES, 5)}"
+        case 2:
+            terms = (choose.choice(TERMS) + choose.choice(OPERATORS) for _ in range(2))
+            return f"n=4; x=1+1; echo $(({''.join(terms)}{choose.choice(TERMS)}))"
+        case 3:
+            option = choose.choice(["", "-E", "-o", "-Eo", "-F", "-vc"])
+            return f"{text} | grep {option} -e '{some(PATTERN_PIECES, 4)}'"
+        case 4:
+            values = choose.choices(["1", "-5", "a", "''", "09", "é"], k=choose.randrange(4))
+            return f"printf '{some(FORMAT_PIECES, 3)}' {' '.join(values)}"
+    return f"{text} | {choose.choice(FILTERS)} {choose.choice(['', '-' + some(LETTERS, 2)])}"
+
+
+def at_prompt(line):
+    """What a line prints, and the prompt's refusal."""
+    lines = Prompt(Session.open(members=1)).run(line)
+    refusal = "".join(text for kind, text, _ in lines if kind == "error" and text[:4] == "sh: ")
+    return [text for kind, text, _ in lines if kind == "output"], refusal
+
+
+def in_bash(line, folder):
+    folder.mkdir()
+    result = subprocess.run(
+        ["bash", "-c", line],
+        cwd=folder,
+        env={"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8"},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=30,
+        check=False,
+    )
+    return result.stdout.expandtabs().splitlines()
+
+
+@pytest.mark.parametrize("line", SUPPORTED)
+def test_a_supported_line_prints_what_bash_prints(line, tmp_path):
+    assert at_prompt(line) == (in_bash(line, tmp_path / "run"), "")
+
+
+@pytest.mark.parametrize(
+    ("construct", "line"), [(name, line) for name, lines in REFUSED.items() for line in lines]
+)
+def test_a_refusal_names_the_construct_and_ends_the_line(construct, line):
+    printed, refusal = at_prompt(line)
+    assert construct in refusal
+    assert printed == []
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_a_random_line_prints_what_bash_prints_or_is_refused(seed, tmp_path):
+    choose, differences, compared = random.Random(seed), {}, 0
+    for number in range(200):
+        line = f'{random_line(choose)}; echo " $?"'
+        printed, refusal = at_prompt(line)
+        if not refusal:
+            compared += 1
+            expected = in_bash(line, tmp_path / str(number))
+            differences |= {} if printed == expected else {line: (printed, expected)}
+    assert not differences, "\n".join(map(str, differences.items()))
+    assert compared >= 80
