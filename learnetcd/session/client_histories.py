@@ -23,10 +23,9 @@ def check_client_histories(setup: Setup, decisions: Iterable[Decision]) -> tuple
     world, witness = replay_with_recorder(setup, decisions)
     promised = histories_of(world, witness) | v3_histories(world, witness)
     linearizable_reads = {history.key: history for history in check_histories(promised)}
-    with_local_reads = {
-        history.key: history
-        for history in check_histories(histories_of(world, witness, plain_reads=True))
-    }
+    everything = histories_of(world, witness, plain_reads=True)
+    everything |= v3_histories(world, witness, plain_reads=True)
+    with_local_reads = {history.key: history for history in check_histories(everything)}
     violations = {
         key: history
         for key, history in linearizable_reads.items()

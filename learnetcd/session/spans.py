@@ -33,6 +33,7 @@ from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.decisions import Cut, Decision, Deliver
 from learnetcd.simulator.formatting import (
     client_line,
+    is_single_key_read,
     key_text,
     log_text,
     message_name,
@@ -210,7 +211,7 @@ class SpanBuilder:
                 )
                 notice_counts[number] = 0
                 at_once = record.answer is not None and record.answer.outcome is not Outcome.WAITING
-                if at_once and isinstance(record.request, KeyRequest | WatchRequest):
+                if at_once and is_about_a_key(record.request):
                     self._add_marker(record.member, "client", label_of_response(record))
         for number in sorted(pending - set(clients.pending)):
             record = clients[number]
@@ -249,12 +250,16 @@ def label_of_request(request: Request) -> str:
     return f"watch {key_text(request.key)}{since}"
 
 
+def is_about_a_key(request: Request) -> bool:
+    """Whether the response to a request is short enough for a label."""
+    return isinstance(request, KeyRequest | WatchRequest) or is_single_key_read(request)
+
+
 def label_of_response(record: ClientRecord) -> str:
     """Return a request's outcome, including the value for a read: `c2 done x=1`."""
-    is_about_a_key = isinstance(record.request, KeyRequest | WatchRequest)
     return (
         client_line(record)
-        if is_about_a_key
+        if is_about_a_key(record.request)
         else f"c{record.request_id} {outcome_text(record.outcome)}"
     )
 

@@ -13,9 +13,10 @@ Left out: full sentences. Those come from trace events, which know what happened
 
 from __future__ import annotations
 
+import re
 from dataclasses import fields
 
-from learnetcd.core.member.api_v3.v3_descriptions import describe_response_body
+from learnetcd.core.member.api_v3.v3_descriptions import describe_response, describe_response_body
 from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.command import Command, Expiry, UnknownCommand, decode_command
 from learnetcd.core.member.request import (
@@ -51,7 +52,7 @@ from learnetcd.core.raft.messages import (
 )
 from learnetcd.core.store import Event, Node, timestamp
 from learnetcd.core.tracing import member_name
-from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest
+from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk import Record
@@ -73,7 +74,7 @@ def command_text(command: Command | Expiry | V3Command | UnknownCommand) -> str:
         case Expiry(cutoff_ns):
             return f"expire by {time_text(cutoff_ns)}"
         case V3Command(request=V3Request(message=PutRequest())):
-            return str(command).removeprefix("put ")
+            return v3_request_text(command.request).removeprefix("put ")
         case V3Command(request=V3Request(message=DeleteRangeRequest())):
             return f"-{str(command).removeprefix('delete ')}"
         case V3Command():
@@ -122,6 +123,17 @@ def key_request_text(request: KeyRequest) -> str:
             return f"get {key}{options}"
 
 
+def v3_request_text(request: V3Request) -> str:
+    """Format a v3 request. As in v2, a put without a value shows only the key."""
+    match request.message:
+        case PutRequest(value=b""):
+            return str(request).replace('=""', "", 1)
+        case RangeRequest(serializable=True):
+            return f"{request} (serializable)"
+        case _:
+            return str(request)
+
+
 def key_text(key: str) -> str:
     """A key without its leading slash. The root is shown as `/`."""
     return key.lstrip("/") or "/"
@@ -152,8 +164,8 @@ def request_text(request: Request) -> str:
     """A request: `put x=1`, `get x (quorum)`, `change +S4`."""
     if isinstance(request, MembershipRequest):
         return f"change {change_text(request.change)}"
-    if isinstance(request, V3Request) and getattr(request.message, "serializable", False):
-        return f"{request} (serializable)"
+    if isinstance(request, V3Request):
+        return v3_request_text(request)
     if not isinstance(request, KeyRequest):
         return str(request)
     key = key_text(request.path)
@@ -179,12 +191,28 @@ def node_text(node: Node) -> str:
 
 def response_text(request: Request, response: MemberResponse) -> str:
     """A response: `done at etcd index 2`, `x=B at etcd index 2`, `rejected, ...`."""
+    if isinstance(response, V3MemberResponse) and response.refused is None:
+        return re.sub(r"^ok\b", "done", v3_response_text(request, response))
     if response.event is None or response.outcome is not Outcome.DONE:
         return str(response)
     result = response.outcome.text
     if isinstance(request, KeyRequest) and request.method is Method.GET:
         result = node_text(response.event.node)
     return f"{result} at etcd index {response.etcd_index}"
+
+
+def v3_response_text(request: Request, response: V3MemberResponse) -> str:
+    """A successful v3 response: `ok at revision 2`, `x=B at revision 3`, `not found at ...`."""
+    text = describe_response(response.response)
+    return re.sub("^0 keys", "not found", text) if is_single_key_read(request) else text
+
+
+def is_single_key_read(request: Request) -> bool:
+    """Whether this is a v3 read of one key's latest value."""
+    message = request.message if isinstance(request, V3Request) else None
+    return isinstance(message, RangeRequest) and not (
+        message.range_end or message.revision or message.count_only
+    )
 
 
 def outcome_text(outcome: str) -> str:

@@ -14,6 +14,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.command import Expiry
 from learnetcd.core.member.request import KeyRequest
 from learnetcd.core.tracing import TraceEvent, join_member_names, member_name
@@ -104,7 +105,7 @@ def _to_short_notation(event: TraceEvent) -> TraceEvent:
             )
         case RequestReceived() | RequestTimedOut() | WatchBegan():
             return replace(event, request=request_text(event.request))  # type: ignore[arg-type]  # see above
-        case EntryApplied(command=KeyRequest() as command):
+        case EntryApplied(command=KeyRequest() | V3Request() as command):
             return replace(event, command=request_text(command))
         case DeadlineSet() | WatcherTold():
             return replace(event, key=key_text(event.key))

@@ -51,7 +51,8 @@ class Block(NamedTuple):
 def generate_lecture_text(chapter: Chapter) -> str:
     """Return the text of the lecture file."""
     title = chapter.title
-    head = [f"title: {title}", f"minutes: {MINUTES}", "", f"card: {title}", f"- {chapter.summary}"]
+    head = [f"title: {title}", f"minutes: {MINUTES}", "api: v3", ""]
+    head += [f"card: {title}", f"- {chapter.summary}"]
     end = ["card: Summary", *(f"- {statement.text}" for statement in chapter.statements)]
     blocks = [*extract_blocks(chapter)]
     quizzes = [block for block in blocks if block.is_quiz][:QUIZZES]

@@ -2,6 +2,7 @@
 
     title: Leader election
     minutes: 6
+    api: v3
 
     card: Leader election
     - Three equal members: which one becomes the leader?
@@ -48,6 +49,7 @@ from learnetcd.session.controller.lists import LISTS
 from learnetcd.simulator.language import conditions, scene_commands, scene_file
 from learnetcd.simulator.language.caption_line import parse_caption
 from learnetcd.simulator.language.free_text import is_decoration, without_comment
+from learnetcd.simulator.setup import V2, V3
 from learnetcd.text import normalize_newlines, printable
 from learnetcd_lectures.room import Question
 from learnetcd_lessons.checks.beliefs import BELIEFS
@@ -56,7 +58,7 @@ from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.grading.answer_sheet import shuffled_options
 from learnetcd_tui.narrate import parse_keys
 
-HEADER_KEYWORDS = ("title", "minutes")
+HEADER_KEYWORDS = ("title", "minutes", "api")
 SCENE_KEYWORDS = ("picture", "question")
 PART_KEYWORDS = ("card", "scene", *SCENE_KEYWORDS, "ask", "why", "quiz")
 KEYWORD_LINE = re.compile(r"(\w+):(?: (.*))?")
@@ -166,6 +168,8 @@ class ScenePart(ClusterPart):
     scene: str = ""
     picture: str = ""
     """The picture that replaces the scene's own."""
+    uses_v2: bool = False
+    """Whether a bundled scene opens with `api v2`, as all did before lectures had an `api` line."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -253,7 +257,23 @@ def parse(name: str, text: str) -> Lecture:
         errors.append((len(lines), "the lecture has no card or scene."))
     if errors:
         raise InvalidLectureError(name, sorted(errors))
+    if head.get("api") != V3:
+        parts = [*keep_scenes_on_v2(parts)]
     return Lecture(name, head["title"], int(head.get("minutes", "10")), tuple(parts), text)
+
+
+def keep_scenes_on_v2(parts: Sequence[Part]) -> Iterator[Part]:
+    """Mark the scenes of a lecture that lacks `api: v3`.
+
+    If it sends v3 requests, it was written for those scenes of the chapters that always used v3.
+    """
+    lines = [line.line for part in parts if isinstance(part, ActionPart) for line in part.actions]
+    sends_v3 = any(re.search(r"(?:^|: )(?:v3|kubectl) ", line) for line in lines)
+    for part in parts:
+        if isinstance(part, ScenePart) and not (sends_v3 and part.scene[:1].isdigit()):
+            yield replace(part, uses_v2=True)
+        else:
+            yield part
 
 
 def normalize_line(line: str) -> str:
@@ -274,7 +294,7 @@ def normalize_line(line: str) -> str:
     keyword = found[1].lower()
     value = (
         without_comment(found[2])
-        if keyword in ("minutes", "scene", "picture", "quiz")
+        if keyword in ("minutes", "api", "scene", "picture", "quiz")
         else found[2]
     )
     return f"{keyword}: {value}".rstrip()
@@ -300,6 +320,8 @@ def read_header(keyword: str, value: str, *, begun: bool) -> str:
         raise UserError(f"`{keyword}:` must come before the first card or scene.")
     if not value:
         raise UserError(f"`{keyword}:` has no value.")
+    if keyword == "api" and value not in (V2, V3):
+        raise unknown_name_error("API", value, (V2, V3))
     if keyword == "minutes" and not (value.isdecimal() and 0 < int(value) <= 600):
         raise UserError(f"`minutes:` must be an integer from 1 to 600, not {value!r}.")
     return value

@@ -153,7 +153,9 @@ class Presentation:
         if isinstance(part, ScenePart):
             picture = self.controller.stage.chosen_picture if part is self._scene else ""
             self._scene = part
-            self.controller.set_session(open_scene(part.scene, Path(self.record.folder)))
+            self.controller.set_session(
+                open_scene(part.scene, Path(self.record.folder), uses_v2=part.uses_v2)
+            )
             self.controller.notice = ""  # it would reveal what the class should guess
             if picture:  # going back replays the scene, which must not undo a switch
                 self.controller.stage.show(picture)

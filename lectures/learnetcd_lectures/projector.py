@@ -124,8 +124,8 @@ def preview_next_stage(presentation: Presentation) -> dict[str, Any] | None:
 
 def replay(parts: Sequence[Part], folder: Path) -> Session:
     """The run after the first parts of a scene."""
-    scene = next(part.scene for part in parts if isinstance(part, ScenePart))
-    controller = Controller(open_scene(scene, folder))
+    scene = next(part for part in parts if isinstance(part, ScenePart))
+    controller = Controller(open_scene(scene.scene, folder, uses_v2=scene.uses_v2))
     for part in parts:
         if isinstance(part, ActionPart):
             perform(controller, part)

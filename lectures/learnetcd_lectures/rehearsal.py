@@ -29,8 +29,10 @@ from learnetcd.simulator.language.scene_runner import (
     find_mismatch,
     find_state_mismatch,
     find_verdict_mismatch,
+    start_scene,
 )
 from learnetcd.simulator.language.storyboard import Storyboard
+from learnetcd.simulator.setup import V2
 from learnetcd_lectures.lecture import (
     ActionPart,
     AnswerPart,
@@ -101,16 +103,21 @@ class RehearsedLecture:
         )
 
 
-def open_scene(name: str, folder: Path) -> Session:
+def open_scene(name: str, folder: Path, *, uses_v2: bool = False) -> Session:
     """Open a scene from the library, a chapter (`13 first-start`), or the lecture's folder."""
     number, _, scene = name.partition(" ")
     if number.isdigit() and scene:
-        return open_scene_session(chapter_by_number(int(number)).scene(scene))
-    is_file = name not in library.scene_names() and "." in name
-    try:
-        return open_scene_session(library.load_scene(str(folder / name) if is_file else name))
-    except OSError as error:
-        raise UserError(f"{folder / name} cannot be read: {error.strerror}.") from None
+        bundled = chapter_by_number(int(number)).scene(scene)
+    elif name in library.scene_names() or "." not in name:
+        bundled = library.load_scene(name)
+    else:
+        try:
+            return open_scene_session(library.load_scene(str(folder / name)))
+        except OSError as error:
+            raise UserError(f"{folder / name} cannot be read: {error.strerror}.") from None
+    on_v2 = replace(bundled, setup=replace(bundled.setup, api=V2))
+    can_use_v2 = uses_v2 and not start_scene(on_v2)[1]  # `start` may have options of v3
+    return open_scene_session(on_v2 if can_use_v2 else bundled)
 
 
 def ignore_display_effects(key: Key) -> None:
@@ -214,7 +221,7 @@ class Rehearsal:
             self.close_question(part.number)
         match part:
             case ScenePart(scene=scene):
-                self.runs.append(open_scene(scene, self.folder))
+                self.runs.append(open_scene(scene, self.folder, uses_v2=part.uses_v2))
                 self.controller, self.stage = Controller(self.runs[-1]), Stage(self.runs[-1])
                 self.writer = StoryboardWriter(self.runs[-1], part)
                 self.storyboards.append([])

@@ -159,3 +159,10 @@ def test_a_new_lecture_never_overwrites_an_existing_file(
     assert f"`learnetcd class {tmp_path / 'mine.txt'}`" in capsys.readouterr().out
     with pytest.raises(UserError, match="already exists"):
         create_lecture_file(None, tmp_path / "copy.txt")
+
+
+@pytest.mark.parametrize(("header", "api"), [("", "v2"), ("api: v3\n", "v3")])
+def test_a_lecture_without_an_api_line_keeps_its_scenes_on_v2(header: str, api: str):
+    text = f"title: Mine\n{header}scene: cut-leader\nput S1 y=2\nsettle\n"
+    [run] = rehearse(parse("mine", f"{text}? S1 applied {api} x=1 and S1 applied {api} y=2")).runs
+    assert run.history.timeline.setup.api == api

@@ -56,7 +56,7 @@ def test_a_put_value_is_parsed_as_intended(typed: str, value: str):
             "prevValue=0",
             "prev-index:3",
         ),
-        *("prev_exist:false", "prev_exist", "refresh", "dir:on", "lease:7", "as:alice"),
+        *("prev_exist:false", "prev_exist", "refresh", "dir:on", "lease=7", "as=alice"),
     ],
 )
 def test_mistyped_option_after_a_value_is_rejected_unless_escaped(verb: str, near_miss: str):

@@ -150,9 +150,10 @@ class StoreRestored(TraceEvent):
     landmark: ClassVar[bool] = True
 
     def sentence(self, me: str, name: Name = member_name) -> str:
+        v2_index = f" (etcd index {self.etcd_index})" if self.etcd_index else ""
         return (
-            f"{me} has saved the snapshot at index {self.index} and restores its store from it "
-            f"(etcd index {self.etcd_index})."
+            f"{me} has saved the snapshot at index {self.index} and restores its store from it"
+            f"{v2_index}."
         )
 
 

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from functools import cached_property, partial
 
-from learnetcd.core.member.api_v3.v3_descriptions import describe_response, describe_response_body
+from learnetcd.core.member.api_v3.v3_descriptions import describe_response_body
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Outcome, V3MemberResponse
 from learnetcd.core.raft.entry import NO_MEMBER
@@ -46,6 +46,7 @@ from learnetcd.simulator.formatting import (
     message_text,
     notifications_text,
     request_text,
+    v3_response_text,
 )
 from learnetcd.simulator.machine import NORMAL_RATE
 from learnetcd.simulator.network import Packet
@@ -325,7 +326,11 @@ def result_text(record: ClientRecord) -> str:
         if not response.refused and (revision := requested_revision(record)):
             # The header has the current revision, at which the value may be different.
             return f"{describe_response_body(response.response)} at revision {revision}"
-        text = str(response.refused) if response.refused else describe_response(response.response)
+        text = (
+            str(response.refused)
+            if response.refused
+            else v3_response_text(record.request, response)
+        )
         return text.removeprefix("ok ")  # "done" is shown next to it
     if response.error is not None:
         return f"{response.error.code} {response.error.message}"

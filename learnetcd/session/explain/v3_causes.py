@@ -81,11 +81,9 @@ def explain_v3_response(
                 LESSOR,
             )
     elif isinstance(message, RangeRequest) and message.serializable:
-        yield (
-            "+",
-            f"it was served from {name}'s local store, so it may be stale",
-            "etcd v3: serializable",
-        )
+        yield "+", f"it was served from {name}'s local store", "etcd v3: serializable"
+        yield "-", f"the result may be stale: {name} cannot tell if it is behind", "Thesis §6.4"
+        yield "~", "every member returns the latest value", "false: Raft §8"
     else:
         text = "a quorum confirmed the leader, and the read index has been applied"
         yield "+", text, "Thesis §6.4"

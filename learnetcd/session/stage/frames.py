@@ -7,6 +7,7 @@ requests of the clients.
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_left
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
@@ -48,7 +49,13 @@ from learnetcd.session.stage.model import (
 )
 from learnetcd.session.views import ClientView, ClusterView, Mark, MemberView
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import message_name, message_text, payload_text, request_text
+from learnetcd.simulator.formatting import (
+    is_single_key_read,
+    message_name,
+    message_text,
+    payload_text,
+    request_text,
+)
 from learnetcd.simulator.network import Packet
 from learnetcd.simulator.world import World
 
@@ -291,6 +298,8 @@ def client_from_record(record: ClientRecord) -> Client:
         state, response = outcome
     elif state == "ok" and (not has_content or request_text(request).startswith("put")):
         response = "OK"
+    elif is_single_key_read(request):
+        response = re.sub(r" at revision \d+$", "", response)
     read = _describe_object_read(record)
     found = record.answer.response if isinstance(record.answer, V3MemberResponse) else None
     if isinstance(found, CompactionResponse):

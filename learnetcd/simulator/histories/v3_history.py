@@ -32,35 +32,47 @@ from learnetcd.core.wire.rpcpb.kv import (
 from learnetcd.core.wire.rpcpb.values import KeyValue
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.histories.history import ApplyRecorder, KeyResponse, Operation, Value
+from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 from learnetcd.text import bytes_to_text
 
 
-def v3_histories(world: World, recorder: ApplyRecorder) -> dict[str, list[Operation]]:
-    """The v3 operations of a simulated run, for each key that can be checked independently."""
+def v3_histories(
+    world: World, recorder: ApplyRecorder, *, plain_reads: bool = False
+) -> dict[str, list[Operation]]:
+    """The v3 operations of a simulated run, for each key that can be checked independently.
+
+    Serializable reads are omitted unless `plain_reads` is set, because they may be stale.
+    """
+    has_v2 = any(isinstance(record.request, KeyRequest) for record in world.clients.values())
+    prefix = "v3 " if has_v2 or world.setup.api != V3 else ""
     by_key: dict[bytes, list[Operation]] = {}
     entangled: list[KeyRange] = []
     for record in world.clients.values():
         if not isinstance(record.request, V3Request):
             continue
-        translated = to_v2_request(record.request.message)
+        translated = to_v2_request(record.request.message, plain_reads=plain_reads)
         if translated is None:
             entangled += written_ranges(record.request.message)
             continue
         key, request = translated
         by_key.setdefault(key, []).extend(operations_of(record, request, recorder))
     return {
-        f"v3 {bytes_to_text(key)}": operations
+        f"{prefix}{bytes_to_text(key)}": operations
         for key, operations in by_key.items()
         if not any(key in keys for keys in entangled)
     }
 
 
-def to_v2_request(message: Message) -> tuple[bytes, KeyRequest] | None:
+def to_v2_request(
+    message: Message, *, plain_reads: bool = False
+) -> tuple[bytes, KeyRequest] | None:
     """A request's key and its v2 equivalent, or None if it has no equivalent."""
     match message:
         case RangeRequest(key=key, range_end=b"", revision=0, serializable=False):
             return key, KeyRequest(Method.GET, bytes_to_text(key), read=ReadKind.INDEX)
+        case RangeRequest(key=key, range_end=b"", revision=0) if plain_reads:
+            return key, KeyRequest(Method.GET, bytes_to_text(key))
         case PutRequest(key=key, value=value, lease=0, ignore_value=False):
             return key, KeyRequest(Method.PUT, bytes_to_text(key), bytes_to_text(value))
         case DeleteRangeRequest(key=key, range_end=b""):

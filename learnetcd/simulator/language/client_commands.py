@@ -11,6 +11,7 @@ from typing import Any
 from learnetcd.core.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, ReadKind, Request
 from learnetcd.core.mvcc.access import make_caller
+from learnetcd.core.mvcc.account_rules import ANONYMOUS
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange, Transition
 from learnetcd.errors import UserError
 from learnetcd.simulator.decisions import Cancel, Decision, Submit
@@ -83,7 +84,7 @@ def plan_v3_request(member: int, message: LoggedRequest | UnloggedRequest, user:
     """Plan to send a v3 request to a member."""
 
     def plan(world: World) -> list[Decision]:
-        caller = make_caller(world.member(member).v3.store.accounts, user)
+        caller = make_caller(world.member(member).v3.store.accounts, user) if user else ANONYMOUS
         return [Submit(member, world.clients.last_id + 1, V3Request(message, caller))]
 
     return plan

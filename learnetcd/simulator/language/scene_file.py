@@ -48,7 +48,7 @@ from learnetcd.simulator.language.caption_line import parse_caption
 from learnetcd.simulator.language.free_text import is_decoration, without_comment
 from learnetcd.simulator.language.goal_line import Goal, parse_goal
 from learnetcd.simulator.language.scene_commands import SceneCommand
-from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.setup import V2, Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.text import normalize_newlines, printable
 
@@ -217,7 +217,7 @@ def parse(name: str, text: str) -> Scene:
         title=header.values.get("title", ""),
         picture=header.values.get("picture", ""),
         question=header.values.get("question", ""),
-        stage_title=header.values.get("stage-title", ""),
+        stage_title=header.stage_title(),
         goals=tuple(header.goals),
     )
 
@@ -346,6 +346,13 @@ class _Header:
             if value not in step_sizes:
                 raise UserError(f"The step size must be 'effect' or 'message', found {value!r}.")
             self.step_size = step_sizes[value]
+
+    def stage_title(self) -> str:
+        """The title on the stage, if it differs from `title`. It says so if the subject is v2."""
+        title = self.values.get("stage-title") or self.values.get("title", "")
+        if "v2" not in title and any(line.split() == ["api", V2] for _, line in self.setup):
+            return f"{title} (v2 API)" if title else "The v2 API"
+        return self.values.get("stage-title", "")
 
     def check(self) -> None:
         if "claim" not in self.values:

@@ -34,6 +34,7 @@ from learnetcd.session.stage.pictures.picture import BeatContext, Picture
 from learnetcd.session.stage.pictures.wal import WalContents, has_torn_record, read_wal
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.disks.disk_faults import SOUND
+from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
 MIN_COLUMNS, MAX_COLUMNS = 4, 7
@@ -170,9 +171,13 @@ class DiskDrawing:
         has_crashed = self.world.machine(self.id).incarnation > 1
         if has_crashed and indexes[:1] == [self.wal.replaced_index + 1]:
             return Text(f"replayed up to {applied}", "active")
-        if row != "v2 store" and not memory.v3.store.is_new:
+        if row != "v2 store" and not memory.v3.store.is_new and not self._is_about_raft():
             return Text(f"revision {memory.v3.store.revision}", "good")
         return self._note_if_room(applied, Text(f"applied up to {applied}", "good"))
+
+    def _is_about_raft(self) -> bool:
+        """Whether the run follows the Raft paper, which has log indexes but no revisions."""
+        return self.world.setup.api == V3 and self.world.setup.profile == "paper"
 
     # -- disk -----------------------------------------------------------------------------------
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
 from learnetcd.core.member.command import Command, decode_command
-from learnetcd.core.member.request import KeyRequest, Method, Outcome, ReadKind, V3MemberResponse
+from learnetcd.core.member.request import KeyRequest, Method, Outcome, V3MemberResponse
 from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.clients import ClientRecord
@@ -17,7 +17,6 @@ from learnetcd.simulator.histories import history, v3_history
 from learnetcd.simulator.histories.history import KeyResponse, Operation
 from learnetcd.simulator.world import World
 from learnetcd.simulator.world_queries import running_members
-from learnetcd.text import bytes_to_text
 
 RECENT = 40
 """How many requests, and how many log entries, are examined."""
@@ -156,15 +155,11 @@ def _to_checkable_request(
     message: RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest,
 ) -> KeyRequest | None:
     """Like `to_v2_request`, but a serializable read is included, to show whether it is stale."""
-    if isinstance(message, RangeRequest):
-        is_partial = message.keys_only or message.count_only
-        if message.range_end or message.revision or is_partial or not message.key:
-            return None
-        kind = ReadKind.LOCAL if message.serializable else ReadKind.INDEX
-        return KeyRequest(Method.GET, bytes_to_text(message.key), read=kind)
+    if isinstance(message, RangeRequest) and (message.keys_only or message.count_only):
+        return None
     keys = message.compare if isinstance(message, TxnRequest) else (message,)
-    translated = v3_history.to_v2_request(message) if all(part.key for part in keys) else None
-    return translated[1] if translated else None
+    translated = v3_history.to_v2_request(message, plain_reads=True)
+    return translated[1] if translated and all(part.key for part in keys) else None
 
 
 def may_change_key(other: Call, call: Call) -> bool:
