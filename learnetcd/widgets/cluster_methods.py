@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import sys
 import warnings
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from threading import RLock
 
@@ -219,7 +219,9 @@ class ClusterMethods:
             before = self.view()
             lines = self.bridge.controller.prompt.run(require_str(line, "A command"))
             self._refresh(before)
-            self._report_other_store(before)
+            self._print_note(
+                text for kind, text, _ in lines if kind == "hint" and "v2 store" in text
+            )
         return Output("\n".join(text for kind, text, _ in lines if kind in ("output", "error")))
 
     def delete(self, member: int | str, key: str) -> ActionResult:
@@ -297,18 +299,17 @@ class ClusterMethods:
             before = self.view()
             result = action(*arguments)
             self._refresh(before)
-            self._report_other_store(before)
+            if isinstance(result, int):
+                self._print_note([self.session.other_store_note(result)])
             after, sentences = self.view(), tuple[Narration, ...]()
             if after.step > before.step and after.branch == before.branch:
                 sentences = self.session.narration(before.step + 1, after.step)
             where = f"At step {after.step} of branch {after.branch}."
             return ActionResult(sentences, where, result if isinstance(result, int) else 0)
 
-    def _report_other_store(self, before: ClusterView) -> None:
-        """Explain a new read that looked in the wrong store. Its result stays as it is."""
-        known = {client.id for client in before.clients}
-        new = (client.id for client in self.view().clients if client.id not in known)
-        if note := next(filter(None, map(self.session.other_store_note, new)), ""):
+    def _print_note(self, notes: Iterable[str]) -> None:
+        """Explain a read that looked in the wrong store. Its result stays as it is."""
+        if note := next(filter(None, notes), ""):
             is_v2 = self.session.history.timeline.setup.api == V2
             print(f"Note: {note}{USE_V3 * is_v2}", file=sys.stderr)
 

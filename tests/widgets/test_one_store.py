@@ -98,6 +98,8 @@ def test_a_program_that_names_no_api_keeps_v2_and_learns_why_etcdctl_finds_nothi
     cluster.put(1, "x", "1")
     assert cluster.run_until("S1 applied x=1")
     assert [key.value for key in cluster.view().members[0].keyspace(9).keys] == ["1"]
+    assert cluster.etcdctl("get '' --prefix") == ""
+    assert "x is in the v2 store" in capsys.readouterr().err
     assert cluster.etcdctl("get x") == ""
     note = capsys.readouterr().err
     assert "x is in the v2 store" in note

@@ -6,6 +6,7 @@ cuts it short.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -304,7 +305,10 @@ class Player:
         if suitable and controller.member not in suitable and self.selected is None:
             controller.member = suitable[0]
         if key is KEYS_BY_NAME["P"]:
-            value = f"x={len(controller.session.view().clients) + 1}"
+            values = (
+                re.match(r"put x=(\d{1,9}) ", one.text) for one in controller.session.view().clients
+            )
+            value = f"x={max((int(found[1]) for found in values if found), default=0) + 1}"
             return replace(key, argument=value, prompt=f"type key=value, or just Enter for {value}")
         if key is KEYS_BY_NAME["C"] and len(members) > 1:
             others = "".join(str(member.id) for member in members if member.id != controller.member)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from learnetcd.session.stage import Frame
 
-FINISHED = "Tour complete. Try C for a partition, s for scenes and lessons, or I to inspect."
+FINISHED = "Tour complete. Try $ for etcdctl, C for a partition, or s for lessons."
 
 
 def next_tour_hint(frame: Frame) -> str:

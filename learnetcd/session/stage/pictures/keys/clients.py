@@ -10,6 +10,7 @@ from __future__ import annotations
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, WatchRequest
 from learnetcd.fast_dataclass import fast_dataclass
+from learnetcd.session.build_views.keyspace import client_nodes
 from learnetcd.session.stage.pictures.keys.exchanges import Exchange, exchange_from_record
 from learnetcd.session.stage.pictures.keys.versions import (
     SCAN_LIMIT,
@@ -84,7 +85,8 @@ def build_store_situation(situation: BeatContext) -> Run | None:
     ordered = sorted(records.values(), key=last_step)
     v3 = [record for record in ordered if isinstance(record.request, V3Request)]
     v2 = [record for record in ordered if isinstance(record.request, KeyRequest | WatchRequest)]
-    is_v2 = member.v3.store.revision == 1 and member.store.etcd_index > 0
+    # A real member's v2 store also holds the membership, so its index is never 0.
+    is_v2 = member.v3.store.revision == 1 and next(client_nodes(member.store), None) is not None
     if v2 or v3:
         is_v2 = not v3 or (bool(v2) and last_step(v2[-1]) > last_step(v3[-1]))
     store = V2Versions(member) if is_v2 else v3_versions(situation, member)
