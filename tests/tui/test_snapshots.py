@@ -54,7 +54,7 @@ def test_each_tab_at_80_columns(letter: str, name: str):
 def test_byte_panes_show_bytes_beside_their_meaning(
     keys: list[str], name: str, size: tuple[int, int]
 ):
-    session = Session.open("cut-leader")
+    session = Session.open("cut-leader", api="v2" if name == "keys" else "v3")
     session.put(1, "x", "5")
     session.forward()
     text = play(Application(Controller(session)), *keys, size=size)
@@ -73,7 +73,7 @@ def test_the_v3_store_pane_with_leases_watches_and_a_transaction(size: tuple[int
     for line in V3_STORE:
         session.act(f"v3 {line}")
         session.run_until("quiet")
-    text = play(Application(Controller(session)), "2", "k", "k", size=size)
+    text = play(Application(Controller(session)), "2", "k", size=size)
     assert_looks_like(f"v3-store-{size[0]}x{size[1]}", text)
 
 
@@ -82,7 +82,7 @@ def test_the_v3_store_pane_counts_the_keys_scrolled_out_of_view():
     for key in "abcdefghi":
         session.act(f"v3 put S1 {key}=1")
         session.run_until("quiet")
-    text = play(Application(Controller(session)), "k", "k", size=(80, 24))
+    text = play(Application(Controller(session)), "k", size=(80, 24))
     assert "↑ 4 more lines" in text
     assert [key for key in "abcdefghi" if f" {key} = 1" in text] == [*"efghi"]
 
@@ -90,7 +90,7 @@ def test_the_v3_store_pane_counts_the_keys_scrolled_out_of_view():
 def test_arrow_keys_go_back_through_the_versions_of_a_key():
     session = Session.open("v3-history")
     controller = Controller(session)
-    play(Application(controller), "k", "k", "down", "down", "question_mark", size=(80, 24))
+    play(Application(controller), "k", "down", "down", "question_mark", size=(80, 24))
     assert controller.explanation is not None
     assert controller.explanation.title == "Revision 3: put x=2."
 
@@ -124,7 +124,7 @@ def test_jump_mode_letters_match_their_snapshot():
         "Disk",
         "wIre",
         "Http",
-        "Keys",
+        "V3",
         "safE",
         "tAsks",
         "Next",
