@@ -34,7 +34,6 @@ class PlaygroundBridge(BrowserBridge):
                 session = self.controller.session.full()
                 if (changed := move_slider(session, name, value)) is not session:
                     self.controller.set_session(changed)
-                    self.stage.prompt.forget_scene_commands()
                 self.controller.notice = ""
                 return True
             case _:

@@ -1,18 +1,15 @@
 """The prompt bridge: runs the lines that are typed under the stage, and reports what they printed.
 
-A line is either for etcdctl's shell (`session.prompt`), or one of the scene commands that exercises
-use, such as `cut 1|23` and `v3 put S2 x=1`. `stage/types.d.ts` describes the report as
-`PromptState`, and `stage/prompt.js` draws it.
+A line is either for etcdctl's shell (`session.prompt`), or a scene command such as `cut 1|23`.
+`stage/types.d.ts` describes the report as `PromptState`, and `stage/prompt.js` draws it.
 """
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+from typing import Any
 
-from learnetcd.errors import UserError
 from learnetcd.session.controller.controller import Controller
-from learnetcd.session.prompt import PromptLine, is_scene_command
-from learnetcd.session.prompt.faults import ambiguity_note
+from learnetcd.session.prompt import PromptLine
 from learnetcd.session.prompt.tables import fit_tables
 from learnetcd.session.stage import Stage
 from learnetcd.session.transcript_format import COMMAND, INPUT, with_real_ids
@@ -23,15 +20,6 @@ MAX_LINES = 300
 
 
 PS1 = "$ "
-
-
-class Echo(NamedTuple):
-    """A line about a scene command. The run has only its decisions, so the shell can't print it."""
-
-    step: int
-    position: int
-    """The number of the shell's lines that precede it."""
-    line: PromptLine
 
 
 class PromptBridge:
@@ -46,7 +34,6 @@ class PromptBridge:
         self._typed_at = 0
         """The step at which the last line was typed."""
         self._history: list[str] = []
-        self._echoes: list[Echo] = []
         self._completions: tuple[str, ...] = ()
 
     def offer_transcript(self, transcript: Transcript) -> None:
@@ -66,16 +53,7 @@ class PromptBridge:
         self.is_open = True
         if line.strip() not in ("", "^C", "^Z", "^D", *self._history[-1:]):
             self._history.append(line)
-        prompt = self._controller.prompt
-        self._echoes = [echo for echo in self._echoes if echo.step <= self._step]
-        if prompt.ps1 == PS1 and is_scene_command(line):
-            self._run_scene_command(line)
-        else:
-            prompt.run(line)
-
-    def forget_scene_commands(self) -> None:
-        """Stop showing the scene commands that were typed for a cluster that has been replaced."""
-        self._echoes = []
+        self._controller.prompt.enter(line)
 
     def run_next_command(self) -> bool:
         """Run the transcript's next command; return False if there is none to run."""
@@ -92,10 +70,7 @@ class PromptBridge:
     def state(self) -> dict[str, Any]:
         """What the prompt shows now."""
         prompt = self._controller.prompt
-        lines, step = list(prompt.lines()), self._step
-        for echo in reversed(self._echoes):
-            if echo.step <= step and echo.position <= len(lines):
-                lines.insert(echo.position, echo.line)
+        lines = prompt.displayed_lines()
         position, ids = self._progress()
         commands = (line.removeprefix(INPUT) for line in self._transcript.commands)
         return {
@@ -127,16 +102,6 @@ class PromptBridge:
             return False
         line, is_reading = self._transcript.commands[position], self._controller.prompt.ps1 != PS1
         return bool(COMMAND.match(line)) or line.startswith(INPUT) == is_reading
-
-    def _run_scene_command(self, line: str) -> None:
-        position = len(self._controller.prompt.lines())
-        printed = [PromptLine("command", line, PS1)]
-        try:
-            self._controller.session.full().act(line)
-            printed += [PromptLine("hint", note)] if (note := ambiguity_note(line)) else []
-        except UserError as error:
-            printed.append(PromptLine("error", str(error)))
-        self._echoes += (Echo(self._step, position, text) for text in printed)
 
 
 def _line_state(line: PromptLine) -> dict[str, str]:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.session.prompt import completion
+from learnetcd.session.prompt import completion, faults
 from learnetcd.session.prompt.follower import shell_at, shell_through
 from learnetcd.session.prompt.shell import PS1
 from learnetcd.session.prompt.streams import PromptLine
@@ -17,6 +18,16 @@ from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import Decision, PassTime, TypeLine
 
 
+class Echo(NamedTuple):
+    """A line about a scene command. The run has only its decisions, so the shell can't print it."""
+
+    history: History
+    step: int
+    position: int
+    """The number of the shell's lines that precede it."""
+    line: PromptLine
+
+
 class Prompt:
     """A command line for the cluster of a session."""
 
@@ -24,6 +35,7 @@ class Prompt:
         """Attach to a session, whose run may already contain typed lines."""
         self.session = session
         self._typed: list[str] = []
+        self._echoes: list[Echo] = []
 
     @property
     def is_available(self) -> bool:
@@ -50,6 +62,32 @@ class Prompt:
                 if text.strip() not in ("", INTERRUPT, SUSPEND, END_OF_INPUT, *self._typed[-1:]):
                     self._typed.append(text)
             return tuple(transcript.lines[known:])
+
+    def enter(self, line: str) -> None:
+        """Run a line that was typed under a picture, where it may also be a scene command."""
+        session = self.session.full()
+        timeline = session.history.timeline
+        self._echoes = [echo for echo in self._echoes if echo.step <= timeline.step]
+        if self.ps1 != PS1 or not faults.is_scene_command(line):
+            self.run(line)
+            return
+        position, printed = len(self.lines()), [PromptLine("command", line, PS1)]
+        try:
+            session.act(line)
+            printed += [PromptLine("hint", note)] if (note := faults.ambiguity_note(line)) else []
+        except UserError as error:
+            printed.append(PromptLine("error", str(error)))
+        self._echoes += (Echo(session.history, timeline.step, position, text) for text in printed)
+        self._typed += [] if line in self._typed[-1:] else [line]
+
+    def displayed_lines(self, step: int | None = None) -> tuple[PromptLine, ...]:
+        """Like `lines_at`, with the scene commands that `enter` has run."""
+        lines, history = list(self.lines_at(step)), self.session.full().history
+        step = history.timeline.step if step is None else step
+        for echo in reversed(self._echoes):
+            if echo.history is history and echo.step <= step and echo.position <= len(lines):
+                lines.insert(echo.position, echo.line)
+        return tuple(lines)
 
     def interrupt(self) -> tuple[PromptLine, ...]:
         """Press Ctrl+C, which abandons an unfinished command or stops the latest job."""

@@ -158,12 +158,12 @@ def commands_in(script: Script) -> list[Command]:
     return found
 
 
-def _check_expansions(word: Word, *, is_value: bool = False) -> None:
+def _check_expansions(word: Word, text: str = "", *, is_value: bool = False) -> None:
     """Refuse braces and tildes. Bash does not expand braces in the value of an assignment."""
     bare = "".join("…" if part.is_quoted or part.kind != "text" else part.text for part in word)
     if not is_value and (braces := re.search(r"\{.*,.*\}|\{[-+\w]+\.\.[-+\w.]+\}", bare)):
         advice = "To count, use `$(seq 1 3)`." if ".." in braces[0] else AS_TEXT
-        raise UnsupportedError(f"brace expansion: {braces[0]}", advice)
+        raise UnsupportedError(f"brace expansion: {text}", advice)
     if re.match(r"(.*:)?~" if is_value else rf"({NAME}=(.*:)?)?~", bare):
         raise UnsupportedError("tilde expansion: ~", AS_TEXT)
 
@@ -321,8 +321,8 @@ class _Parser:
 
     def word(self) -> Word:
         self.take("")
-        word = self.adjacent_word()
-        _check_expansions(word)
+        start, word = self.at, self.adjacent_word()
+        _check_expansions(word, self.text[start : self.at])
         return word
 
     def adjacent_word(self) -> Word:

@@ -6,7 +6,6 @@ from dataclasses import replace
 import pytest
 
 from learnetcd.session.prompt import Prompt, PromptLine, hints, is_scene_command
-from learnetcd.session.prompt.faults import ambiguity_note
 from learnetcd.session.prompt.tables import fit_tables
 from learnetcd.session.session import Session
 from learnetcd.simulator.decisions import TypeLine
@@ -76,6 +75,7 @@ def test_tls_gets_one_note(prompt):
         ("# etcdctl get a", "is a comment"),
         ("get a*", "no wildcards"),
         ("get a -w json | jq .", "grep and cut"),
+        ("watch -n1 etcdctl get a", "To repeat a command"),
         ("awk 1", "sort, uniq"),
         ("sudo systemctl stop etcd", "`crash S1`"),
         ("etcdutl snapshot status f", "real machine"),
@@ -107,10 +107,19 @@ def test_etcdctl_is_not_mistaken_for_a_scene_command(line):
     assert not is_scene_command(line)
 
 
-def test_a_scene_command_that_etcdctl_would_accept_says_how_it_was_read():
-    assert is_scene_command("get S1 x")
-    assert "etcdctl get S1" in ambiguity_note("get S1 x")
+def test_a_scene_command_that_etcdctl_would_accept_says_how_it_was_read(prompt):
+    prompt.enter("get S1 x")
+    assert "etcdctl get S1" in prompt.displayed_lines()[-1].text
     assert not is_scene_command("etcdctl get S1 x")
+
+
+def test_an_entered_fault_is_displayed_and_can_be_recalled(prompt):
+    prompt.enter("crash S1")
+    prompt.enter("crash S1")
+    assert texts(prompt.displayed_lines()[2:], "command", "error") == [
+        *("crash S1", "crash S1", "S1 is down. Restart it first.")
+    ]
+    assert prompt.history[-1] == "crash S1"
 
 
 def test_faults_are_commands_of_the_shell(session, prompt):

@@ -208,14 +208,8 @@ class Player:
         """Type a line at the prompt. If it waits for a second or more, replay that wait."""
         timeline = self.controller.session.full().history.timeline
         step, started_at = timeline.step, timeline.world.now
-        from learnetcd.session.prompt import faults  # lazy: it needs `ctl`
-
-        prompt, session = self.controller.prompt, self.controller.session.full()
-        is_scene_line = prompt.ps1 == "$ " and faults.is_scene_command(line)
-        if not self.move(lambda: session.act(line) if is_scene_line else prompt.run(line)):
+        if not self.move(lambda: self.controller.prompt.enter(line)):
             return
-        if is_scene_line:
-            self.controller.notice = faults.ambiguity_note(line)
         view = self.stage.view()
         self.is_touring, self._animates_next = False, view.beat.first > step
         if self.animates and timeline.world.now - started_at >= 1000:
