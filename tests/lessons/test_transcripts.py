@@ -25,6 +25,7 @@ GOAL_SOLUTIONS = {
     "10-3": ["etcdctl txn -i", 'mod("web") = "6"', "", "put web a,b,c,d", "", ""],
     "11-1": ["watch msg --rev=2", "watch --prefix web/", "put web/a 1"],
     "15-1": ["id=$(lease grant 5 | cut -d' ' -f2)", "put --lease=$id x 1", "sleep 6", "get x"],
+    "15-3": ["Oak$ etcdctl put prices friday"],
 }
 """What reaches all goals of a transcript, after its own commands."""
 
@@ -162,4 +163,5 @@ def test_an_exercise_is_solved_by_typing_its_commands_at_the_prompt(number: int,
     assert script["prompt"]["is_open"]
     _, mistake, *echoed = script["prompt"]["lines"]
     assert mistake["kind"] == "error"
-    assert [line["text"] for line in echoed] == [f"$ {line}" for line in commands]
+    typed = [line["text"].removeprefix("$ ") for line in echoed if line["kind"] == "command"]
+    assert typed == commands

@@ -75,7 +75,7 @@ def check_delayed_write(run: Run) -> str:
             case V3Request(LeaseRevokeRequest()):
                 is_revoked = True
     if not sent:
-        return "Oak has not sent its v3 write of prices=oak yet."
+        return "Oak has not sent its write of prices=oak yet."
     if not run.world.alive_ids:
         return "No member is running."
     history = run.world.member(newest_member(run)).v3.store.keys.history(b"lock")
@@ -109,8 +109,7 @@ def check_write_overtaken(run: Run, sent: list[ClientRecord], expired_at: int, a
     if not prices:
         return "Elm holds the lock, but its write of prices=elm has not been acknowledged yet."
     if prices[-1].asked_in < locks[0].answered_in:
-        wait = f"run until answered c{locks[0].request_id}"
-        return f"Elm wrote before it knew that it had the lock. Make it wait: `{wait}`."
+        return "Elm wrote before it knew that it had the lock. Make it wait for the response."
     if value_at(run, newest_member(run), "prices") != "oak":
         return "The final prices are Elm's. Oak's write must be applied after them."
     return ""

@@ -33,8 +33,8 @@ LATE_WRITE_HINTS = Hints(
     question="Oak's request leaves in time. Where could it spend the next five seconds?",
     rule="A follower forwards writes to the leader. Raft §2: the network can delay any message for "
     "any length of time.",
-    near_solution="Send Oak's write to a follower, and hold the message that forwards it to the "
-    "leader. Release it after Elm has written.",
+    near_solution="Send Oak's write to a follower, and delay the message that forwards it to the "
+    "leader until Elm has written.",
 )
 
 DELAYED_WRITE = MakeIt(
@@ -46,11 +46,11 @@ Oak holds the key `lock`, with a five-second lease. Oak never pauses, and sends 
 still holds the lock. After the lease expires, Elm acquires the lock, waits for the response, and
 writes its own prices. Make the final value `prices=oak` anyway. S1 is the leader.
 
-    v3 put S1 prices=oak                              Oak's write; any member will do
-    v3 txn S1 if version(lock)=0 then put lock=elm    Elm acquires the lock
-    v3 put S1 prices=elm                              Elm's write
-    hold S2>S1, release S2>S1                         delay a link's oldest message, and let it go
-    run 6 s, run 100 ms                               let time pass
+    Oak$ etcdctl --endpoints=S1 put prices oak    Oak's write; any member will do
+    Elm$ etcdctl put lock elm                     Elm takes the lock, once it is free
+    Elm$ etcdctl put prices elm                   Elm's write
+    delay S2>S1 20000 20000                       messages from S2 to S1 take 20 seconds
+    sleep 6                                       let time pass
 """,
     hints=LATE_WRITE_HINTS,
     goal=check_delayed_write,
