@@ -1,6 +1,7 @@
 """The chapters' transcripts run in place: the prompt prints what the text says."""
 
 import json
+import re
 from dataclasses import asdict, replace
 
 import pytest
@@ -21,9 +22,9 @@ TRANSCRIPTS = {
 }
 
 GOAL_SOLUTIONS = {
-    "10-2": ["get web --rev=3", "get web --rev=9", "compaction 5", "get color --rev=4"],
-    "10-3": ["etcdctl txn -i", 'mod("web") = "6"', "", "put web a,b,c,d", "", ""],
-    "11-1": ["watch msg --rev=2", "watch --prefix web/", "put web/a 1"],
+    "10-2": ["get color --rev=2", "get web --rev=9", "compaction 5", "get color --rev=4"],
+    "10-3": ["etcdctl txn -i", 'mod("web") = "6"', "", "put web a+b+c", "", ""],
+    "11-1": ["watch color --rev=2", "watch --prefix web/", "put web/a 1"],
     "15-1": ["id=$(lease grant 5 | cut -d' ' -f2)", "put --lease=$id x 1", "sleep 6", "get x"],
     "15-3": ["Oak$ etcdctl put prices friday"],
 }
@@ -136,14 +137,14 @@ def test_a_page_opens_a_transcript_from_its_json(monkeypatch: pytest.MonkeyPatch
     in_page.reply(json.dumps({"cluster": 1, "transcript": asdict(transcript)}))
     message = {"stage": {"do": "run", "words": "get web"}}
     reply = json.loads(in_page.reply(json.dumps({"cluster": 1, "hears": message})))
-    assert reply["shown"]["stage"]["prompt"]["lines"][-1] == {"kind": "output", "text": "a,b"}
+    assert reply["shown"]["stage"]["prompt"]["lines"][-1] == {"kind": "output", "text": "a"}
 
 
 def test_a_notebook_opens_a_transcript_with_its_prompt():
     lesson = Lesson(10)
     prompt = lesson.transcript(1).shown["stage"]["prompt"]  # type: ignore[attr-defined]
     assert prompt["is_open"]
-    assert prompt["commands"][0] == "etcdctl put web a"
+    assert prompt["commands"][0] == "etcdctl put color red"
     assert "There is no transcript 99" in repr(lesson.transcript(99))
 
 
@@ -154,7 +155,7 @@ def test_an_exercise_is_solved_by_typing_its_commands_at_the_prompt(number: int,
     lesson = Lesson(number)
     bridge = lesson.open(name).bridge  # type: ignore[attr-defined]
     solution = lesson.chapter.text(f"{name}/solution.txt").splitlines()
-    commands = [line for line in solution if not line.startswith("#")]
+    commands = [line.lstrip("> ") for line in solution if not line.startswith("#")]
     for line in ("v3 pot S1 x=1", *commands):
         assert not bridge.stage.script()["goals"][0]["is_reached"]
         type_line(bridge, line)
@@ -163,5 +164,5 @@ def test_an_exercise_is_solved_by_typing_its_commands_at_the_prompt(number: int,
     assert script["prompt"]["is_open"]
     _, mistake, *echoed = script["prompt"]["lines"]
     assert mistake["kind"] == "error"
-    typed = [line["text"].removeprefix("$ ") for line in echoed if line["kind"] == "command"]
-    assert typed == commands
+    typed = [line["text"] for line in echoed if line["kind"] == "command"]
+    assert [re.sub(r"^(\$|\w+ \w+>) ", "", line) for line in typed] == commands

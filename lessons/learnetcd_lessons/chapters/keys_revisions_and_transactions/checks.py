@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
-from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
+from learnetcd.core.member.command import decode_command
 from learnetcd.core.member.request import KeyRequest, Outcome, V3MemberResponse
 from learnetcd.core.store.errors import KEY_EXISTS
 from learnetcd.core.wire.rpcpb.kv import CompareResult, CompareTarget, TxnRequest, TxnResponse
@@ -17,6 +18,7 @@ ACCOUNTS = (b"ann", b"ben")
 AMOUNT = 7
 OTHER_CHANGES = ((100, 0), (0, 100), (-5, 0))
 """What the other clients in the scenarios do to the two balances."""
+FIRST_WON = "The first attempt that reached a member got the lock. Go back to the start."
 
 
 def is_lock_creation(record: ClientRecord) -> bool:
@@ -50,6 +52,16 @@ def acquired_lock(record: ClientRecord) -> bool | None:
     return True if answer is not None and answer.outcome is Outcome.DONE else None
 
 
+def committed_v3_requests(run: Run) -> list[int]:
+    """The IDs of the committed v3 requests in log order, including those that timed out."""
+    if run.checker.history is None:
+        return []
+    committed = run.checker.history.committed
+    payloads = (committed[index].payload for index in range(committed.start, committed.end))
+    commands = (decode_command(payload) for payload in payloads if isinstance(payload, bytes))
+    return [command.request_id for command in commands if isinstance(command, V3Command)]
+
+
 def check_first_attempt_rejected(run: Run) -> str:
     """Two clients try to create the same key, and the one that sent its request first loses."""
     attempts = [record for record in run.world.clients.values() if is_lock_creation(record)]
@@ -59,12 +71,15 @@ def check_first_attempt_rejected(run: Run) -> str:
         return "No client has tried to create the key `lock` yet."
     first, *later = attempts
     if acquired_lock(first):
-        return "The attempt that was sent first got the lock. Go back to the start, and try again."
+        return FIRST_WON
+    winner = next(filter(acquired_lock, later), None)
     if acquired_lock(first) is None:
-        return f"The first attempt, c{first.request_id}, has no result yet."
-    if not any(acquired_lock(attempt) for attempt in later):
-        return "No later attempt has been acknowledged as the winner yet."
-    return ""
+        committed = committed_v3_requests(run)
+        if winner is None or first.request_id not in committed:
+            return "The first attempt has no result yet. It must reach the log, after the winner."
+        if first.request_id in takewhile(lambda id_: id_ != winner.request_id, committed):
+            return FIRST_WON
+    return "" if winner else "No later attempt has been acknowledged as the winner yet."
 
 
 def check_transfer(run: Run, result: object) -> str:

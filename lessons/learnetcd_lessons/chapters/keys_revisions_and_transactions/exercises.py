@@ -32,19 +32,27 @@ ASKED_FIRST = MakeIt(
     name="asked_first",
     title="First to ask, second in the log",
     task="""
-Ann and Bob each try to create the key `lock`. Ann sends her request first, but Bob gets the lock.
-Make that happen, and wait for both responses with `settle`. S1 is the leader.
+Ann and Bob each try to create the key `lock`. Make Ann send her transaction first, but Bob's enter
+the log before hers, so that he gets the lock. S1 is the leader. This sends Ann's attempt to S1:
 
-This command sends Ann's attempt to S1. You can send a request to any member.
+    Ann$ etcdctl --endpoints=S1 txn -i
+    > version("lock") = "0"
+    >
+    > put lock ann
+    >
+    >
 
-    v3 txn S1 if version(lock)=0 then put lock=ann
+Either of them can use any member, and Ann may time out. You also control the network and the clock:
+
+    delay S3>S1 8000    messages from S3 to S1 take 8 seconds
+    sleep 5             let time pass
 """,
     hints=Hints(
         question="What determines the order of two requests, and where is it determined?",
         rule="Raft §5.3: the leader appends commands to its log as they reach it, and every member "
         "applies them in that order.",
-        near_solution="Send Ann's request to a follower, which has to forward it. Send Bob's "
-        "straight to the leader before Ann's arrives there.",
+        near_solution="Send Ann's request to a follower, which has to forward it over a slow "
+        "link. Send Bob's straight to the leader, and wait until Ann's arrives there.",
     ),
     goal=check_first_attempt_rejected,
 )
@@ -52,21 +60,26 @@ This command sends Ann's attempt to S1. You can send a request to any member.
 # --- predict --------------------------------------------------------------------------------------
 
 V3_STEPS = (
-    ("`put a 1`, in an empty store.", "v3 put S1 a=1", 2, "every put creates a revision"),
+    ("`etcdctl put a 1`, in an empty store.", "v3 put S1 a=1", 2, "every put creates a revision"),
     (
-        "`put a 1` again, with the same value.",
+        "`etcdctl put a 1` again, with the same value.",
         "v3 put S1 a=1",
         3,
         "a put adds a version even if the value is unchanged",
     ),
-    ("`get a`, a linearizable read.", "v3 get S1 a", 3, "a read changes nothing"),
+    ("`etcdctl get a`, a linearizable read.", "v3 get S1 a", 3, "a read changes nothing"),
     (
-        "`del b`, although there is no such key.",
+        "`etcdctl del b`, although there is no such key.",
         "v3 delete S1 b",
         3,
         "a delete that matches nothing takes a log entry, but changes no key",
     ),
-    ("`del a`, which exists.", "v3 delete S1 a", 4, "a delete is a change: it adds a tombstone"),
+    (
+        "`etcdctl del a`, which exists.",
+        "v3 delete S1 a",
+        4,
+        "a delete adds a tombstone",
+    ),
 )
 """The question, its scene command, the revision afterward, and the reason."""
 
@@ -171,7 +184,7 @@ def etcd_index_question(position: int) -> Round:
             Option(f"{index}", f"S1 etcd index {index} and not S1 etcd index {index + 1}")
             for index in (before, before + 1, before + 3)
         ),
-        setup="members S1",
+        setup="api v2; members S1",
         start="; ".join(["elect S1", *(f"{step[1]}; settle" for step in V2_STEPS[:position])]),
         then=f"{command}; settle",
         why=why,

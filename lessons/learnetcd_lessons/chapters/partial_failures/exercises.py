@@ -50,10 +50,10 @@ TERMS_RISE = MakeIt(
 S1 is the leader of term 1. Bring all three members above term 20, using only network faults. You
 may not crash or pause a member, force an election, or change a timer or a clock.
 
-    cut 1|23        partition the network into groups
-    cut 2>1 3>1     drop messages in one direction only, here on two links
-    heal            repair all links
-    run 40 s        let time pass
+    partition 1|23    separate S1 from S2 and S3
+    cut 2>1 3>1       drop messages in one direction only, here on two links
+    heal              repair all links
+    sleep 40          let time pass
 """,
     hints=Hints(
         question="What makes a member keep starting elections, and who learns of its new terms?",
@@ -154,10 +154,11 @@ UNKNOWN_BUILD = BreakIt(
 These three members run a build from which one rule is missing. It passes every test in which
 nothing goes wrong. Using at most 6 commands, violate any invariant in a way that a correct build
 would survive. Waiting is free, and S1 is the leader. When you succeed, the check names the rule.
+`etcdctl` writes only v3 keys, so use these simulator commands:
 
     put S1 x=1                  a v2 write; add ttl:5 for a key that expires
     get S2 x quorum             a linearizable v2 read
-    cut 1|23, heal              partition the network, and repair it
+    partition 1|23, heal        split the network, and repair it
     crash S2, restart S2        stop a member, and start it from its disk
     pause S2, resume S2         freeze a process, and let it continue
     skew S2 1500                make a clock run 1.5 times as fast
@@ -212,7 +213,7 @@ ETCD = "profile etcd-3.5"
 
 PROMOTE = ClientProgram(
     name="promote",
-    title="An idempotent transaction (v3)",
+    title="An idempotent transaction",
     optional=True,
     task="""
 The key `primary` names the primary database, and `promotions` counts how often it has changed.

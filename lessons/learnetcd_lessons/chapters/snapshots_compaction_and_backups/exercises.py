@@ -233,7 +233,7 @@ def check_cluster_restored(servers: Servers) -> str:
 RESTORE_CLUSTER = Commands(
     name="restore_cluster",
     number=5,
-    title="Restore a three-member cluster (v3)",
+    title="Restore a three-member cluster",
     task="""
 A cluster has been destroyed, and all that remains is `backup.db`, a file from `etcdctl snapshot
 save`. The exercise file has the commands that start three new members, m1, m2 and m3. Add commands

@@ -37,7 +37,7 @@ A program rings a bell when the v2 key `alarm` becomes `fire`. It runs a simple 
 next change, handle it, and repeat. Its first watch is already waiting at S1.
 
 You play both the writers and the loop. Write `alarm=fire` so that the program misses it, but does
-receive a later change.
+receive a later change. `etcdctl` writes only v3 keys, so use these simulator commands:
 
     put S1 alarm=fire     a write
     settle                wait until all requests and messages have been handled
@@ -58,14 +58,14 @@ SILENCE = MakeIt(
     name="silence",
     title="A watch that stays silent",
     task=f"""
-Watch `x` at a member of your choice. Then write `x`, and have the write acknowledged. {SILENT_S}
-seconds later, the watch must still be open, and must have received nothing. S1 is the leader. Don't
-crash or pause any member.
+Make Ann watch `x` at a member of your choice. Then write `x`, and get an OK. After
+{SILENT_S} seconds, her watch must still be open, and must have received nothing. S1 is the leader.
+Don't crash or pause any member.
 
-    v3 watch S2 x      start a watch at S2
-    v3 put S1 x=1      send a write to S1
-    cut 1|23           partition the network into groups
-    run 6 s            let time pass
+    Ann$ etcdctl --endpoints=S2 watch x    Ann watches x at S2
+    etcdctl put x 1                        write x
+    partition 1|23                         separate S1 from S2 and S3
+    sleep 6                                let time pass
 """,
     hints=Hints(
         question="Which member sends a watcher its events, and what does that member need first?",
@@ -189,6 +189,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
         Round(
             "One client sets x, and then another starts watching it, without `waitIndex`.",
             v2_watch_options("c2"),
+            setup="api v2",
             start="elect S1; put S1 x=hello; settle",
             then="watch S1 x; run 10 s",
             why="without waitIndex, a watch covers only future changes",
@@ -196,6 +197,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
         Round(
             "x was set at index 1. The client watches with `waitIndex=1`.",
             v2_watch_options("c2"),
+            setup="api v2",
             start="elect S1; put S1 x=hello; settle",
             then="watch S1 x since:1; run 10 s",
             why="waitIndex is inclusive, and the event is still in the buffer",
@@ -203,6 +205,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
         Round(
             "x was set at index 1. The client uses the v2 command `watch --after-index 1`.",
             v2_watch_options("c2"),
+            setup="api v2",
             start="elect S1; put S1 x=hello; settle",
             then="watch S1 x since:2; run 10 s",
             why="--after-index 1 sends waitIndex=2, and there is no such event yet",
@@ -210,6 +213,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
         Round(
             "x is 1. While the client is watching, another client sets x to 1 again.",
             v2_watch_options("c2"),
+            setup="api v2",
             start="elect S1; put S1 x=1; settle",
             then="watch S1 x; put S1 x=1; settle",
             why="every write is an event, even if the value stays the same",
@@ -217,6 +221,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
         Round(
             "x is a directory, and the watch is not recursive. Another client creates a key in x.",
             v2_watch_options("c2"),
+            setup="api v2",
             start="elect S1; put S1 x/old=1; settle",
             then="watch S1 x; put S1 x/new=1; settle",
             why="only a recursive watch covers the keys inside a directory",
@@ -225,7 +230,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
             "Here the buffer holds 4 events. x was set at index 1, and y was then set five times. "
             "The client watches x with `waitIndex=2`.",
             v2_watch_options("c7"),
-            setup="knob kept_events 4",
+            setup="api v2; knob kept_events 4",
             start="elect S1; put S1 x=1; put S1 y=1; put S1 y=2; put S1 y=3; put S1 y=4; "
             "put S1 y=5; settle",
             then="watch S1 x since:2; run 10 s",
@@ -235,6 +240,7 @@ event, keep waiting, or fail? In these simulated clusters, the first change has 
         Round(
             "The client watches at S3, which is partitioned. Another client sets x at S1.",
             v2_watch_options("c1"),
+            setup="api v2",
             start="elect S1; settle; cut 12|3",
             then="watch S3 x; put S1 x=1; run 10 s",
             why="S3 never receives the entry, and a watch does not detect the partition",
