@@ -38,6 +38,7 @@ from learnetcd.simulator.world import World
 
 CLUSTER_ID = 0xCDF818194E3A8C32
 """That of an etcd with the default settings."""
+FIRST_HEARTBEAT_MS = 100
 
 
 class Connection:
@@ -110,6 +111,8 @@ class Connection:
         """Return a member's response, or raise `RpcError` or `RequestError`."""
         if self._request is not None:
             yield from self.scheduler.cancel(self._request)
+        if isinstance(message, StatusRequest):
+            yield from self._wait_for_first_heartbeat(member)
         yield from self.reach(member, deadline)
         server = self.world.member(member)
         match message:
@@ -146,6 +149,16 @@ class Connection:
             for decision in maintenance_commands.plan_size_updates(self.world, []):
                 yield from self.decide(getattr(decision, "member", member), decision)
         return cast("Message", response.response)
+
+    def _wait_for_first_heartbeat(self, member: int) -> Steps[None]:
+        """A new cluster's first command starts at the election, before the followers know of it."""
+
+        def is_informed() -> bool:
+            return not self.world.alive(member) or bool(self.world.member(member).raft.leader)
+
+        is_new = not self.world.clients.last_id and world_queries.has_leader(self.world)
+        if is_new and not is_informed():
+            yield Wait(is_informed, self.world.now + FIRST_HEARTBEAT_MS)
 
     def _wait_until_readable(self, member: int, deadline: int | None) -> Steps[None]:
         """Wait for a leader, as etcd's client does by retrying, and for an entry of its term.

@@ -56,6 +56,12 @@ def test_the_maintenance_guide_compacts_to_the_current_revision(prompt):
     assert texts(lines) == ["compacted revision 2"]
 
 
+def test_the_first_status_of_a_new_cluster_reports_no_error(session):
+    rows = texts(Prompt(session).run("endpoint status"))
+    assert len(rows) == 3
+    assert "no leader" not in "".join(rows)
+
+
 def test_tls_gets_one_note(prompt):
     prompt.run(f"get a --endpoints=https://127.0.0.1:2379 {TLS}")
     prompt.run("ETCDCTL_CACERT=/pki/ca.crt etcdctl get a")
