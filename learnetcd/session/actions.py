@@ -17,6 +17,10 @@ scene commands.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+
 from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import KeyRequest, MembershipRequest, Method, Request
 from learnetcd.core.raft.configuration import Change, ChangeKind, ConfigChange
@@ -72,11 +76,24 @@ TIMER_GAP_TICKS = 3
 class Actions(Navigation):
     """The actions that a session can perform on its cluster."""
 
+    _client = ""
+
+    @contextmanager
+    def acting_as(self, client: str) -> Iterator[None]:
+        """Attribute the requests of the actions in this block to a client, for the pictures."""
+        previous, self._client = self._client, client
+        try:
+            yield
+        finally:
+            self._client = previous
+
     # -- actions --------------------------------------------------------------------------------
 
     @locked
     def _perform(self, *decisions: Decision, member: int = 0) -> None:
         """Execute an action, then complete `member`'s disk and store work immediately."""
+        if self._client:
+            decisions = tuple(scene_commands.with_client(one, self._client) for one in decisions)
         trial = self._world.fork()
         for decision in decisions:
             trial.decide(decision)  # fail before recording anything if it is impossible
@@ -233,9 +250,14 @@ class Actions(Navigation):
         self._perform(SetRule(name, on))
 
     @locked
-    def act(self, text: str) -> None:
-        """Run a scene command, such as `put S1 x=1`, `cut 1|23` or `run until S2 leads`."""
+    def act(self, text: str, client: str = "") -> None:
+        """Run a scene command, such as `put S1 x=1`, `cut 1|23` or `run until S2 leads`.
+
+        Its requests belong to `client`, unless the command names another one.
+        """
         command = scene_commands.parse(world_queries.expand_short_names(self._world, text))
+        if not command.client and not command.text.startswith(("controller ", "apiserver ")):
+            command = replace(command, client=client or self._client)
         step_size = self._history.origin.step_size
         command.plan(self._world, step_size)  # fail before recording anything if it is impossible
         with self._undoable_move(StepSize.CHANGE):

@@ -178,7 +178,7 @@ class Queries(Branching):
         is_file = title.endswith(".txt") and Path(title).is_file()
         if title not in library.scene_names() and not is_file:
             return ()
-        return tuple(command.text for command in library.load_scene(title).commands)
+        return tuple(command.line for command in library.load_scene(title).commands)
 
     @staticmethod
     def conditions() -> tuple[tuple[str, str], ...]:

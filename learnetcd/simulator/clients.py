@@ -44,6 +44,8 @@ class ClientRecord:
     """The events a watcher has received since its initial WAITING response, in order."""
     watches: bool = False
     """Whether the watch is still open."""
+    client: str = ""
+    """The sender's name, if it has one."""
 
     @property
     def outcome(self) -> str:
@@ -136,6 +138,7 @@ class Clients(Mapping[int, ClientRecord]):
                 answered_at=now,
                 answered_in=step,
                 watches=is_watching,
+                client=record.client,
             )
             if is_watching:
                 self._watching[request_id] = position

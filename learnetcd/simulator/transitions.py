@@ -68,8 +68,8 @@ def decide(world: World, decision: Decision) -> None:
             _apply(world, world.active_machine(member), through)
         case FireTimer(member):
             _fire_timer(world, world.active_machine(member))
-        case Submit(member, request_id, request):
-            _submit(world, member, request_id, request)
+        case Submit(member, request_id, request, client):
+            _submit(world, member, request_id, request, client)
         case Cancel(member, request_id):
             _cancel(world, world.active_machine(member), request_id)
         case KeepSnapshot(member):
@@ -163,7 +163,7 @@ def _deliver_snapshot_report(world: World, machine: Machine, peer: int) -> None:
     world.feed(machine, SnapshotReported(clock, peer, report.delivered))
 
 
-def _submit(world: World, member: int, request_id: int, request: Request) -> None:
+def _submit(world: World, member: int, request_id: int, request: Request, client: str) -> None:
     last_id = world.clients.last_id
     if request_id <= last_id and not world.setup.beginnings:
         raise ImpossibleDecisionError(
@@ -172,7 +172,9 @@ def _submit(world: World, member: int, request_id: int, request: Request) -> Non
     alive = world.alive(member)
     machine = world.active_machine(member) if alive else world.machine(member)
     world.begin_step(world.now)
-    world.clients.add(ClientRecord(request_id, member, request, world.now, world.step))
+    world.clients.add(
+        ClientRecord(request_id, member, request, world.now, world.step, client=client)
+    )
     if alive:
         clock = machine.clock(world.now)
         world.feed(machine, RequestSubmitted(clock, request_id, request))

@@ -28,7 +28,7 @@ words = st.text("abcxyz-.0123456789", min_size=1)
 texts = st.text(max_size=20)
 paths = texts.filter(lambda text: "/" not in text and text not in ("", ".", "..")).map("/{}".format)
 by_type = {"int": st.integers(0, 10**9), "bool": st.booleans(), "str": words}
-by_type["Sentence"] = st.lists(words, min_size=1).map(" ".join)
+by_type["Sentence"] = by_type["Phrase"] = st.lists(words, min_size=1).map(" ".join)
 
 key_requests = st.one_of(
     st.builds(KeyRequest, st.just(Method.PUT), paths, texts),
@@ -68,7 +68,7 @@ requests = (
 
 def decisions_of_kind(kind):
     if kind is Submit:
-        return st.builds(Submit, members, st.integers(1, 999), requests)
+        return st.builds(Submit, members, st.integers(1, 999), requests, texts)
     if kind is Cut:
         return st.builds(Cut, st.lists(st.tuples(members, members), min_size=1).map(tuple))
     return st.builds(kind, *(by_type[field.type] for field in fields(kind)))
@@ -79,7 +79,7 @@ def test_a_decision_is_read_back_from_its_line(decision):
     line = decision.text()
     assert "\n" not in line
     assert "\r" not in line
-    assert parse(line) == decision
+    assert repr(parse(line)) == repr(decision)  # equality ignores the names of clients
 
 
 def test_every_kind_of_decision_is_listed_once():

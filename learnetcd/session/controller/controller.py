@@ -9,7 +9,7 @@ never raises an exception: an action that can't be performed leaves an explanati
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -38,6 +38,7 @@ from learnetcd.session.predictions import Prediction
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.session import Session
 from learnetcd.session.stage import Stage
+from learnetcd.session.stage.typist import YOU
 from learnetcd.session.views import ClusterView, Narration, PacketView
 from learnetcd.text import count
 
@@ -180,7 +181,8 @@ class Controller:
         session, before = self.session, self.session.view()
         branches = len(session.branches())
         try:
-            ACTIONS[action](self, text)
+            with session.acting_as(YOU) if isinstance(session, Session) else nullcontext():
+                ACTIONS[action](self, text)
         except UserError as error:
             first, *others = str(error).splitlines()
             more = f" ({count(len(others), 'more line')} not shown.)" if others else ""

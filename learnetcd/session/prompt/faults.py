@@ -54,6 +54,8 @@ def is_scene_command(line: str) -> bool:
     words = line.split()
     if re.fullmatch(r"put S\d [^ =]+", " ".join(words)) or re.search(r";|&&|\|\|", line):
         return False
+    if re.fullmatch(r"kubectl S\d (get|delete) [^:#]*", " ".join(words)):
+        return False  # the shell's kubectl does the same, and prints the result
     if _is_valid(line):
         return True
     return bool(words) and words[0] in SCENE_ONLY_VERBS and re.search(r"\bS\d", line) is not None

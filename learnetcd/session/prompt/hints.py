@@ -27,6 +27,7 @@ Type etcdctl commands; the word `etcdctl` is optional. `help get` explains one.
   put x 1    get x --rev=2    del x    txn -i    watch x    compaction 3
   lease grant 5    lock shop    elect main me    member list    endpoint status
 `sleep 5` passes simulated time. `jobs` lists what still runs; `kill %1` stops it.
+Kubernetes: kubectl get pods    kubectl help
 Faults: crash S1    restart S1    pause S1    resume S1    partition 1|23    heal
 """
 READS_INPUT = "This command reads what you type. End with the line ^D, or cancel with ^C."

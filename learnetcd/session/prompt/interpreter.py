@@ -14,6 +14,7 @@ from learnetcd.session.prompt import (
     filters,
     hints,
     job_control,
+    kubectl,
     pasted,
     utilities,
 )
@@ -337,6 +338,8 @@ BUILTINS: dict[str, Callable[[Context, list[str]], Steps[int] | int]] = {
     **filters.COMMANDS,
     **job_control.COMMANDS,
     "time": _time,
+    "kubectl": kubectl.run,
+    "reconcile": kubectl.reconcile,
     "sh": _run_sh,
     "bash": _run_sh,
 }

@@ -15,6 +15,7 @@ from learnetcd.session.prompt.terminals import END_OF_INPUT, INTERRUPT, SUSPEND,
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import History
 from learnetcd.session.session import Session
+from learnetcd.session.stage.typist import YOU
 from learnetcd.simulator.decisions import Decision, PassTime, TypeLine
 
 
@@ -73,7 +74,7 @@ class Prompt:
             return
         position, printed = len(self.lines()), [PromptLine("command", line, PS1)]
         try:
-            session.act(line)
+            session.act(line, YOU)
             printed += [PromptLine("hint", note)] if (note := faults.ambiguity_note(line)) else []
         except UserError as error:
             printed.append(PromptLine("error", str(error)))

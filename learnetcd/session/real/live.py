@@ -153,7 +153,7 @@ class LiveSession(LiveStepping):
             self._execute_next_decision()
             self._thread.call(self._cluster.settle)
         for command in self._scene.start if self._scene is not None else ():
-            self.act(command.text)
+            self.act(command.line)
         if self._proxy_settings is not None:
             self._thread.call(self._cluster.start_proxy, self._proxy_settings)
         self._history.record_stop(StepSize.CHANGE)

@@ -31,7 +31,7 @@ from learnetcd.session.stage.pictures.picture import BeatContext, Picture
 from learnetcd.session.stage.spans import Span, recorded_span
 from learnetcd.session.stage.steps import MINOR_KINDS
 from learnetcd.session.stage.typist import in_second_person
-from learnetcd.simulator.decisions import TypeLine
+from learnetcd.simulator.decisions import Submit, TypeLine
 from learnetcd.simulator.language.storyboard import Caption
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
@@ -144,6 +144,9 @@ class Outline:
         self.storyboard = history.storyboard.for_run(())
         """As much of the history's storyboard as this branch follows."""
         self.parts: list[BeatPart] = []
+        self._client_names: dict[int, str] = {}
+        """The names that the run itself has, by request ID."""
+        self._background_until = 0
         self._typed_lines: list[range] = []
         """The steps that each line typed at the prompt has caused. No beat spans two commands."""
         self._origin: World | None = None
@@ -206,13 +209,18 @@ class Outline:
         decisions = map(timeline.decision, range(1, timeline.played_to + 1))
         self.storyboard = self.history.storyboard.for_run(decisions)
         added = timeline.decisions_between(known, timeline.played_to)
+        self._client_names = (self._client_names if known else {}) | {
+            one.request_id: one.client for one in added if isinstance(one, Submit) and one.client
+        }
+        scripted = [one.request_id for one in self.storyboard.decisions if isinstance(one, Submit)]
+        last_named = max(self.history.storyboard.client_names, default=0)
+        self._background_until = min(last_named, max(scripted, default=0))
         if self._typed_lines or TypeLine in map(type, added):
             from learnetcd.session.prompt.follower import shell_through  # lazy: it needs `ctl`
 
             shell = shell_through(self.history, timeline.played_to)
             self._typed_lines = list(shell.line_steps)
-            names = {**self.storyboard.client_names, **shell.scheduler.client_names}
-            self.storyboard = replace(self.storyboard, client_names=names)
+            self._client_names |= shell.scheduler.client_names  # older recordings have no names
 
     def _typed_line_at(self, step: int) -> range | None:
         """The steps of the typed line that has caused a step, if one has."""
@@ -318,14 +326,18 @@ class Outline:
         caption: Caption | None,
         earlier: Sequence[Passage],
     ) -> Passage:
+        world = parts[-1].span.after if parts else self.origin
+        last_id = world.clients.last_id
+        names = {id_: name for id_, name in self._client_names.items() if id_ <= last_id}
         situation = BeatContext(
-            world=parts[-1].span.after if parts else self.origin,
+            world=world,
             before=parts[0].span.before if parts else self.origin,
             steps=tuple(step for part in parts for step in part.span.steps),
             earlier=tuple(passage.situation.world for passage in earlier[-REMEMBERED_BEATS:]),
-            client_names=self.storyboard.client_names,
+            client_names={**names, **self.storyboard.client_names},
             member=self._member,
             decision_at=self.history.timeline.decision,
+            background_until=self._background_until,
         )
         previous = earlier[-1] if earlier and picture != RAFT else None
         return Passage(parts, situation, PICTURES.get(picture), previous, caption)

@@ -158,6 +158,8 @@ class Tracer:
         return not is_routine and world.alive(packet.receiver)
 
     def _classify_cause(self, decision: Decision) -> Cause | None:
+        if isinstance(decision, decisions.Note) and decision.is_quiet:
+            return None
         if kind := ACTIONS.get(type(decision)):
             return Cause(kind, world_queries.member_of(decision), subject=self.world.step)
         notable = [

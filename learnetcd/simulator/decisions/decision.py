@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from dataclasses import MISSING, fields
 from typing import ClassVar
+from urllib.parse import quote
 
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
@@ -40,6 +41,7 @@ class Decision:
 def _format(decision: Decision) -> str:
     """Fill in the template, omitting bracketed parts whose field has its default value."""
     values = {field.name: format_value(getattr(decision, field.name)) for field in fields(decision)}
+    values |= {f.name: quote(values[f.name]) for f in fields(decision) if f.type == "Phrase"}
     defaults = {
         f.name: format_value(f.default) for f in fields(decision) if f.default is not MISSING
     }

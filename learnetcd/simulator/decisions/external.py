@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import field
 from typing import TypeAlias
+from urllib.parse import quote
 
 from learnetcd.core.member.request import Request
 from learnetcd.fast_dataclass import fast_dataclass
@@ -19,11 +21,14 @@ class Submit(Decision):
     request_id: int
     """Unique in the run, counted from 1."""
     request: Request
+    client: str = field(default="", compare=False)
+    """Who sends it, for the pictures: `c4@Ann`. Runs that differ only in names are the same run."""
 
     def text(self) -> str:
         """Format the decision using its request's syntax."""
         verb, *args = format_request(self.request)
-        return " ".join([verb, f"S{self.member}", f"c{self.request_id}", *args])
+        sender = f"@{quote(self.client)}" if self.client else ""
+        return " ".join([verb, f"S{self.member}", f"c{self.request_id}{sender}", *args])
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -119,14 +124,29 @@ class SetProfile(Decision):
 
 Sentence: TypeAlias = str
 """The type of a field that takes the rest of the line."""
+Phrase: TypeAlias = str
+"""The type of a field that may contain spaces, and is percent-encoded."""
 
 
 @fast_dataclass(frozen=True, slots=True)
 class Note(Decision):
     """Something outside the cluster is reported, such as an apiserver's error. Nothing changes."""
 
-    form = "note {sentence}"
+    form = (
+        "note[ client:{client}][ verb:{verb}][ kind:{kind}][ version:{resource_version}]"
+        "[ outcome:{outcome}][ quiet:{is_quiet}] {sentence}"
+    )
     sentence: Sentence
+    client: Phrase = field(default="", compare=False)
+    """In a note about a call to the Kubernetes API: the caller."""
+    verb: str = field(default="", compare=False)
+    """If the call starts here: what it does, to which `kind`, based on which `resource_version`."""
+    kind: str = field(default="", compare=False)
+    resource_version: int = field(default=0, compare=False)
+    outcome: Phrase = field(default="", compare=False)
+    """If the call ends here: `OK`, or an error such as `409 Conflict`."""
+    is_quiet: bool = field(default=False, compare=False)
+    """Whether the prompt says the same, so that the note needs no beat."""
 
 
 @fast_dataclass(frozen=True, slots=True)

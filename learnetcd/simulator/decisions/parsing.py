@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable
 from dataclasses import fields
 from functools import cache
+from urllib.parse import unquote
 
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.simulator.decisions.decision import Decision, Link
@@ -34,29 +35,36 @@ def parse(line: str) -> Decision:
     match = _pattern(verb).fullmatch(line)
     if match is None:
         raise UserError(f"{line!r} is not a valid decision. Expected {kind.form!r}.")
-    words = zip(_field_parsers(verb), match.groups(), strict=True)
-    return kind(*[read(word) for read, word in words if word is not None])
+    parsers, words = _field_parsers(verb), match.groupdict().items()
+    return kind(**{name: parsers[name](word) for name, word in words if word is not None})
 
 
 @cache
 def _kinds_by_verb() -> dict[str, type[Decision]]:
-    return {kind.form.split(" ")[0]: kind for kind in KINDS}
+    return {re.split(r"\[? ", kind.form)[0]: kind for kind in KINDS}
 
 
 _NUMBER = "0|[1-9][0-9]*"  # no leading zeros, so each decision has exactly one spelling
-_FIELD_PATTERNS = {"int": _NUMBER, "bool": "on|off", "str": "[^ ]+", "Sentence": ".+"}
+_FIELD_PATTERNS = {
+    "int": _NUMBER,
+    "bool": "on|off",
+    "str": "[^ ]+",
+    "Phrase": "[^ ]+",
+    "Sentence": ".+",
+}
 _FIELD_PARSERS: dict[str, Callable[[str], object]] = {
     "int": int,
     "bool": lambda word: word == "on",
     "str": str,
+    "Phrase": unquote,
     "Sentence": str,
 }
 
 
 @cache
-def _field_parsers(verb: str) -> list[Callable[[str], object]]:
+def _field_parsers(verb: str) -> dict[str, Callable[[str], object]]:
     """The functions that convert words to field values for the decision with this verb."""
-    return [_FIELD_PARSERS[str(field.type)] for field in fields(_kinds_by_verb()[verb])]
+    return {field.name: _FIELD_PARSERS[str(field.type)] for field in fields(_kinds_by_verb()[verb])}
 
 
 @cache
@@ -83,11 +91,12 @@ def _parse_link(word: str) -> Link:
 
 def _parse_submit(line: str) -> Submit:
     verb, *args = split(line)
-    head = re.fullmatch(f"S({_NUMBER}) c({_NUMBER})", " ".join(args[:2]))
+    head = re.fullmatch(f"S({_NUMBER}) c({_NUMBER})(?:@(.+))?", " ".join(args[:2]))
     try:
         if head is None or len(args) < 3:
             raise ValueError("expected a member, a request ID and a key")
-        decision = Submit(int(head[1]), int(head[2]), parse_request(verb, args[2:]))
+        request = parse_request(verb, args[2:])
+        decision = Submit(int(head[1]), int(head[2]), request, unquote(head[3] or ""))
         if decision.text() != line:
             raise ValueError(f"expected {decision.text()!r}")
     except (ValueError, KeyError, AssertionError, UserError) as error:

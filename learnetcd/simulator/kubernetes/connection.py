@@ -37,6 +37,8 @@ class Connection:
         """Connect to a member of the world, which every call then advances."""
         self.world = world
         self.member = member
+        self.client = ""
+        """The program on whose behalf the apiserver acts."""
         self.decisions: list[Decision] = []
 
     def call(self, request: LoggedRequest | UnloggedRequest, kind: type[Response]) -> Response:
@@ -59,7 +61,7 @@ class Connection:
         if not self.world.alive(self.member):
             self._fail_over()
         request_id = self.world.clients.last_id + 1
-        self.decide(Submit(self.member, request_id, V3Request(request)))
+        self.decide(Submit(self.member, request_id, V3Request(request), self.client))
         return request_id
 
     def responses(self, watch_id: int) -> Iterator[WatchResponse]:

@@ -4,33 +4,29 @@ kubectl asks to patch Deployment web replicas=10.
 The apiserver responds 409 Conflict: Deployment web has been modified.
 The watch cache has Pods a, b, but etcd has Pod a.
 
-The notes are also a recording's only evidence of which program made a request, so the stage reads
-them back with `parse_intent` and `parse_failure`.
+The note that starts a call, and the one that reports its failure, also have the facts as data.
 """
 
 from __future__ import annotations
-
-import re
-from typing import NamedTuple
 
 from learnetcd.simulator.decisions import Note
 from learnetcd.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.simulator.kubernetes.errors import ApiError
 from learnetcd.simulator.kubernetes.objects import ApiObject
-from learnetcd.simulator.kubernetes.watch_cache import stored_objects, watch_cache
+from learnetcd.simulator.kubernetes.watch_cache import WATCH_CACHE, stored_objects, watch_cache
 from learnetcd.text import printable
 
-WATCH_CACHE = "Watch cache"
+OK = "OK"
 
 
-class Intent(NamedTuple):
-    """What a program is about to do."""
-
-    program: str
-    verb: str
-    kind: str = ""
-    resource_version: int = 0
-    """The version on which an update is based, or 0."""
+def program_of(verb: str, kind: str) -> str:
+    """The program that makes a call."""
+    return {
+        "reconcile": f"{kind} controller",
+        "renew": "Controller manager",
+        "watch": WATCH_CACHE,
+        "compact": "apiserver",
+    }.get(verb, "kubectl")
 
 
 def note(api: ApiServer, sentence: str) -> None:
@@ -38,12 +34,22 @@ def note(api: ApiServer, sentence: str) -> None:
     api.etcd.decide(Note(printable(sentence)))
 
 
-def note_failure(api: ApiServer, error: Exception) -> None:
+def note_call(api: ApiServer, sentence: str, verb: str, kind: str, version: int = 0) -> None:
+    """Start a call. The requests that follow belong to its program."""
+    api.etcd.client = program_of(verb, kind)
+    api.etcd.decide(Note(printable(sentence), api.etcd.client, verb, kind, version))
+
+
+def failure_note(client: str, error: Exception) -> Note:
     """Report an API error, or a lost Lease."""
     if isinstance(error, ApiError):
-        note(api, f"The apiserver responds {error}.")
+        sentence = f"The apiserver responds {error}."
+        outcome = f"{error.code} {type(error).__name__}"
+        if str(error).endswith("database space exceeded"):
+            outcome = "500: database full"
     else:
-        note(api, f'The controller manager exits with the message "{error}".')
+        sentence, outcome = f'The controller manager exits with the message "{error}".', str(error)
+    return Note(printable(sentence), client, outcome=outcome)
 
 
 def note_cache_state(api: ApiServer, kind: str) -> None:
@@ -56,33 +62,6 @@ def note_cache_state(api: ApiServer, kind: str) -> None:
         )
         comparison = "like etcd" if cached == actual else f"but etcd has {actual}"
         note(api, f"The watch cache has {cached}, {comparison}.")
-
-
-def parse_intent(sentence: str) -> Intent | None:
-    """Recognize the note that precedes a program's requests."""
-    if match := re.match(r"kubectl asks (?:to (\w+)|for) (\w+)", sentence):
-        version = re.search(r"based on resourceVersion (\d{1,20})", sentence)
-        return Intent("kubectl", match[1] or "get", match[2], int(version[1]) if version else 0)
-    if match := re.match(r"kubectl lists the (\w+)s", sentence):
-        return Intent("kubectl", "list", match[1])
-    if match := re.match(r"The (\w+) controller compares", sentence):
-        return Intent(f"{match[1]} controller", "reconcile", match[1])
-    if sentence.startswith("The controller manager on "):
-        return Intent("Controller manager", "renew", "Lease")
-    if match := re.match(r"The apiserver (?:lists the (\w+)s|resumes)", sentence):
-        return Intent(WATCH_CACHE, "watch", match[1] or "")
-    if sentence.startswith("The apiserver starts a round of compaction"):
-        return Intent("apiserver", "compact", "history")
-    return None
-
-
-def parse_failure(sentence: str) -> str:
-    """Return the error in a note of `note_failure`, such as `409 Conflict`, if there is one."""
-    if sentence.endswith("database space exceeded."):
-        return "500: database full"
-    match = re.match(r"The apiserver responds (\d+ \w+)", sentence)
-    match = match or re.match(r'The controller manager exits with the message "(.*)"', sentence)
-    return match[1] if match else ""
 
 
 def describe(item: ApiObject) -> str:

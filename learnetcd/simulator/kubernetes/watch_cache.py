@@ -24,6 +24,8 @@ from learnetcd.simulator.kubernetes.apiserver import revision_of
 from learnetcd.simulator.kubernetes.objects import ApiObject, decode, key_of
 from learnetcd.simulator.world import World
 
+WATCH_CACHE = "Watch cache"
+
 
 @dataclass(slots=True)
 class WatchCache:
@@ -52,6 +54,8 @@ def watch_cache(world: World, kind: str) -> WatchCache | None:
     prefix = key_of(kind)
     cache, list_response = None, None
     for record in world.clients.values():
+        if record.client not in ("", WATCH_CACHE):
+            continue
         message = record.request.message if isinstance(record.request, V3Request) else None
         if isinstance(message, WatchCreateRequest) and message.key == prefix:
             if (

@@ -27,10 +27,11 @@ from learnetcd.simulator.kubernetes.connection import Connection
 from learnetcd.simulator.kubernetes.errors import ApiError
 from learnetcd.simulator.kubernetes.narration import (
     describe,
+    failure_note,
     format_names,
     note,
     note_cache_state,
-    note_failure,
+    note_call,
 )
 from learnetcd.simulator.kubernetes.objects import API_VERSIONS, ApiObject
 from learnetcd.simulator.kubernetes.watch_cache import stored_objects, watch_cache
@@ -64,7 +65,7 @@ def _make_command_parser(read: Callable[[RegexMatch], Operation]) -> Reader:
             except (ApiError, controllers.LeaseLost) as error:
                 if expected not in (name := type(error).__name__, "maybe"):
                     raise UserError(f"{error}. If you expect this, add fails:{name}.") from None
-                note_failure(api, error)
+                api.etcd.decide(failure_note(api.etcd.client, error))
             else:
                 if expected not in (None, "maybe"):
                     raise UserError(f"Expected it to fail with {expected}, but it succeeded.")
@@ -90,7 +91,8 @@ def _write(match: RegexMatch) -> Operation:
     def write(api: ApiServer) -> None:
         item = ApiObject(kind, name, **fields, resource_version=version)
         condition = f", based on resourceVersion {version}" if version else ""
-        note(api, f"kubectl asks to {verb} {kind} {name}{match['fields']}{condition}.")
+        sentence = f"kubectl asks to {verb} {kind} {name}{match['fields']}{condition}."
+        note_call(api, sentence, verb, kind, version)
         if verb == "create":
             api.create(item)
         else:
@@ -105,7 +107,8 @@ def _parse_get(match: RegexMatch) -> Operation:
     kind, name = KINDS[match["kind"]], match["name"]
 
     def get(api: ApiServer) -> None:
-        note(api, f"kubectl asks for {kind} {name}." if name else f"kubectl lists the {kind}s.")
+        sentence = f"kubectl asks for {kind} {name}." if name else f"kubectl lists the {kind}s."
+        note_call(api, sentence, "get" if name else "list", kind)
         result = describe(api.get(kind, name)) if name else format_names(api.list(kind).items)
         note(api, f"kubectl gets {result}.")
 
@@ -116,7 +119,7 @@ def _parse_delete(match: RegexMatch) -> Operation:
     kind, name = KINDS[match["kind"]], match["name"]
 
     def delete(api: ApiServer) -> None:
-        note(api, f"kubectl asks to delete {kind} {name}.")
+        note_call(api, f"kubectl asks to delete {kind} {name}.", "delete", kind)
         api.delete(kind, name)
         note_cache_state(api, kind)
 
@@ -128,10 +131,12 @@ def _parse_controller(match: RegexMatch) -> Operation:
 
     def run(api: ApiServer) -> None:
         if kind == "Lease":
-            note(api, f"The controller manager on {name} has to renew its Lease within 10 s.")
+            sentence = f"The controller manager on {name} has to renew its Lease within 10 s."
+            note_call(api, sentence, "renew", kind)
             controllers.renew_lease(api, name)
             return
-        note(api, f"The {kind} controller compares {kind} {name} with what exists.")
+        sentence = f"The {kind} controller compares {kind} {name} with what exists."
+        note_call(api, sentence, "reconcile", kind)
         if kind == "Deployment":
             controllers.sync_deployment(api, name)
         else:
@@ -149,13 +154,15 @@ def _parse_watch(match: RegexMatch) -> Operation:
         if cache is not None and clients[cache.watch_id].watches:
             api.etcd.decide(Cancel(clients[cache.watch_id].member, cache.watch_id))
         if match["verb"] == "watch":
-            note(api, f"The apiserver lists the {kind}s, and watches from that revision.")
+            sentence = f"The apiserver lists the {kind}s, and watches from that revision."
+            note_call(api, sentence, "watch", kind)
             version = api.list(kind).resource_version
         elif cache is None:
             raise UserError(f"There is no watch to resume. Start with `watch {match['kind']}s`.")
         else:
             version = cache.resource_version
-            note(api, f"The apiserver resumes its watch after resourceVersion {version}.")
+            sentence = f"The apiserver resumes its watch after resourceVersion {version}."
+            note_call(api, sentence, "watch", kind)
         api.watch(kind, version)
         for response in clients[clients.last_id].notices:
             assert isinstance(response, WatchResponse), "this is a v3 watch"
@@ -167,7 +174,8 @@ def _parse_watch(match: RegexMatch) -> Operation:
 
 def _parse_compact(match: RegexMatch) -> Operation:
     def compact(api: ApiServer) -> None:
-        note(api, "The apiserver starts a round of compaction, as it does every five minutes.")
+        sentence = "The apiserver starts a round of compaction, as it does every five minutes."
+        note_call(api, sentence, "compact", "history")
         # A real apiserver remembers these two numbers from its last round.
         kv = api.etcd.world.member(matched_member(match)).v3.store.keys.get(COMPACT_KEY)
         api.compact(kv.version if kv else 0, kv.mod_revision if kv else 0)

@@ -73,7 +73,7 @@ def reader_lines(text: str, api: str = "v3") -> str:
             command = scene_commands.parse(line)
         except UserError:
             return line
-        words = reader_text(f"{command.client}: " * bool(command.client) + command.text, api)
+        words = reader_text(command.line, api)
         return words if TYPED.match(words) else f"({words})"
 
     return "\n".join(map(translate, text.split("\n")))

@@ -21,12 +21,13 @@ Left out: undo. Use a timeline to go back.
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 from learnetcd.core.tracing import discard
 from learnetcd.errors import UserError
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator import world_queries
-from learnetcd.simulator.decisions import Decision
+from learnetcd.simulator.decisions import Decision, Note, Submit
 from learnetcd.simulator.language import (
     client_commands,
     kubernetes_commands,
@@ -76,9 +77,16 @@ class SceneCommand:
     client: str = ""
     """The name of the client that sends its requests: `Ann: put S1 x=1`."""
 
+    @property
+    def line(self) -> str:
+        """The text, with the client's name if it has one."""
+        return f"{self.client}: {self.text}" if self.client else self.text
+
     def plan(self, world: World, step_size: StepSize = StepSize.MESSAGE) -> list[Decision]:
         """List the command's decisions in this world, or raise `UserError` if it is impossible."""
         decisions = self._plan_with_local_work(world, step_size)
+        if self.client:
+            decisions = [with_client(decision, self.client) for decision in decisions]
         return decisions + maintenance_commands.plan_size_updates(world, decisions)
 
     def _plan_with_local_work(self, world: World, step_size: StepSize) -> list[Decision]:
@@ -92,6 +100,13 @@ class SceneCommand:
             if step_size > StepSize.EFFECT and ahead.alive(member) and not ahead.paused(member):
                 following += plan_local_work(ahead, member)
         return decisions + following
+
+
+def with_client(decision: Decision, client: str) -> Decision:
+    """Attribute a request, or a note about one, to a client."""
+    if isinstance(decision, Submit) or (isinstance(decision, Note) and decision.client):
+        return replace(decision, client=client)
+    return decision
 
 
 def parse(text: str) -> SceneCommand:

@@ -56,7 +56,7 @@ def log_frames(scene: Scene, with_rule: bool) -> list[LogFrame]:
     frames = [LogFrame.from_view(session.view())]
     for command in scene.commands:
         if not (with_rule and command.text.startswith(RULE_COMMAND)):
-            session.act(command.text)
+            session.act(command.line)
         now = LogFrame.from_view(session.view())
         if now.logs != frames[-1].logs:
             frames.append(now)

@@ -216,7 +216,7 @@ def played(scene: Scene) -> Session:
     session = open_scene_session(scene)
     start_step = session.view().step
     for command in scene.commands:
-        session.act(command.text)
+        session.act(command.line)
     session.seek(start_step)
     return session
 

@@ -132,6 +132,12 @@ def client_name(situation: BeatContext, record: ClientRecord | None) -> str:
     return situation.client_names.get(record.request_id, "client") if record else "client"
 
 
+def client_row_id(situation: BeatContext, record: ClientRecord | None) -> str:
+    """The ID of the row of a request's client, so that no client inherits another one's card."""
+    name = client_name(situation, record)
+    return name if name == "client" else f"client {name}"
+
+
 def request_label(record: ClientRecord) -> str:
     """A request without its options: `put x=1`."""
     return fit(labels.short_request(request_text(record.request)), LINE_LENGTH)

@@ -54,7 +54,8 @@ def draw(situation: BeatContext) -> Board:
         card = Card(lines, "bad" if response.tone == "bad" else "plain")
         if 0 < record.answered_in <= situation.before.step:  # it belongs to an earlier beat
             card = Card(tuple(replace(line, tone="muted") for line in lines), "muted")
-        rows.append(Row("client", contents.client_name(situation, record), card))
+        row_id = contents.client_row_id(situation, record)
+        rows.append(Row(row_id, contents.client_name(situation, record), card))
     columns = max(MIN_COLUMNS, len(tiles))
     markers = []
     if size and 0 < (room := _record_capacity(quota)) <= columns:

@@ -288,6 +288,7 @@ class DiskDrawing:
         record = contents.current_request(self.situation, records)
         if record is None or record.request_id not in self.situation.client_names:
             return
+        row = contents.client_row_id(self.situation, record)
         response = contents.response_label(record)
         tone: Tone = "plain"
         if record.outcome == "done" and not is_read(record.request):
@@ -297,9 +298,9 @@ class DiskDrawing:
                 if self.first <= entry.index <= self.last:
                     column = entry.index - self.first
                     label = f"{entry_label(entry)} is gone"
-                    self.markers.append(Marker("lost", "client", column, "cross", label, "bad"))
+                    self.markers.append(Marker("lost", row, column, "cross", label, "bad"))
         card = Card((Text(contents.request_label(record), style="code"), response), tone)
-        self.rows.append(Row("client", contents.client_name(self.situation, record), card))
+        self.rows.append(Row(row, contents.client_name(self.situation, record), card))
 
     def _request_entries(self, request_id: int) -> Iterator[Entry]:
         for world in (self.world, *reversed(self.situation.earlier)):

@@ -46,8 +46,8 @@ class Chart:
         )
         self.point_of = {point.call: point for point in reversed(self.points)}
         # In a scene with named clients, the other requests only set the initial values.
-        last_named = max(self.names, default=0)
-        calls = [call for call in calls if call.id in self.names or call.id > last_named]
+        background = situation.background_until
+        calls = [call for call in calls if call.id in self.names or call.id > background]
         self.calls = sorted(calls, key=self._last_activity)[-MAX_COLUMNS * 2 :]
         while not self._lay_out():
             del self.calls[0]

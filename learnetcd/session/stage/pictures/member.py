@@ -101,7 +101,8 @@ class RequestPath:
 
     def _trace_request(self, record: ClientRecord) -> None:
         request, response = contents.request_label(record), contents.response_label(record)
-        stage = self._add_stage(HTTP, 0, "receive", "client")
+        row = contents.client_row_id(self.situation, record)
+        stage = self._add_stage(HTTP, 0, "receive", row)
         self.caption = f"{self.name} receives {request}."
         is_answered = record.outcome in ("done", "refused")
         if located := _find_entry(self.world, record):
@@ -120,7 +121,7 @@ class RequestPath:
         if is_answered:
             column = max(tile.first for tile in self.tiles) + 1
             self._add_stage(
-                "client", column, response.text, self._add_stage(HTTP, column, "respond", stage)
+                row, column, response.text, self._add_stage(HTTP, column, "respond", stage)
             )
             tone = "bad" if is_stale_read(self.world, record) else response.tone
             self.tiles[-1] = replace(self.tiles[-1], tone=tone, style="outline")
@@ -317,7 +318,8 @@ def _client_row(path: RequestPath) -> Row:
     else:
         status = Text(f"answered in {elapsed:,} ms" if elapsed else "answered at once", "good")
     card = Card((Text(contents.request_label(record), style="code"), status), tone)
-    return Row("client", contents.client_name(path.situation, record), card)
+    row = contents.client_row_id(path.situation, record)
+    return Row(row, contents.client_name(path.situation, record), card)
 
 
 def _peer_row(path: RequestPath, peer: int) -> Row:

@@ -23,11 +23,13 @@ class BeatContext:
     earlier: tuple[World, ...]
     """The worlds at the ends of recent beats, oldest first. They still hold what is gone now."""
     client_names: Mapping[int, str]
-    """By request ID, including requests that the scene sends later. Most runs have none."""
+    """By request ID, including requests that the scene sends later."""
     member: int
     """The member that the scene asks for, as in `picture: disk S2`; otherwise 0."""
     decision_at: Callable[[int], Decision] | None = None
     """The decision of any step up to the world's. Notes leave no trace in a world."""
+    background_until: int = 0
+    """Unnamed requests up to this ID only set the scene for its named clients."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -17,13 +17,13 @@ from learnetcd_lessons.checks.exercise import (
 )
 from learnetcd_lessons.content.chapter import read_chapter
 
-ETCD = "profile etcd-3.5"
+ETCD = "profile etcd-3.5; api v3"
 SINGLE_MEMBER = f"members S1; {ETCD}"
 
 # --- conflicts ------------------------------------------------------------------------------------
 
-WEB = "elect S1; kubectl S1 create deployment web replicas=2 image=v1"
-SCALED = f"{WEB}; kubectl S1 patch deployment web replicas=5"
+WEB = "elect S1; Script: kubectl S1 create deployment web replicas=2 image=v1"
+SCALED = f"{WEB}; Autoscaler: kubectl S1 patch deployment web replicas=5"
 
 
 def deployment_options(*states: tuple[int, str]) -> tuple[Option, ...]:
@@ -46,7 +46,7 @@ WHICH_WRITE = Predict(
 In each run, the Deployment `web` was created at revision 2, with 2 replicas of the image `v1`. A
 script read it then, and now wants to change the image to `v2`. What does etcd hold at the end?
 
-`replace` is the command for an update, and `fails:maybe` lets the run continue after an error.
+`kubectl replace` sends an update with the whole object, and `kubectl set image` sends a patch.
 """,
     hints=Hints(
         question="Does the request name a resourceVersion? If so, has this object's key been "
@@ -64,7 +64,7 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
             setup=SINGLE_MEMBER,
             start=SCALED,
             picture="kubernetes",
-            then="kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
+            then="Script: kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
             "fails:maybe",
             why="the autoscaler's write moved the object to version 3, so the update is rejected",
         ),
@@ -74,7 +74,7 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
             setup=SINGLE_MEMBER,
             start=SCALED,
             picture="kubernetes",
-            then="kubectl S1 patch deployment web image=v2 fails:maybe",
+            then="Script: kubectl S1 patch deployment web image=v2 fails:maybe",
             why="the apiserver applies a patch to the current version of the object",
         ),
         Round(
@@ -84,7 +84,7 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
             setup=SINGLE_MEMBER,
             start=SCALED,
             picture="kubernetes",
-            then="kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:3 "
+            then="Script: kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:3 "
             "fails:maybe",
             why="the version matches, and nothing tells the apiserver that the rest is stale",
         ),
@@ -95,7 +95,7 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
             setup=SINGLE_MEMBER,
             start=f"{WEB}; kubectl S1 create pod a; kubectl S1 create pod b",
             picture="kubernetes",
-            then="kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
+            then="Script: kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
             "fails:maybe",
             why="the comparison is with the mod revision of this key, not the store's revision",
         ),
@@ -104,9 +104,9 @@ script read it then, and now wants to change the image to `v2`. What does etcd h
             "sends its whole copy.",
             deployment_options((2, "v1"), (2, "v2")),
             setup=SINGLE_MEMBER,
-            start=f"{SCALED}; kubectl S1 patch deployment web replicas=2",
+            start=f"{SCALED}; Autoscaler: kubectl S1 patch deployment web replicas=2",
             picture="kubernetes",
-            then="kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
+            then="Script: kubectl S1 replace deployment web replicas=2 image=v2 resourceVersion:2 "
             "fails:maybe",
             why="the apiserver compares versions rather than contents, and the version is now 4",
         ),

@@ -1,8 +1,8 @@
 """The clients of a run, each with its recent exchanges, and the store that they talk to.
 
 Requests without a name belong to "Client", except that each watch is a client of its own. A scene
-that names its clients uses unnamed requests for the background, so they get a card only after the
-last named request, which is where a learner takes over.
+that names its clients uses unnamed requests for the background, which gets no card. What the user
+sends with a key, a click or a typed line belongs to "You".
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ from learnetcd.session.stage.pictures.keys.versions import (
     v3_versions,
 )
 from learnetcd.session.stage.pictures.picture import BeatContext
+from learnetcd.session.stage.typist import YOU
 from learnetcd.simulator.clients import ClientRecord
 
 UNNAMED = "Client"
@@ -96,19 +97,21 @@ def build_store_situation(situation: BeatContext) -> Run | None:
 
 def _clients(situation: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[Client, ...]:
     names = situation.client_names
-    last_named = max(names, default=0)
     by_name: dict[str, list[Exchange]] = {name: [] for name in names.values()}
     for exchange in exchanges:
         request_id = exchange.record.request_id
-        if request_id in names:
-            by_name[names[request_id]].append(exchange)
-        elif exchange.kind == "watch":
-            by_name.setdefault(f"Watcher {request_id}", []).append(exchange)
-        elif request_id > last_named:
-            by_name.setdefault(UNNAMED, []).append(exchange)
+        name = names.get(request_id, "")
+        if exchange.kind == "watch" and name in ("", YOU):
+            name = f"Watcher {request_id}"
+        if name or request_id > situation.background_until:
+            by_name.setdefault(name or UNNAMED, []).append(exchange)
     named = set(names.values())
+    # A new client takes the next row, so that it never moves another one's card.
+    order = {name: id_ for id_, name in sorted(names.items(), reverse=True)}
+    for name in by_name.keys() - named:
+        order[name] = min(exchange.record.request_id for exchange in by_name[name])
     return tuple(
-        Client(name, tuple(own), name in named)
-        for number, (name, own) in enumerate(by_name.items())
-        if own or number < LEADING_CLIENTS
+        Client(name, tuple(by_name[name]), name in named)
+        for number, name in enumerate(sorted(by_name, key=order.__getitem__))
+        if by_name[name] or (number < LEADING_CLIENTS and name != YOU)
     )

@@ -1,12 +1,14 @@
 """Calls: which program asked the apiserver for what.
 
 etcd has only one client, the apiserver. In a simulated run, notes say on whose behalf it acts. In a
-real one, only writes can be attributed, by the `managedFields` of the value.
+real one, only writes can be attributed, by the `managedFields` of the value. A request that a named
+client sends straight to etcd, such as a typed `etcdctl get`, is a call of its own.
 """
 
 from __future__ import annotations
 
 from dataclasses import field
+from typing import NamedTuple
 
 from learnetcd.core.kubernetes.keys import PREFIX, parse_key
 from learnetcd.core.kubernetes.objects import writer_name
@@ -20,13 +22,28 @@ from learnetcd.core.wire.rpcpb.watch import WatchCreateRequest
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.session.stage.pictures.picture import BeatContext
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.decisions import Note
+from learnetcd.simulator.decisions import Note, TypeLine
 from learnetcd.simulator.kubernetes.apiserver import COMPACT_KEY
-from learnetcd.simulator.kubernetes.narration import Intent, parse_failure, parse_intent
+from learnetcd.simulator.kubernetes.narration import OK, program_of
+from learnetcd.simulator.kubernetes.old_notes import with_data
 
 MAX_REQUESTS = 100
 MAX_STEPS = 3_000
 """How far back calls are remembered."""
+
+
+class Intent(NamedTuple):
+    """What a program is about to do."""
+
+    program: str
+    verb: str
+    kind: str = ""
+    resource_version: int = 0
+    """The version on which an update is based, or 0."""
+
+
+DIRECT = Intent("etcdctl", "request")
+"""The intent of a request that bypasses the apiserver."""
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -71,7 +88,7 @@ class Access:
 
 @fast_dataclass(slots=True)
 class Call:
-    """One command of kubectl, or one pass of a controller."""
+    """One command of kubectl or etcdctl, or one pass of a controller."""
 
     actor: str
     """The scene's name for the client, or else the program."""
@@ -93,36 +110,53 @@ class Call:
 
 def recent_calls(situation: BeatContext, keys: KeySpace) -> list[Call]:
     """Return the latest calls, oldest first."""
+    calls: list[Call] = []
+    open_calls: dict[str, Call] = {}  # by client
+    for step, event in _events(situation):
+        match event:
+            case TypeLine():
+                open_calls.clear()
+            case Note(verb=verb, kind=kind) if verb:
+                intent = Intent(program_of(verb, kind), verb, kind, event.resource_version)
+                calls.append(Call(event.client or intent.program, intent, step))
+                open_calls[event.client] = calls[-1]
+            case Note(outcome=outcome) if outcome and event.client in open_calls:
+                ended = open_calls.pop(event.client)
+                ended.error, ended.last_step = "" if outcome == OK else outcome, step
+            case ClientRecord():
+                access = etcd_request_from_record(event)
+                name = situation.client_names.get(event.request_id)
+                if access and event.client in open_calls:
+                    call = open_calls[event.client]
+                elif access and access.write:
+                    program = _writer_name(access.key, access.write, keys)
+                    call = Call(program, Intent(program, access.write.verb), step)
+                    call.error = access.error
+                    calls.append(call)
+                elif name and not (event.client and event.client in open_calls):
+                    call = Call(name, DIRECT, step)
+                    calls.append(call)
+                else:
+                    continue
+                call.accesses.append(access or Access(event, b""))
+                call.actor, call.last_step = name or call.actor, max(step, event.answered_in)
+    return calls
+
+
+def _events(situation: BeatContext) -> list[tuple[int, ClientRecord | Note | TypeLine]]:
+    """The recent requests, notes and typed lines, in order, each with its step."""
     world = situation.world
-    events: list[tuple[int, Access | str]] = [
-        (record.asked_in, access)
-        for record in world.clients.latest(MAX_REQUESTS)
-        if (access := etcd_request_from_record(record))
+    events: list[tuple[int, ClientRecord | Note | TypeLine]] = [
+        (record.asked_in, record) for record in world.clients.latest(MAX_REQUESTS)
     ]
     if situation.decision_at and not world.setup.beginnings:
         for step in range(max(0, world.step - MAX_STEPS) + 1, world.step + 1):
-            if isinstance(decision := situation.decision_at(step), Note):
-                events.append((step, decision.sentence))
-    calls: list[Call] = []
-    noted: Call | None = None
-    for step, event in sorted(events, key=lambda pair: pair[0]):
-        if isinstance(event, str):
-            if intent := parse_intent(event):
-                noted = Call(intent.program, intent, step)
-                calls.append(noted)
-            elif noted and (error := parse_failure(event)):
-                noted.error, noted.last_step = error, step
-            continue
-        call = noted
-        if call is None and event.write:
-            program = _writer_name(event.key, event.write, keys)
-            call = Call(program, Intent(program, event.write.verb), step, error=event.error)
-            calls.append(call)
-        if call:
-            call.accesses.append(event)
-            call.actor = situation.client_names.get(event.record.request_id, call.actor)
-            call.last_step = max(step, event.record.answered_in)
-    return calls
+            decision = situation.decision_at(step)
+            if isinstance(decision, Note | TypeLine):
+                events.append(
+                    (step, with_data(decision) if isinstance(decision, Note) else decision)
+                )
+    return sorted(events, key=lambda pair: pair[0])
 
 
 def etcd_request_from_record(record: ClientRecord) -> Access | None:

@@ -11,9 +11,12 @@ from learnetcd.core.mvcc.key_range import end_of_prefix, key_range
 from learnetcd.core.mvcc.key_space import KeySpace
 from learnetcd.core.raft.quorum import majority
 from learnetcd.core.tracing import member_name
+from learnetcd.core.wire.rpcpb.kv import RangeResponse, TxnResponse
 from learnetcd.session.stage.board import Card, CountdownRing, Row, Text, Tone
+from learnetcd.session.stage.pictures import contents
+from learnetcd.session.stage.pictures.keys.exchanges import exchange_from_record, range_text
 from learnetcd.session.stage.pictures.kubernetes import texts
-from learnetcd.session.stage.pictures.kubernetes.calls import Call
+from learnetcd.session.stage.pictures.kubernetes.calls import DIRECT, Access, Call
 from learnetcd.session.stage.pictures.kubernetes.objects import is_missing, owned_objects, tile_id
 from learnetcd.session.stage.pictures.picture import BeatContext
 from learnetcd.simulator import world_queries
@@ -56,6 +59,8 @@ def build_call_card(
     call: Call, keys: KeySpace, situation: BeatContext, overwritten: Sequence[str]
 ) -> Card:
     """What a program learned in its latest call."""
+    if call.intent == DIRECT:
+        return _direct_request_card(call.accesses[0])
     if call.intent.verb == "renew":
         return _lease_holder_card(call, situation.world)
     if (
@@ -88,6 +93,20 @@ def build_call_card(
             return card(has, f"version {kv.mod_revision} is stale", "bad")
         return card(has, f"from version {kv.mod_revision}")
     return card(request)
+
+
+def _direct_request_card(access: Access) -> Card:
+    """A request to etcd, in etcd's terms."""
+    exchange, response = exchange_from_record(access.record), contents.response_label(access.record)
+    if isinstance(exchange.response, RangeResponse):
+        response = Text(f"got {texts.count(exchange.response.count, 'key')}")
+    elif exchange.kind == "watch" and access.record.outcome != "pending":
+        response = Text("watching" if access.record.watches else "watch ended")
+    elif isinstance(exchange.response, TxnResponse) and not exchange.response.succeeded:
+        response = Text("comparison failed", "bad")
+    request = f"watch {range_text(exchange.keys)}" if exchange.kind == "watch" else exchange.text
+    first, second = (texts.short_text(text, CARD_LENGTH) for text in (request, response.text))
+    return card(first, second, response.tone)
 
 
 def _describe_request(call: Call) -> str:

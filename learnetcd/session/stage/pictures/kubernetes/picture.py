@@ -13,6 +13,7 @@ from learnetcd.session.stage.board import Arrow, Board, Line, Marker, Row, Tile,
 from learnetcd.session.stage.pictures.keys.versions import most_up_to_date_member
 from learnetcd.session.stage.pictures.kubernetes import cards, texts
 from learnetcd.session.stage.pictures.kubernetes.calls import (
+    DIRECT,
     Call,
     etcd_request_from_record,
     recent_calls,
@@ -24,9 +25,9 @@ from learnetcd.session.stage.pictures.kubernetes.objects import (
     tile_id,
 )
 from learnetcd.session.stage.pictures.picture import BeatContext, Picture
-from learnetcd.simulator.kubernetes.narration import WATCH_CACHE
+from learnetcd.session.stage.pictures.store import STORE
 from learnetcd.simulator.kubernetes.objects import API_VERSIONS
-from learnetcd.simulator.kubernetes.watch_cache import WatchCache, watch_cache
+from learnetcd.simulator.kubernetes.watch_cache import WATCH_CACHE, WatchCache, watch_cache
 from learnetcd.simulator.world import World
 
 MAX_CARDS = 3
@@ -92,6 +93,10 @@ def describe(situation: BeatContext) -> str:
             if access.record.answered_in <= situation.before.step:
                 continue
             actor, name = texts.short_text(call.actor), texts.label(access.key)
+            if call.intent == DIRECT:
+                if name and len(access.found or ()) == 1:
+                    return f"{actor} reads the key of {name} from etcd, without the apiserver."
+                return STORE.describe(situation)
             if call.actor == call.intent.program and call.actor != "kubectl":
                 actor = (
                     f"The {actor}" if call.intent.verb == "reconcile" else f"The {actor.lower()}"
@@ -147,6 +152,7 @@ def _latest_calls(calls: Sequence[Call], current: Sequence[Call], room: int) -> 
         if call.intent.program != WATCH_CACHE
         if call in current
         or call.intent.kind
+        or (call.intent == DIRECT and call.accesses[0].record.outcome != "ended")
         or not all(is_system_object(access.key) for access in call.accesses)
     }
     shown = sorted(latest.values(), key=lambda call: call.last_step)[-room:]
@@ -176,7 +182,7 @@ def _call_arrows(calls: Sequence[Call], objects: ObjectGrid) -> Iterator[Arrow]:
     row = cards.CACHE_ROW if call.intent.program == WATCH_CACHE else _row_id(call)
     for kv in (call.accesses[0].found or ())[-MAX_ARROWS:]:
         tile = tile_id(kv.key, kv.mod_revision)
-        if call.error:
+        if call.error and not is_list:
             yield Arrow(f"rejected {tile}", row, tile, "rejected", "bad")
         else:
             yield Arrow(f"read {tile}", tile, row, "list" if is_list else "read")
