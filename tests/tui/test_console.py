@@ -10,7 +10,7 @@ from learnetcd_tui.app import Application
 
 
 def open_app(*, stage=True, animates=False):
-    return Application(Controller(Session.open()), stage=stage, animates=animates)
+    return Application(Controller(Session.open(api="v3")), stage=stage, animates=animates)
 
 
 def keys_of(text):
@@ -62,3 +62,13 @@ def test_a_put_at_an_isolated_leader_is_seen_waiting_before_its_error():
     assert "waiting for S2" in screens[0]
     assert "deadline exceeded" not in screens[0]
     assert "deadline exceeded" in screens[-1]
+
+
+def test_the_first_keys_write_a_key_that_etcdctl_reads_before_and_after_a_crash():
+    app = open_app()
+    write = ["P", "enter", *["right"] * 4]
+    text = play(app, *write, *keys_of("$get x\n"), "escape", "K", *keys_of("$get x\n"))
+    output = [line.text for line in app.controller.prompt.lines() if line.kind == "output"]
+    assert output == ["x", "1", "x", "1"]
+    assert "LEADER" in text
+    assert "down" in text

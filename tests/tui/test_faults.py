@@ -95,8 +95,8 @@ def test_member_is_added_from_the_membership_menu():
 
 
 @pytest.mark.parametrize("size", SIZES)
-def test_compare_reads_shows_three_results_and_their_costs(size: tuple[int, int]):
-    app = Application(Controller(Session.open("stale-read")))
+def test_compare_reads_shows_the_three_results_of_v2_and_their_costs(size: tuple[int, int]):
+    app = Application(Controller(Session.open("stale-read", api="v2")))
     before = app.controller.session.digest()
     text = pane(app, press_keys(app, "1 R x enter", size), "explain")
     assert "local: 1, after 0 ms, which is stale: misses c2's put x=2. Cost: nothing." in text
@@ -107,7 +107,7 @@ def test_compare_reads_shows_three_results_and_their_costs(size: tuple[int, int]
 
 def test_compare_reads_works_in_narration_mode():
     output = narration_output("u leader", "2", "P x=1", "u answered 1", "R x")
-    assert any(line.startswith("+ quorum: 1, after") for line in output)
+    assert any(line.startswith("+ linearizable: x=1 at revision 2, after") for line in output)
     assert any(
         line.startswith("two-membership-changes: violates ")
         for line in narration_output("M two at once")

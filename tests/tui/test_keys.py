@@ -411,7 +411,7 @@ def test_long_claims_and_error_messages_are_not_truncated():
 
 def test_why_explains_the_latest_request():
     screen = press_keys(Application(Controller(Session.open("cut-leader"))), '1 G "x" enter ?')
-    assert "Request c2 to S1 (get x) returned: done, 1." in screen
+    assert "Request c2 to S1 (get x) is still pending." in screen
 
 
 def test_long_choices_are_truncated_consistently():
@@ -477,5 +477,5 @@ def test_a_message_opens_to_its_cause_and_its_fields():
 
 def test_why_marks_the_misconception_about_a_local_read():
     app = Application(Controller(Session.open("cut-leader")))
-    screen = press_keys(app, "G x enter j w ?", size=(120, 40))
+    screen = press_keys(app, 'G x space "serializable" enter j w ?', size=(120, 40))
     assert "~ every member returns" in screen.split("WHY")[1]

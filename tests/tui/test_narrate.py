@@ -98,10 +98,10 @@ def test_an_unknown_scene_gets_a_suggestion():
 def test_pane_contents_are_available_in_narration_mode():
     output = narration_output("P x=1", "n", "k", "d", "b", "h", "i", scene="cut-leader")
     for expected in (
-        "S1: etcd index ",
+        "S1: revision ",
         "wal/0000000000000000-0000000000000000.wal",
         "GET /raft/stream/",
-        "curl -X PUT http://S1:2379/v2/keys/x -d value=1",
+        "curl -X POST http://S1:2379/v3/kv/put",
         "A simulated member has no tasks",
     ):
         assert any(expected in line for line in output), expected

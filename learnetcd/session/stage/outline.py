@@ -26,7 +26,12 @@ from learnetcd.session.stage.foreground import only_closes_connections
 from learnetcd.session.stage.frames import frame_from_world
 from learnetcd.session.stage.memory import Memory
 from learnetcd.session.stage.model import Beat
-from learnetcd.session.stage.pictures.catalog import PICTURES, RAFT, default_picture
+from learnetcd.session.stage.pictures.catalog import (
+    PICTURES,
+    RAFT,
+    default_picture,
+    picture_of_new_cluster,
+)
 from learnetcd.session.stage.pictures.picture import BeatContext, Picture
 from learnetcd.session.stage.spans import Span, recorded_span
 from learnetcd.session.stage.steps import MINOR_KINDS
@@ -254,8 +259,13 @@ class Outline:
     def default_picture(self) -> str:
         """The picture that the scene names, or else the one that suits the run."""
         named = self.storyboard.picture.partition(" ")[0]
-        origin = self.history.origin  # a new cluster stays with Raft, as a scene does
-        return named or default_picture(self.end, is_scene=bool(origin.scene or origin.api == V3))
+        origin = self.history.origin
+        is_scene = origin.scene is not None
+        if named or is_scene or V3 not in (origin.api, self.end.setup.api):
+            return named or default_picture(self.end, is_scene=is_scene)
+        latest = self.end.clients.latest(20)
+        typed = [record for record in latest if self._typed_line_at(record.asked_in)]
+        return picture_of_new_cluster(self.end, typed)
 
     def lazy_beats(self, picture: str) -> list[Passage]:
         """All beats of a picture, starting with the opening."""

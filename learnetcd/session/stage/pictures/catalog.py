@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from learnetcd.core.member.api_v3.v3_request import V3Request
+from learnetcd.core.wire.rpcpb.kv import RangeRequest
+from learnetcd.core.wire.rpcpb.maintenance import AlarmRequest
 from learnetcd.session.stage.pictures.database import DATABASE
 from learnetcd.session.stage.pictures.disk import DISK
 from learnetcd.session.stage.pictures.history import HISTORY
 from learnetcd.session.stage.pictures.kubernetes.picture import KUBERNETES, has_objects
 from learnetcd.session.stage.pictures.member import MEMBER
 from learnetcd.session.stage.pictures.store import STORE
+from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
@@ -32,3 +37,14 @@ def default_picture(world: World, *, is_scene: bool = False) -> str:
         return RAFT
     requests = [record.request for record in world.clients.latest(20)]
     return STORE.name if any(isinstance(request, V3Request) for request in requests) else RAFT
+
+
+def picture_of_new_cluster(world: World, typed: Iterable[ClientRecord]) -> str:
+    """Keys and clicks follow a request through Raft. A typed command shows its effect on the store.
+
+    A typed read has none, so reading back a key does not change the picture.
+    """
+    messages = (record.request.message for record in typed if isinstance(record.request, V3Request))
+    has_effect = any(not isinstance(message, RangeRequest | AlarmRequest) for message in messages)
+    picture = default_picture(world, is_scene=True)
+    return STORE.name if has_effect and picture == RAFT else picture
