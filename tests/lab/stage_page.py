@@ -8,6 +8,7 @@ from learnetcd.session.session import Session
 from learnetcd.widgets import scripts
 from learnetcd.widgets.browser_bridge import BrowserBridge
 from learnetcd.widgets.styles import style_sheet
+from learnetcd.widgets.transcript import Transcript
 
 CONNECT = """
 const listeners = new Set();
@@ -31,8 +32,10 @@ widget.render({ model, el: document.body });
 class StagePage:
     """A page that shows a session."""
 
-    def __init__(self, page: Page, session: Session, theme: str = "light") -> None:
-        self.page, self.session, self.bridge = page, session, BrowserBridge(session)
+    def __init__(self, page: Page, run: Session | Transcript, theme: str = "light") -> None:
+        is_session = isinstance(run, Session)
+        self.bridge = BrowserBridge(run) if is_session else BrowserBridge.for_transcript(run)
+        self.page, self.session = page, self.bridge.controller.session
         page.expose_function("kernel", self._respond)
         page.set_content(f'<!doctype html><body style="margin: 0" data-theme="{theme}">')
         page.add_style_tag(content=style_sheet())

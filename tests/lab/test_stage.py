@@ -10,7 +10,8 @@ from learnetcd.figures.stage.stage_animation import animation
 from learnetcd.session.session import Session
 from learnetcd.session.stage import Stage
 from learnetcd_book.chapter_page import work_area_block
-from learnetcd_lessons.content.chapter import exercise_by_id
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
+from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.terminal.pages import WorkSaver, open_exercise_session
 from tests.lab.conftest import PAGE_ERRORS, REQUESTED_URLS
 from tests.lab.pages import write_pages
@@ -92,6 +93,22 @@ def test_a_scene_shows_its_prompt_on_request_and_keeps_its_size(still_page: Page
     expect(view.stage.get_by_role("log")).to_have_text("$ put n 1OK")
     assert view.stage.bounding_box() == size
     assert view.stage.evaluate(SMALLEST_TEXT) >= 13
+
+
+def test_enter_runs_a_transcript_with_terminals_and_typed_input(still_page: Page):
+    *_, fencing = transcripts(chapter_by_number(15)).values()
+    view = StagePage(still_page, fencing)
+    field, log = view.stage.get_by_role("textbox"), view.stage.get_by_role("log")
+    for _ in fencing.commands:
+        field.press("Enter")
+        view.wait()
+    expect(log).to_contain_text("FAILUREElm$ etcdctl get pricespricesmonday")
+    expect(log.locator(".terminal").last).to_have_text("Elm$")
+    field.fill("Bob$ watch prices")
+    field.press("Enter")
+    field.press("Control+z")
+    expect(log).to_contain_text("Bob$ ^Z")
+    assert PAGE_ERRORS == []
 
 
 def test_full_screen_fills_a_projector_with_large_text(still_page: Page):

@@ -156,7 +156,10 @@ export class Prompt {
     const { lines, ps1 } = this.#state;
     const wanted = [
       ...lines.slice(0, this.#heldFrom),
-      ...this.#pending.map((line) => ({ kind: "command pending", text: (TERMINAL.test(line) ? "" : ps1) + line })),
+      ...this.#pending.map((line) => {
+        const text = TERMINAL.test(line) ? line : ps1 + line;
+        return { kind: "command pending", text, label: text.match(/^[A-Za-z][\w-]*\$? /)?.[0] };
+      }),
     ];
     const isWaiting = this.#pending.length > 0 || this.#heldFrom < lines.length;
     this.#output.classList.toggle("waiting", isWaiting);
