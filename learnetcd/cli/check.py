@@ -20,6 +20,7 @@ from learnetcd.figures.operations import draw_operations as drawn
 from learnetcd.progress import ProgressLine
 from learnetcd.simulator.histories.history import check_histories, replay_with_recorder
 from learnetcd.simulator.histories.history import key_histories as histories_of
+from learnetcd.simulator.histories.v3_history import v3_histories
 from learnetcd.simulator.recording import Recording
 from learnetcd.student_code.trial import load_after_trial
 from learnetcd.text import count
@@ -164,7 +165,8 @@ def report_finding(finding: Report, own: str | None = None) -> None:
 
 def draw_history(recording: Recording, path: Path) -> None:
     """Draw the non-linearizable history in a file next to the recording."""
-    histories = histories_of(*replay_with_recorder(recording.setup, recording.decisions))
+    world, recorder = replay_with_recorder(recording.setup, recording.decisions)
+    histories = histories_of(world, recorder) | v3_histories(world, recorder)
     for key, operations, verdict in check_histories(histories):
         if verdict.stuck is not None:
             path.write_text(drawn(key, operations, verdict).svg + "\n", encoding="utf-8")

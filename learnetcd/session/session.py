@@ -35,7 +35,7 @@ from learnetcd.simulator.invariants import InvariantChecker
 from learnetcd.simulator.language import library
 from learnetcd.simulator.plaintext_secrets import WARNING, run_has_secrets
 from learnetcd.simulator.recording import Recording
-from learnetcd.simulator.setup import V3, Setup
+from learnetcd.simulator.setup import V2, V3, Setup
 from learnetcd.simulator.share import make_share_code, open_recording
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.simulator.timeline import Timeline
@@ -46,6 +46,9 @@ if TYPE_CHECKING:
 
 INITIAL_REPLAY_STEPS = 10_000
 """The number of steps replayed before a recording is displayed, which takes under a second."""
+
+SCENE_API = "scene"
+"""The value of `api` with which a scene opens as it is written."""
 
 __all__ = ["Explanation", "RunOutcome", "Session", "StepSize", "Subject"]
 
@@ -70,8 +73,9 @@ class Session(Queries):
         `student_members`, or else all, run the student's code `student_code`.
 
         `api` chooses the store that `put`, `get`, scene commands and conditions use: `"v3"`, which
-        etcdctl reads, or `"v2"`. It defaults to the scene's. Without a scene it defaults to v2, as
-        existing programs expect, while the keys and clicks of a view use v3.
+        etcdctl reads, `"v2"`, or `"scene"` for the one that the scene names. As existing programs
+        expect, a library scene defaults to v2. So does a new cluster, although the keys and clicks
+        of a view then use v3.
         """
         if members is not None and not 1 <= members <= 7:
             raise UserError(f"A cluster must have 1 to 7 members, not {members}.")
@@ -79,18 +83,20 @@ class Session(Queries):
         opened = library.load_scene(scene) if scene else None
         setup = opened.setup if opened else Setup()
         if not scene or scene in library.scene_names():  # a user's scene may expect a dropped write
-            setup = setup.with_hold_proposals()
+            setup = replace(setup.with_hold_proposals(), api=setup.api if api else V2)
+        if student_code is not None and "apply" in student_code.functions:
+            api = V2  # their store replaces only the v2 store
         setup = replace(
             setup,
             members=setup.members if members is None else tuple(range(1, members + 1)),
             profile=setup.profile if profile is None else profile,
             seed=setup.seed if seed is None else seed,
-            api=setup.api if api is None else api,
+            api=api if api and api != SCENE_API else setup.api,
         )
         if student_code is not None:
             setup = _with_student_code(setup, student_code, student_members)
         if opened is None:
-            return Session(start_history(setup, Origin(api=api or V3)))
+            return Session(start_history(setup, Origin(api=V2 if api == V2 else V3)))
         return Session(start_history(setup, Origin.of(opened, scene)))
 
     @staticmethod

@@ -25,7 +25,7 @@ from learnetcd.simulator.decisions import Decision, Deliver, ImpossibleDecisionE
 from learnetcd.simulator.language.library import load_scene
 from learnetcd.simulator.language.scene_file import Scene
 from learnetcd.simulator.recording import Recording
-from learnetcd.simulator.setup import Setup
+from learnetcd.simulator.setup import V2, Setup
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World
 from learnetcd.student_code import random_workload
@@ -203,6 +203,8 @@ def runs(scenes: Iterable[str | Scene], seeds: Iterable[int]) -> Iterator[Run]:
     """Yield all the runs that exercise your code."""
     for scene in scenes:
         loaded_scene = load_scene(scene) if isinstance(scene, str) else scene
+        # Only v2 requests reach your store.
+        loaded_scene = replace(loaded_scene, setup=replace(loaded_scene.setup, api=V2))
         yield f"the scene {loaded_scene.name}", loaded_scene.setup, scene_decisions(loaded_scene)
     for seed in seeds:
         yield f"random run {seed}", random_workload.random_setup(seed), random_decisions(seed)

@@ -23,7 +23,7 @@ import traitlets
 
 from learnetcd.errors import UserError
 from learnetcd.figures.stage.stage_still import film_strip
-from learnetcd.session.session import Session
+from learnetcd.session.session import SCENE_API, Session
 from learnetcd.widgets.cluster_methods import (
     ClusterMethods,
     check_members_and_seed,
@@ -131,6 +131,7 @@ def open_session(
     """Open a session. Arguments can override a scene's settings, but not a recording's."""
     check_members_and_seed(members, seed)
     if recording is None:
+        api = api or (SCENE_API if scene else None)
         return Session.open(scene, members=members, profile=profile, seed=seed, api=api)
     if (members, scene, profile, seed, api) != (None, None, None, None, None):
         raise UserError(

@@ -112,3 +112,10 @@ def test_a_stale_serializable_read_fails_the_linearizability_check():
     [history] = session.histories(session.history.timeline.length)
     assert history.key == "x"
     assert history.verdict.stuck is not None
+
+
+def test_a_program_opens_a_library_scene_on_v2_unless_it_asks_for_the_scenes_api():
+    session = Session.open("cut-leader")
+    session.act("put S1 x=2 prev_value:1")
+    assert session.run_until("S1 applied v2 x=2").came_true
+    assert Session.open("cut-leader", api="scene").evaluate("S1 applied v3 x=1") == "True"

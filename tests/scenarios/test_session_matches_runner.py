@@ -12,7 +12,10 @@ ONE_OF_EACH_TOPIC = sorted({info.topic: info.name for info in scenes()}.values()
 @pytest.mark.parametrize("name", [*ONE_OF_EACH_TOPIC, "fig8", "cut-leader", "apply-after-sync"])
 def test_a_session_plays_the_run_that_was_tested(name):
     scene = load_scene(name)
-    runner, session = SceneRunner(scene.setup.with_hold_proposals()), Session.open(name)
+    runner, session = (
+        SceneRunner(scene.setup.with_hold_proposals()),
+        Session.open(name, api="scene"),
+    )
     for command in scene.start:
         runner.execute(command, scene.grain)
     assert session.digest() == runner.world.digest()

@@ -19,7 +19,7 @@ class KeyDriver:
     """A class that listens, one line after the other."""
 
     def __init__(self, *lines: str, scene: str | None = None) -> None:
-        self.controller = Controller(Session.open(scene))
+        self.controller = Controller(Session.open(scene, api="scene"))
         self.output: list[str] = []
         self.do(*lines)
 

@@ -21,7 +21,7 @@ from learnetcd_tui.screencast import MAX_STEPS, SIZE, record_screencast
 
 
 def played_session() -> Session:
-    session = Session.open("first-leader")
+    session = Session.open("first-leader", api="scene")
     for command in session.script():
         session.act(command)
     return session

@@ -14,7 +14,7 @@ SIZES = [(80, 24), (120, 40)]
 
 def app_with_leader() -> Application:
     """An application in front of a cluster that S1 leads."""
-    return Application(Controller(Session.open("ack-after-sync")))
+    return Application(Controller(Session.open("ack-after-sync", api="scene")))
 
 
 def text_of(screen: str) -> str:

@@ -32,7 +32,7 @@ def test_a_verdict_that_is_longer_than_the_pane_scrolls():
 
 
 def test_two_branches_open_at_their_first_difference():
-    app = Application(Controller(Session.open("first-leader")))
+    app = Application(Controller(Session.open("first-leader", api="scene")))
     screen = press_keys(app, 'n n n n 3 K , 2 K B "m" enter')
     assert "≠" in screen
 

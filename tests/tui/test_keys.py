@@ -306,7 +306,7 @@ def test_tab_goes_through_all_panes_and_back():
 
 
 def test_arrows_select_an_entry_and_why_explains_it():
-    app = Application(Controller(Session.open("cut-leader")))
+    app = Application(Controller(Session.open("cut-leader", api="scene")))
     screen = press_keys(app, "j m right ?")
     assert app.controller.selected is not None
     assert (app.controller.selected.kind, app.controller.selected.index) == ("entry", 1)
@@ -396,13 +396,13 @@ def test_a_second_ctrl_c_quits_and_saves_the_run(tmp_path: Path, monkeypatch: py
 
 
 def test_a_granted_vote_is_visible_on_a_small_screen():
-    screen = press_keys(Application(Controller(Session.open("first-leader"))), "n .")
+    screen = press_keys(Application(Controller(Session.open("first-leader", api="scene"))), "n .")
     assert "* S1 votes for S2 in term 1" in screen
     assert "it has not" in screen
 
 
 def test_long_claims_and_error_messages_are_not_truncated():
-    screen = press_keys(Application(Controller(Session.open("cut-leader"))), "")
+    screen = press_keys(Application(Controller(Session.open("cut-leader", api="scene"))), "")
     assert "its new entries are later discarded." in " ".join(screen.split())
     screen = press_keys(new_app(), 'Z "foo" enter')
     assert "resume, skew, timer, transfer, weather." in " ".join(screen.split())
@@ -410,13 +410,16 @@ def test_long_claims_and_error_messages_are_not_truncated():
 
 
 def test_why_explains_the_latest_request():
-    screen = press_keys(Application(Controller(Session.open("cut-leader"))), '1 G "x" enter ?')
+    screen = press_keys(
+        Application(Controller(Session.open("cut-leader", api="scene"))), '1 G "x" enter ?'
+    )
     assert "Request c2 to S1 (get x) is still pending." in screen
 
 
 def test_long_choices_are_truncated_consistently():
     screen = press_keys(
-        Application(Controller(Session.open("cut-leader"))), 'C "1|23" enter P "x=A" enter'
+        Application(Controller(Session.open("cut-leader", api="scene"))),
+        'C "1|23" enter P "x=A" enter',
     )
     assert "drop S1→S2 heartbeat " in screen
     assert "drop S1→S2 AppendEntr" in screen
@@ -424,7 +427,7 @@ def test_long_choices_are_truncated_consistently():
 
 
 def test_the_header_summarizes_several_violations():
-    controller = Controller(Session.open("fig8"))
+    controller = Controller(Session.open("fig8", api="scene"))
     controller.do("play")
     screen = press_keys(Application(controller), "end")
     assert "off: own-term   VIOLATED: store consistency and 3 more" in screen
@@ -467,7 +470,9 @@ def test_the_help_shows_the_argument_syntax():
 
 
 def test_a_message_opens_to_its_cause_and_its_fields():
-    screen = press_keys(Application(Controller(Session.open("fig8"))), "1 T j f down ?")
+    screen = press_keys(
+        Application(Controller(Session.open("fig8", api="scene"))), "1 T j f down ?"
+    )
     assert "sender: S1" in screen
     assert "receiver: S2" in screen
     assert "last_term: 0" in screen
@@ -476,6 +481,6 @@ def test_a_message_opens_to_its_cause_and_its_fields():
 
 
 def test_why_marks_the_misconception_about_a_local_read():
-    app = Application(Controller(Session.open("cut-leader")))
+    app = Application(Controller(Session.open("cut-leader", api="scene")))
     screen = press_keys(app, 'G x space "serializable" enter j w ?', size=(120, 40))
     assert "~ every member returns" in screen.split("WHY")[1]

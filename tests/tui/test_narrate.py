@@ -15,7 +15,7 @@ BOXES = set("─━│┃═╪▶▸▲█▣▪")
 def narration_output(*lines: str, scene: str | None = None) -> list[str]:
     """What is said to these lines."""
     output: list[str] = []
-    narrate(Controller(Session.open(scene)), lines, output.append)
+    narrate(Controller(Session.open(scene, api="scene")), lines, output.append)
     return output
 
 
@@ -54,7 +54,7 @@ def test_help_lists_all_keys_in_narration_mode():
 
 
 def test_a_truncated_recording_is_reported_and_not_overwritten(tmp_path: Path):
-    run = Session.open("first-leader")
+    run = Session.open("first-leader", api="scene")
     run.act("elect S2")
     text = run.recording().text()
     cut = tmp_path / "cut.recording"

@@ -29,16 +29,16 @@ def test_switching_scenes_keeps_the_run_as_a_branch_and_can_be_undone():
 
 
 def test_a_script_plays_on_its_own_branch():
-    app = Application(Controller(Session.open("one-write")))
+    app = Application(Controller(Session.open("one-write", api="scene")))
     press_keys(app, "n K r")
     assert branches(app) == ["main", "one-write"]
-    app = Application(Controller(Session.open("one-write")))
+    app = Application(Controller(Session.open("one-write", api="scene")))
     press_keys(app, "n 1 K r z")
     assert not app.controller.session.view().members[0].alive
 
 
 def test_a_recording_opens_on_its_own_branch(tmp_path: Path):
-    session = Session.open("cut-leader")
+    session = Session.open("cut-leader", api="scene")
     session.save(tmp_path / "cut.recording")
     controller = Controller(Session.open())
     controller.do("step")

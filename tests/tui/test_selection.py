@@ -10,7 +10,7 @@ from learnetcd_tui.canvas import Line, last_lines
 
 def twelve_clients() -> Application:
     """More than the pane of the clients has lines."""
-    session = Session.open("one-write")
+    session = Session.open("one-write", api="scene")
     for number in range(1, 13):
         session.put(1, f"k{number}", "1")
     return Application(Controller(session))

@@ -69,7 +69,7 @@ V3_STORE = (
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 def test_the_v3_store_pane_with_leases_watches_and_a_transaction(size: tuple[int, int]):
-    session = Session.open("one-write")
+    session = Session.open("one-write", api="scene")
     for line in V3_STORE:
         session.act(f"v3 {line}")
         session.run_until("quiet")
@@ -78,7 +78,7 @@ def test_the_v3_store_pane_with_leases_watches_and_a_transaction(size: tuple[int
 
 
 def test_the_v3_store_pane_counts_the_keys_scrolled_out_of_view():
-    session = Session.open("one-write")
+    session = Session.open("one-write", api="scene")
     for key in "abcdefghi":
         session.act(f"v3 put S1 {key}=1")
         session.run_until("quiet")
@@ -88,7 +88,7 @@ def test_the_v3_store_pane_counts_the_keys_scrolled_out_of_view():
 
 
 def test_arrow_keys_go_back_through_the_versions_of_a_key():
-    session = Session.open("v3-history")
+    session = Session.open("v3-history", api="scene")
     controller = Controller(session)
     play(Application(controller), "k", "down", "down", "question_mark", size=(80, 24))
     assert controller.explanation is not None

@@ -29,7 +29,7 @@ from learnetcd.imports import import_at_startup
 from learnetcd.progress import show_elapsed
 from learnetcd.session.data_files.paths import DataPaths, locate
 from learnetcd.session.real.read_only import ReadableSession
-from learnetcd.session.session import Session
+from learnetcd.session.session import SCENE_API, Session
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.text import normalize_newlines, printable
 from learnetcd_tui.preferences import Preferences
@@ -180,7 +180,7 @@ def open_session(args: argparse.Namespace) -> ReadableSession:
         from learnetcd.session.stage import Stage
 
         return Stage.open(args.scene).session
-    api = None if args.scene else V3
+    api = SCENE_API if args.scene else V3
     return Session.open(
         args.scene, student_code=student_code, student_members=own_at, api=api, **given
     )

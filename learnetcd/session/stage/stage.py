@@ -19,7 +19,7 @@ from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.session.goals import GoalStatus, GoalTracker
 from learnetcd.session.real.read_only import ReadableSession
 from learnetcd.session.run_tree import start_history
-from learnetcd.session.session import Session, StepSize
+from learnetcd.session.session import SCENE_API, Session, StepSize
 from learnetcd.session.stage import scripts
 from learnetcd.session.stage.beats import build_still_beat
 from learnetcd.session.stage.captions import BeatText, opening_text, shorten
@@ -64,7 +64,7 @@ class Stage:
     @staticmethod
     def open(scene: str) -> Stage:
         """Open a scene at its start, with the run of its script recorded ahead."""
-        session = Session.open(scene)
+        session = Session.open(scene, api=SCENE_API)
         opening = session.view().step
         for line in session.script():
             session.act(line)

@@ -103,9 +103,7 @@ def describe_misspelled_option(before: Sequence[str], word: str, after: Sequence
     if not name or (is_prose and not is_marked and not follows_number):
         return ""
     if name not in OPTION_VALUES:
-        return (
-            f"{word!r} looks like the option {name}:, which only a v3 put takes."
-        )
+        return f"{word!r} looks like the option {name}:, which only a v3 put takes."
     if re.fullmatch(OPTION, word):
         return f"The option {word!r} must come after the value, followed only by other options."
     if name in SWITCHES:

@@ -29,7 +29,7 @@ from learnetcd.simulator.invariants.checker import InvariantChecker
 from learnetcd.simulator.language import scene_commands
 from learnetcd.simulator.language.library import load_scene
 from learnetcd.simulator.language.scene_commands import SceneCommand
-from learnetcd.simulator.setup import FILES, Setup
+from learnetcd.simulator.setup import FILES, V2, Setup
 from learnetcd.simulator.world import World
 
 
@@ -87,7 +87,8 @@ def scene_start_state(name: str, broken_rules: tuple[str, ...]) -> StartState:
     """The state in which a scene begins."""
     scene = load_scene(name)
     broken = tuple(sorted({*scene.setup.broken_rules, *broken_rules}))
-    return StartState(name, replace(scene.setup, broken_rules=broken), scene.start)
+    setup = replace(scene.setup, broken_rules=broken, api=V2)  # the moves use the v2 store
+    return StartState(name, setup, scene.start)
 
 
 def parse_commands(lines: Iterable[str]) -> tuple[SceneCommand, ...]:

@@ -189,7 +189,7 @@ def test_a_stale_serializable_read_is_marked_as_stale(elected: Session):
         "x=1 at revision 2",
         "stale: misses put x=2 at revision 3",
     )
-    assert "+ it was served from S3's local store, so it may be stale" in why(
+    assert "- the result may be stale: S3 cannot tell if it is behind" in why(
         elected, client(elected)
     )
 

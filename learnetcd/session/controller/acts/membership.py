@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from learnetcd.session.controller.acts.faults import more
-from learnetcd.session.session import Session
+from learnetcd.session.session import SCENE_API, Session
 
 if TYPE_CHECKING:
     from learnetcd.session.controller.controller import Controller
@@ -31,7 +31,7 @@ def change_members(controller: Controller, text: str) -> None:
 
 def build_unsafe_and_safe_branches() -> Session:
     """Prepare the scene's run, plus a branch with the same commands but the rule left enabled."""
-    session = Session.open(SCENE)
+    session = Session.open(SCENE, api=SCENE_API)
     beginning, script = session.view(), session.script()
     index = script.index(RULE_OFF)
     for line in script[:index]:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.session.controller.differences import DIFFERENCES
-from learnetcd.session.session import Session
+from learnetcd.session.session import SCENE_API, Session
 from learnetcd.text import user_path
 
 if TYPE_CHECKING:
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 def scene(controller: Controller, text: str) -> None:
     """Open another scene at its start, keeping the current run as a branch."""
-    controller.switch_run(Session.open(text))
+    controller.switch_run(Session.open(text, api=SCENE_API))
 
 
 def play(controller: Controller, text: str) -> None:
@@ -23,11 +23,11 @@ def play(controller: Controller, text: str) -> None:
 
     If `text` is empty, the open scene is used. The user's own run is kept as a branch.
     """
-    session = Session.open(text) if text else controller.session
+    session = Session.open(text, api=SCENE_API) if text else controller.session
     script = session.script()
     if not script:
         raise UserError("This run is not a scene, so it has no script. Press S to open a scene.")
-    session = Session.open(session.view().scene)
+    session = Session.open(session.view().scene, api=SCENE_API)
     beginning = session.view().step
     for line in script:
         session.act(line)
