@@ -146,9 +146,9 @@ def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str
     expect(log.locator(".pending")).to_have_count(3)
     held[0].continue_()
     expect(log.locator(".pending")).to_have_count(0, timeout=PYTHON_MS)
-    assert log.locator("div").all_inner_texts()[-7:] == [
-        *("$ etcdctl get web --rev=2", "web", "a"),
-        *("$ put note '<b>early</b>'", "OK", "$ etcdctl del color", "1"),
+    assert log.locator("div").all_inner_texts()[-5:] == [
+        *("$ etcdctl del color", "1"),
+        *("$ put note '<b>early</b>'", "OK", "$ etcdctl get color"),
     ]
     expect(page.locator(".board")).to_contain_text("deleted")
 

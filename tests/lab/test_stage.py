@@ -221,7 +221,7 @@ def test_an_exercise_offers_to_start_over_once_its_run_has_changed(still_page: P
     attempt = "v3 txn {} if version(lock)=0 then put lock={}\n".format
     expect(view.button("Start over")).to_be_hidden()
     still_page.keyboard.type(attempt("S1", "ann") + attempt("S1", "bob") + "settle\n")
-    expect(view.stage.locator(".goals")).to_contain_text("sent first got the lock")
+    expect(view.stage.locator(".goals")).to_contain_text("reached a member got the lock")
     save_screenshot(still_page, "exercise before starting over")
     view.press("Start over")
     assert view.session.view().step == opening
