@@ -113,8 +113,9 @@ def reads(run: Run, key: str = "") -> list[Operation]:
 
 def value_at(run: Run, member: int, key: str) -> str | None:
     """Return a key's value in a member's v3 store, or else in its v2 store, or None."""
-    value = world_queries.value_at(run.world, member, key, "v3")
-    return world_queries.value_at(run.world, member, key, "v2") if value is None else value
+    places = ((key, "v3"), (f"/{key}", "v3"), (key, "v2"))  # `Operation.key` omits the slash
+    values = (world_queries.value_at(run.world, member, name, api) for name, api in places)
+    return next((value for value in values if value is not None), None)
 
 
 def _written_pairs(record: ClientRecord, response: object = None) -> Iterator[Operation]:

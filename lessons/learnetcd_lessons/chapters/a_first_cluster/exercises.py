@@ -44,13 +44,15 @@ def leader_crashes(run: Run) -> list[tuple[int, int]]:
 def check_key_survived_failover(run: Run) -> str:
     """A write was acknowledged, then its leader crashed, and another leader has the key."""
     acknowledged, crashes = writes(run), leader_crashes(run)
+    if run.setup.api == "v3" and {write.api for write in acknowledged} == {"v2"}:
+        return "etcdctl does not read the v2 store. Write a key with `etcdctl put`."
     if not acknowledged:
         if crashes:
             return (
-                "The leader crashed before any write was acknowledged. Write a key, and let time "
-                "pass until the client gets OK before you crash the leader."
+                "The leader crashed before any write was acknowledged. Write a key, wait for the "
+                "OK, and then crash whichever member leads."
             )
-        return "No write has been acknowledged yet. Write a key, and step until the client gets OK."
+        return "No write has been acknowledged yet. Write a key, and wait for the OK."
     if not crashes:
         return "The write is acknowledged. Now crash the leader."
     step, crashed = crashes[-1]
@@ -60,12 +62,14 @@ def check_key_survived_failover(run: Run) -> str:
     leader = world_queries.leader_of_latest_term(run.world)
     if not leader:
         if world_queries.can_elect(run.world):
-            return "The leader is down. Let time pass until the others elect a new one."
+            return "The leader is down. Read your key, or wait until the others elect a new leader."
         return "An election needs two of the three members. Restart one, or heal the network."
     name = member_name(leader)
     if leader == crashed:
         return f"{name} was reelected. Crash it again, and leave it down so that another can lead."
     if not any(value_at(run, leader, write.key) == write.value for write in earlier):
+        if world_queries.is_quiet(run.world):
+            return f"You deleted or changed your key. Write another, and then crash {name}."
         return f"{name} is the new leader. Let time pass until it has applied your write."
     return ""
 
@@ -75,20 +79,17 @@ FIRST_FAILOVER = MakeIt(
     number=5,
     title="Survive a leader crash",
     task="""
-S1 is the leader. Write any key, and wait for the client's OK. Then crash S1, and keep going until
-another member is the leader and has your key.
+S1 is the leader. Write a key, crash S1, and then see whether the key is still there.
 
-In a browser, click a member to write to it or crash it. You can also type commands, there or in a
-file: `put S1 color=red`, `crash S1` and, to wait, `run 1 s`. In the terminal UI (TUI), `P` writes,
-`K` crashes the leader, and `→` steps.
+Type commands such as `etcdctl put color red` and `crash S1`. To wait, type `sleep 1`. In a browser,
+you can also click a member. In the terminal UI (TUI), `$` opens the prompt.
 """,
     hints=Hints(
         question="Has the client received its OK? And how long do the followers wait before they "
         "give up on the leader?",
         rule="A write is safe once it is acknowledged (Raft §5.3). A follower starts an election "
         "after one to two seconds without a heartbeat (§5.2).",
-        near_solution="Let time pass twice: briefly after the write, and for a few seconds after "
-        "the crash.",
+        near_solution="After the crash, read your key. The read waits for a new leader.",
     ),
     goal=with_guards(check_key_survived_failover, forbid_wipe()),
 )
@@ -96,7 +97,7 @@ file: `put S1 color=red`, `crash S1` and, to wait, `run 1 s`. In the terminal UI
 # --- predict: the limits --------------------------------------------------------------------------
 
 ETCD = "profile etcd-3.3"
-WITH_A_KEY = "elect S1; v3 put S1 x=1; settle"
+WITH_A_KEY = "elect S1; put S1 x=1; settle"
 OUTCOMES = (
     Option("it succeeds", "c2 done"),
     Option("it times out", "c2 unknown"),
@@ -121,7 +122,7 @@ Three members have committed `x=1`, and S1 is the leader. Predict what happens a
             OUTCOMES,
             setup=ETCD,
             start=f"{WITH_A_KEY}; crash S3",
-            then="v3 put S1 x=2; run until answered c2",
+            then="put S1 x=2; run until answered c2",
             why="S1 and S2 are still a majority, so the leader doesn't need S3",
         ),
         Round(
@@ -129,14 +130,14 @@ Three members have committed `x=1`, and S1 is the leader. Predict what happens a
             OUTCOMES,
             setup=ETCD,
             start=f"{WITH_A_KEY}; crash S2; crash S3",
-            then="v3 put S1 x=2; run until answered c2",
+            then="put S1 x=2; run until answered c2",
             why="the leader alone is not a majority, so it can't commit the entry",
         ),
         Round(
             "A power failure has stopped all three. Only S2 and S3 restart. What happens to x?",
             (
-                Option("it is lost", "not S2 applied v3 x=1"),
-                Option("it is still there", "S2 applied v3 x=1"),
+                Option("it is lost", "not S2 applied x=1"),
+                Option("it is still there", "S2 applied x=1"),
             ),
             setup=ETCD,
             start=f"{WITH_A_KEY}; crash S1; crash S2; crash S3",
@@ -149,7 +150,7 @@ Three members have committed `x=1`, and S1 is the leader. Predict what happens a
             OUTCOMES,
             setup=ETCD,
             start=f"{WITH_A_KEY}; crash S1; crash S2; restart S2; run until leader; settle",
-            then="v3 put S3 x=2; run until answered c2",
+            then="put S3 x=2; run until answered c2",
             why="a cluster recovers by itself as soon as any majority is running again",
         ),
         Round(
@@ -158,7 +159,7 @@ Three members have committed `x=1`, and S1 is the leader. Predict what happens a
             OUTCOMES,
             setup=ETCD,
             start=f"{WITH_A_KEY}; cut 1|23",
-            then="v3 put S1 x=2; run until answered c2",
+            then="put S1 x=2; run until answered c2",
             why="S1 needs a second copy, and a member that it can't reach is as good as dead",
         ),
     ),
@@ -364,8 +365,8 @@ OWN_ELECTION = MakeIt(
     optional=True,
     title="An election with one voter",
     task="""
-Even a cluster of one member needs a leader. Get S1 elected. `run 1 s` lets time pass, and `time out
-S1` makes its election timer expire at once.
+Even a cluster of one member needs a leader. Get S1 elected. `sleep 1` lets time pass, and
+`time out S1` makes its election timer expire at once.
 """,
     hints=Hints(
         question="What is a follower waiting for when there is no leader?",

@@ -6,6 +6,7 @@ from types import ModuleType
 
 from learnetcd.figures.request_path import request_stages
 from learnetcd.session.session import Session
+from learnetcd.simulator.language.reader_text import reader_text
 from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
@@ -141,7 +142,7 @@ def check_request_paths(module: ModuleType) -> str:
             result = module.path([dict(row) for _, row in trace], number)
             if mistake := compare_path(result, trace, number):
                 rows = [f"  {row}" for _, row in trace]
-                call = f"path(trace, {number}) returned {result} for the request {request!r}."
+                call = f"path(trace, {number}) returned {result} for `{reader_text(request)}`."
                 return "\n".join([call, mistake, "The trace was:", *rows])
     return ""
 
@@ -256,7 +257,7 @@ outcome. Three of the six definitions are wrong.
                 Option("2", "stored 2"),
             ),
             start="elect S1; put S1 x=1; settle",
-            then="v3 delete S1 y; settle",
+            then="delete S1 y; settle",
             why="an index numbers log entries, even those that change no key",
         ),
         Round(
