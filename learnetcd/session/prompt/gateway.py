@@ -167,6 +167,8 @@ class Connection:
         none by itself, so the first read after an election would time out.
         """
         raft = self.world.member((yield from self.find_leader(member, deadline))).raft
+        if self.world.setup.api == "v3" and "own-entry-before-read" in raft.config.rules.broken:
+            return  # the entry would hide what the missing rule does; v2 recordings contain it
         if raft.log.term_at(raft.log.last_index) != raft.term:
             self._hint(hints.FIRST_ENTRY)
             yield from self.submit(member, V3Request(AlarmRequest()), deadline)

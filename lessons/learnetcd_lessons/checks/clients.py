@@ -61,15 +61,15 @@ class Client(V3Client):
 
     def put(self, key: str, value: str, **options: str | int | bool) -> Found:
         """Set a key. The options are `ttl`, `prev_exist`, `prev_value` and `prev_index`."""
-        return key_from_response(self._write("put", f"{key}={value}{format_options(options)}"))
+        return key_from_response(self._write("v2 put", f"{key}={value}{format_options(options)}"))
 
     def post(self, directory: str, value: str) -> Found:
         """Create an in-order key, named by an increasing number, in a directory."""
-        return key_from_response(self._write("post", f"{directory}={value}"))
+        return key_from_response(self._write("v2 post", f"{directory}={value}"))
 
     def delete(self, key: str, **conditions: str | int) -> None:
         """Remove a key; `prev_value` and `prev_index` are etcd's conditions."""
-        self._write("delete", f"{key}{format_options(conditions)}")
+        self._write("v2 delete", f"{key}{format_options(conditions)}")
 
     # -- reading ------------------------------------------------------------------------------
 
@@ -91,7 +91,7 @@ class Client(V3Client):
         If `timeout_s` is given, raise `NoAnswer` after that many seconds.
         """
         since_option = f" since:{since}" if since else ""
-        request_id = self._send(f"watch {self.member} {key}{since_option}")
+        request_id = self._send(f"v2 watch {self.member} {key}{since_option}")
         response = self._wait_for_response(request_id)
         if response.outcome is not Outcome.WAITING:
             return key_from_response(response)
@@ -111,13 +111,13 @@ class Client(V3Client):
         if 0 < number < last_number:
             raise Refused(0, f"the storage has already seen fencing token {last_number}")
         self._saves += 1
-        command = f"put {member_name(self._leader())} {SAVED}={number}:{text}"
+        command = f"v2 put {member_name(self._leader())} {SAVED}={number}:{text}"
         self._wait_for_response(self._send(command, f"save {self._saves}"))
 
     def _read(self, key: str, quorum: bool) -> MemberResponse | None:
         try:
             how = "quorum" if quorum else "local"
-            return self._wait_for_response(self._send(f"get {self.member} {key} {how}"))
+            return self._wait_for_response(self._send(f"v2 get {self.member} {key} {how}"))
         except Refused as error:
             if error.code == KEY_NOT_FOUND:
                 return None

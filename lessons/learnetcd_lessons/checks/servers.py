@@ -141,10 +141,17 @@ class Servers:
         """GET a path from a server, or set a key; raise `OSError` if there is no response."""
         return request_json(self.running[number].url + path, value)
 
-    def v3_value(self, number: int, key: str) -> str | None:
-        """Read a v3 key from one server's own store; raise `OSError` if there is no response."""
+    def v3_put(self, number: int, key: str, value: str) -> None:
+        """Write a v3 key through one server; raise `OSError` if that fails."""
+        url = self.running[number].url
+        response = post_v3(url, "kv/put", key=key.encode(), value=value.encode())
+        if "error" in response:
+            raise OSError(response["error"])
+
+    def v3_value(self, number: int, key: str, serializable: bool = True) -> str | None:
+        """Read a v3 key, by default from one server's own store; raise `OSError` if that fails."""
         response = post_v3(
-            self.running[number].url, "kv/range", key=key.encode(), serializable=True
+            self.running[number].url, "kv/range", key=key.encode(), serializable=serializable
         )
         if "error" in response:
             raise OSError(response["error"])

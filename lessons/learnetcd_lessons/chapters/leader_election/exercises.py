@@ -119,7 +119,8 @@ SPLIT_VOTE = MakeIt(
     title="Cause a split vote",
     task="""
 Produce a term in which all three members have voted, but no candidate has a majority. Don't crash
-or pause a member. `time out S1` makes S1's election timer expire at once.
+or pause a member. To make a member's election timer expire at once, click it and choose "Time out
+now", or type `time out S1`.
 """,
     hints=Hints(
         question="With two candidates, what happens to the third member's vote?",
@@ -172,8 +173,8 @@ In this cluster, the rule `vote-memory` is disabled: a member that restarts forg
 that to elect two leaders in the same term, with at most 8 commands. Stepping and waiting don't
 count. Beware: a member that follows the first leader rejects every other candidate in that term.
 
-You may need `time out S1`, `crash S2`, `restart S2`, `step`, and `cut 1|23`, which partitions S1
-from the others. `cut 1>3 3>1` cuts only the link between S1 and S3.
+Click a member to time it out, crash it or restart it, or type `time out S1`, `crash S2` and
+`restart S2`. `partition 1|23` separates S1 from the others, and `sleep 0.1` lets an election end.
 """,
     hints=Hints(
         question="Two leaders need four votes from three members. What must happen to the member "
@@ -198,11 +199,10 @@ def check_three_member_cluster(servers: Servers) -> str:
 
     def check() -> str:
         for number in range(3):
-            servers.request(number, "/v2/keys/lesson", f"{number + 1}")
+            servers.v3_put(number, "lesson", f"{number + 1}")
             if (size := len(servers.members(number))) != 3:
                 return f"Server {number + 1} is in a cluster of {size}, not a cluster of three."
-        node = servers.request(0, "/v2/keys/lesson?quorum=true")["node"]
-        is_replicated = isinstance(node, dict) and node.get("value") == "3"
+        is_replicated = servers.v3_value(0, "lesson", serializable=False) == "3"
         return "" if is_replicated else "A write to the third server did not reach the first."
 
     return servers.wait(check)
@@ -213,8 +213,8 @@ THREE_MEMBERS = Commands(
     optional=True,
     title="Start three members by hand",
     task="""
-`learnetcd cluster` just runs `learnetcd serve` three times. Write those three commands yourself.
-The check runs them briefly, substituting free ports for yours. Each member needs these flags:
+`learnetcd cluster` just runs `learnetcd serve` for each member. Write those three commands
+yourself. The check runs them briefly, on free ports. Each member needs these flags:
 
 - `--name` and `--data-dir`: different for each member
 - `--listen-client-urls` and `--advertise-client-urls`: its URL for clients, such as

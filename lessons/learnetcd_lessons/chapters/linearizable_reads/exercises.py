@@ -51,7 +51,7 @@ def check_stale_read(run: Run) -> str:
         if read.api == bar.api and read.record.asked_in > bar.record.asked_in
     ]
     if not later:
-        return "Both writes are done, but no later read of x through that API has returned a value."
+        return "Both writes are done, but no later read of x has returned a value."
     old = [read for read in later if read.value == "foo"]
     if not old:
         return "Every later read returned bar. Read from a member that has not applied x=bar."
@@ -70,20 +70,18 @@ FOO_BAR_FOO = MakeIt(
 Write `x=foo` and wait for the acknowledgment. Do the same with `x=bar`. Then read x, and get `foo`.
 All of Raft's rules are enabled, and the cluster has no leader yet.
 
-    elect S1                      make S1 the leader
-    v3 put S1 x=foo               send a write to S1; requests are numbered c1, c2, ...
-    run until answered c1         wait for the response to the first request
-    v3 get S2 x serializable      read from S2's own store
-
-You may partition the network with `cut 1|23`, but can you manage without?
+    time out S1                   make S1 start an election
+    etcdctl put x foo             write, and wait for the acknowledgment
+    etcdctl --endpoints=S3 get x --consistency=s
+                                  read from S3's own store
+    partition 1|23                separate S1 from the others
 """,
     hints=Hints(
-        question="Which members are the last to learn that x=bar is committed?",
+        question="How many members must have x=bar before it is acknowledged?",
         rule="Raft §5.3: a follower learns of a commit from the leader's next message. Until then, "
         "its store has the previous value.",
-        near_solution="Send both writes to the leader. At the moment when x=bar is acknowledged, "
-        "the new commit index is still on its way to the followers. Read from one of them right "
-        "then.",
+        near_solution="Between the two writes, cut one follower off from the other members, which "
+        "can commit x=bar without it. Then send that follower a serializable read.",
     ),
     goal=check_stale_read,
 )
@@ -102,8 +100,8 @@ FRESH_OR_OLD = Predict(
     name="fresh_or_old",
     title="Current, stale or unavailable?",
     task="""
-In each cluster, clients have written `x=1` and then `x=2` through the v3 API, and both writes were
-acknowledged. A third client now reads x. What does it get?
+In each cluster, clients have written `x=1` and then `x=2`, and both writes were acknowledged. A
+third client now reads x. What does it get?
 """,
     hints=Hints(
         question="Does the read involve one member or a majority? If one, what has it applied?",
@@ -175,23 +173,22 @@ TOO_EARLY = BreakIt(
 In this cluster, a new leader serves reads without first committing an entry from its own term. It
 still confirms its leadership with a round of heartbeats.
 
-Make a linearizable read miss an acknowledged write, using at most 6 commands. Waiting is free.
+Make a linearizable read miss an acknowledged write, using at most 6 commands. Waiting is free. The
+cluster has no leader yet.
 
-    v3 put S1 x=1             send a write to S1
-    v3 get S1 x               send a linearizable read to S1
-    elect S1                  make S1 start an election, and wait for it to win
-    run until answered c1     wait for the response to the first request
-    run 100 ms                let time pass
+    time out S1                       make S1 start an election
+    sleep 0.1                         let it finish
+    etcdctl put x 1                   write, and wait for the acknowledgment
+    etcdctl --endpoints=S2 get x      send S2 a linearizable read
 
-The cluster has no leader yet.
+You can also crash and restart members. As in chapter 6, they don't store their commit index.
 """,
     hints=Hints(
-        question="At the moment when a write is acknowledged, which members know it is committed?",
+        question="How can a member have a committed entry without knowing that it is committed?",
         rule="Raft §8: a new leader has all committed entries, but at the start of its term, it "
         "may not know which ones those are.",
-        near_solution="Wait only until the write is acknowledged. The followers have the entry, "
-        "but not the new commit index. Have one of them start an election at that moment, and read "
-        "from it.",
+        near_solution="After the write, restart a follower, which keeps the entry but loses its "
+        "commit index. Time it out before the next heartbeat arrives, and read from it.",
     ),
     disabled_rule="own-entry-before-read",
     invariant="fresh reads",
@@ -236,7 +233,7 @@ def check_reads_own_write(run: Run, result: object) -> str:
         write for write in writes(run, "primary") if write.value == ME and write.api == "v3"
     ]
     if not own_writes:
-        return "your program did not write its name to the v3 key `primary`."
+        return "your program did not write its name to the key `primary`."
     matching = [read for read in reads(run, "primary") if read.value == result and read.api == "v3"]
     if not matching:
         return f"your program returned {result!r}, but none of its reads returned that value."
@@ -245,13 +242,13 @@ def check_reads_own_write(run: Run, result: object) -> str:
     return ""
 
 
-ETCD = "profile etcd-3.5"
+ETCD = "api v3; profile etcd-3.5"
 S2_LAGS = "elect S1; v3 put S1 primary=rome; settle; cut 13|2; v3 put S1 primary=oslo; settle"
 
 READ_OWN_WRITE = ClientProgram(
     name="read_own_write",
     number=6,
-    title="Read your own writes (v3)",
+    title="Read your own writes",
     task="""
 Write `read_own_write(client, me)`. It sets the key `primary` to `me`, reads the key back, and
 returns the value that it read. That value must be yours, or one that another client wrote later.

@@ -178,8 +178,10 @@ LONGER_LOG = MakeIt(
     title="Make the longer log lose",
     task="""
 Give a member a longer log than the current leader's. Then have the leader repair it, so that the
-log ends up shorter than it was. You may need `elect S1`, `put S1 a`, `cut 1|23`, `heal` and
-`run 1 s`.
+log ends up shorter than it was.
+
+Make S1 the leader with `time out S1` and `sleep 1`. To write through a particular member, click it
+or type `etcdctl --endpoints=S1 put x 1`. You may also need `partition 1|23` and `heal`.
 """,
     hints=Hints(
         question="Which member can append entries that no other member receives?",
@@ -201,17 +203,20 @@ In this cluster, the rule `previous-entry` is disabled: a follower accepts new e
 comparing the term of the previous one.
 
 Violate Log Matching with at most 9 commands, not counting waits. Two logs must have the same entry
-at one index, but different entries before it. You may need `time out S1`, `put S1 a`, `cut 1|23`,
-`heal` and `settle`, which waits until only heartbeats are left. Remember what a newly elected
-leader assumes about its followers.
+at one index, but different entries before it. Remember what a newly elected leader assumes about
+its followers.
+
+Click a member to time it out or to write to it, or type `time out S1` and
+`etcdctl --endpoints=S1 put x 1`. You may also need `partition 1|23`, `heal` and `sleep 0.1`, which
+is long enough for an election.
 """,
     hints=Hints(
         question="When does a leader wrongly assume that a follower already has the previous "
         "entry?",
         rule="A new leader sets each follower's next index to the index just after its own last "
         "entry (Raft §5.3).",
-        near_solution="Partition S1 and write b to it. Elect S2 and write c. Then elect S3, which "
-        "assumes that S1 has c. Heal the partition, and write d.",
+        near_solution="Partition the leader, S1, and write x=1 to it. Elect S2 and write x=2. Then "
+        "elect S3, which assumes that S1 has x=2. Heal the partition, and write x=3.",
     ),
     disabled_rule="previous-entry",
     invariant="log matching",

@@ -180,9 +180,9 @@ DONE_UNANSWERED = MakeIt(
 Make a write take effect although its client never gets a response. The client gives up if its
 member crashes, or after five seconds. In the end, a running member must have applied that write.
 
-Begin with `elect S1` and `put S1 x=1`. These members append no no-op entry, so a new leader commits
-earlier entries only along with a new write (chapter 8 explains why). For an extra challenge, don't
-crash the leader.
+Make S1 the leader with `time out S1` and `sleep 1`, and write with `etcdctl put x 1`. Use `crash`,
+`restart`, `partition 1|23` and `heal` as you like. These members append no no-op entry, so a new
+leader commits earlier entries only along with a new write (chapter 8 explains why).
 """,
     hints=Hints(
         question="What could keep an entry from committing for five seconds, without losing it?",
@@ -219,7 +219,8 @@ ACCEPTED_LOST = MakeIt(
 Have a leader append a write to its log, and then get that entry overwritten in the same member's
 log. A member discards an entry when a later leader sends it a different one for the same index.
 
-You may need `elect S1`, `put S1 x=1`, `cut 1|23`, `heal` and `run 1 s`.
+Make S1 the leader with `time out S1` and `sleep 1`. To write through a particular member, click it
+or type `etcdctl --endpoints=S1 put x 1`. You may also need `partition 1|23` and `heal`.
 """,
     hints=Hints(
         question="When does a leader append an entry that no other member receives?",
@@ -280,10 +281,10 @@ def check_owner_reported(run: Run, result: object) -> str:
 
 
 def uses_v3(run: Run) -> bool:
-    """Whether the program sent a v3 request. Solutions from earlier versions use the v2 API."""
+    """Whether the program used the v3 key. Solutions from earlier versions use the v2 API."""
     requests = (record.request for record in run.world.clients.values())
     messages = (request.message for request in requests if isinstance(request, V3Request))
-    return any(OTHER not in repr(message) for message in messages)
+    return any("owner" in text and OTHER not in text for text in map(repr, messages))
 
 
 def v3_owners(run: Run) -> list[str]:
@@ -298,19 +299,20 @@ def v2_owners(run: Run) -> list[str]:
     events = (response.event for response in responses if response is not None)
     replaced = (event.prev_node for event in events if event is not None and event.action != "get")
     values = [node.value or "" for node in replaced if node is not None and node.key == "/owner"]
-    final = world_queries.value_at(run.world, min(run.world.alive_ids), "owner")
+    final = world_queries.value_at(run.world, min(run.world.alive_ids), "owner", "v2")
     return [*values, final or ""] if values or final is not None else []
 
 
 def other_claims(member: str) -> str:
     """The commands with which another client claims the key, in both stores."""
     v3_claim = f"v3 txn {member} if version(owner)=0 then put owner={OTHER}"
-    return f"put {member} owner={OTHER} prev_exist:off; {v3_claim}; settle"
+    return f"v2 put {member} owner={OTHER} prev_exist:off; {v3_claim}; settle"
 
 
 OTHER = "other"
 ELECTED = "elect S1; put S1 z=0; settle"
-"""A leader serves v3 reads only after it has committed an entry."""
+"""A leader serves linearizable reads only after it has committed an entry."""
+V3 = "api v3"
 
 CLAIM = ClientProgram(
     name="claim",
@@ -335,8 +337,8 @@ to another member. The check runs your program under several different faults, b
         "result. If it doesn't, start over.",
     ),
     scenarios=(
-        ClientScenario("No faults", ELECTED),
-        ClientScenario("Another client was first", f"elect S1; {other_claims('S1')}"),
+        ClientScenario("No faults", ELECTED, setup=V3),
+        ClientScenario("Another client was first", f"elect S1; {other_claims('S1')}", setup=V3),
         ClientScenario(
             "The write commits, but its response is lost",
             ELECTED,
@@ -346,22 +348,26 @@ to another member. The check runs your program under several different faults, b
                     "deliver S1>S2 append; run 3 ms; crash S1; elect S2; put S2 z=1; settle",
                 ),
             ),
+            V3,
         ),
         ClientScenario(
             "The write is lost",
             ELECTED,
             (("write 1", "cut 1|23; crash S1; elect S2; put S2 z=1; settle"),),
+            V3,
         ),
         ClientScenario(
             "The write is lost, and another client claims the key",
             ELECTED,
             (("write 1", f"cut 1|23; crash S1; elect S2; {other_claims('S2')}"),),
+            V3,
         ),
-        *late_commit_scenarios(ELECTED),
+        *late_commit_scenarios(ELECTED, V3),
         ClientScenario(
             "Another client tries to claim the key after your first request",
             ELECTED,
             (("request 1", f"settle; {other_claims('S1')}"),),
+            V3,
         ),
     ),
     check_run=check_owner_reported,

@@ -106,11 +106,14 @@ TWO_LEADERS = BreakIt(
 In this cluster, a leader accepts a membership change while another is in progress. S1 leads S1, S2
 and S3, and the log is empty. S4 and S5 are running, and waiting to be added.
 
-Make two members win the same term, using at most 8 commands. Waiting is free. The scene
-`two-membership-changes` is a good starting point.
+Make two members win the same term, using at most 8 commands. Waiting is free.
+
+You have to act while a change is still in progress, and `etcdctl member add` waits until it is
+complete. So in this exercise, you write a *scene*: a script for the simulator, with one command on
+each line. Put these commands in the exercise's file, or type them at the prompt:
 
     change S1 +S4                 ask S1 to add S4
-    cut 145|23                    partition the network, replacing any earlier cut
+    partition 145|23              split the network, replacing any earlier partition
     cut 2|145 1>3                 separate S2 from S1, S4 and S5, and drop messages from S1 to S3
     run until S1 committed 1      wait for a commit; also: run until S4 applied 2
     time out S3                   make S3 start an election
@@ -177,7 +180,7 @@ def serve_command(number: int) -> str:
 
 ONE_FAILED = f"""
 {serve_command(1)}{serve_command(2)}{serve_command(3)}
-learnetcd ctl set lesson kept
+etcdctl put lesson kept
 stop m3
 rm -r m3.etcd
 """
@@ -217,7 +220,7 @@ def check_member_replaced_safely(servers: Servers) -> str:
         if counts[-1] != 3:
             return "The new member is still a learner. Promote it."
         for number in range(3):
-            servers.request(number, "/v2/keys/lesson")  # raises until the member has caught up
+            servers.v3_value(number, "lesson", serializable=False)  # raises until it has caught up
         return ""
 
     return servers.wait(check)

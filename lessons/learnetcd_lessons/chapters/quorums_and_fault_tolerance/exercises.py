@@ -49,7 +49,7 @@ STOP_FOUR = MakeIt(
     title="Stop a cluster of four",
     task="""
 Make this four-member cluster unavailable, so that it can neither commit a write nor elect a leader.
-You can crash members (`crash S1`) or partition the network (`cut 1|234`).
+Click members to crash them and links to cut them, or type `crash S1` or `partition 1|234`.
 
 Once you've done it, try again without crashing anything.
 """,
@@ -66,8 +66,8 @@ STOP_FIVE = MakeIt(
     name="stop_five",
     title="Stop a cluster of five",
     task="""
-Now make a five-member cluster unavailable, again with `crash` or `cut`. Is a partition into two
-groups enough this time? A partition can have more than two, as in `cut 1|2|345`.
+Now make a five-member cluster unavailable. Is a partition into two groups enough this time? A
+partition can have more than two, as in `partition 1|2|345`.
 """,
     hints=Hints(
         question="If you split five members into two groups, how small can the larger one be?",

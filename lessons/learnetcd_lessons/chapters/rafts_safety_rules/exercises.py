@@ -189,8 +189,14 @@ OVERWRITTEN = MakeIt(
 With all rules enabled, get an entry onto the disks of two of the three members without committing
 it. Then have another leader overwrite it.
 
-You may need `time out S1`, `settle`, `put S1 b` and `cut 1|23`. A deposed leader must hear of the
-newer term before it can win an election. Wait for that each time, as in `run until S1 term 2`.
+Click a member to time it out or to write to it, or type these commands. A deposed leader must hear
+of the newer term before it can win an election, so wait before you time it out.
+
+    time out S1           make S1 start an election
+    sleep 0.3             let messages arrive, but no election timer expire
+    partition 1|23        separate S1 from the others
+    etcdctl --endpoints=S1 put x 1 --command-timeout=50ms
+                          write through S1, without waiting long for a response
 """,
     hints=Hints(
         question="When does a leader leave an entry uncommitted, although a majority has it?",
@@ -240,8 +246,7 @@ In this cluster, the rule `own-term` is disabled: a leader commits any entry tha
 Violate State Machine Safety, so that two members apply different entries at the same index, with at
 most 12 commands, not counting waits.
 
-You may need `time out S1`, `settle`, `put S1 b`, `cut 1|23` and, for each deposed leader, a wait
-such as `run until S1 term 2`.
+You need the same commands as in exercise 8.2.
 """,
     hints=Hints(
         question="In exercise 8.2, you overwrote an entry that a majority had. What would S1 have "

@@ -110,7 +110,7 @@ SERVERS = LabStage(
     title="Raft lab 5: real servers",
     task="""\
 There is nothing more to write. This check starts three processes with your `raft.py`, and
-writes keys with curl and etcdctl. It kills the leader with `kill -9`, then all three, and reads
+writes keys through the v2 API. It kills the leader with `kill -9`, then all three, and reads
 every key back. It takes about 15 seconds.
 """,
     hints=Hints(

@@ -17,7 +17,7 @@ from learnetcd_lessons.checks.exercise import (
     Statement,
     Wrong,
 )
-from learnetcd_lessons.checks.goals import forbid_wipe, forbid_write, with_guards
+from learnetcd_lessons.checks.goals import forbid_wipe, forbid_write, value_at, with_guards
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
 
@@ -118,8 +118,11 @@ In this cluster, the rule `sync-before-reply` is disabled: followers acknowledge
 waiting for their fsync, which takes 50 ms. S1 is the leader.
 
 Commit a write, and then get a member elected that doesn't have it, with at most 8 commands, not
-counting waits. You may need `put S1 x=1`, `run until answered c1`, `crash S2`, `restart S2` and
-`run until leader`. (`c1` is the first client request.)
+counting waits. Click members to crash and restart them, or type `crash S2` and `restart S2`.
+
+A typed `etcdctl put` lets the cluster run until it is idle, which is too late. Click S1 to write
+instead, and press Next until the client has its response. In the exercise's file, script those two
+steps with the scene commands `put S1 x=1` and `run until answered c1`.
 """,
     hints=Hints(
         question="For how long does the write exist only in memory, and how many members must "
@@ -144,14 +147,14 @@ def check_write_survived(run: Run) -> str:
     if not world_queries.can_commit(world):
         names = ", ".join(map(member_name, alive)) or "none"
         if world_queries.can_elect(world):
-            return f"Running members: {names}. Give them time to elect a leader: `run 5 s`."
+            return f"Running members: {names}. Give them time to elect a leader: `sleep 5`."
         return f"Running members: {names}. The cluster has no quorum yet."
     for member in alive:
-        if world_queries.value_at(world, member, "x") != "1":
+        if value_at(run, member, "x") != "1":
             name = member_name(member)
             if run.violated_invariants():
                 return f"The cluster is running, but {name} lacks x=1: a committed write is lost."
-            return f"{name} has not applied x=1 yet. Give it some time: `run 2 s`."
+            return f"{name} has not applied x=1 yet. Give it some time: `sleep 2`."
     return ""
 
 
@@ -166,7 +169,8 @@ S1 and S2 committed x=1 while S3 was partitioned. Then the power failed, and all
 - S3's WAL is intact, but it never received x=1.
 
 Get the cluster running again with x=1, without writing x yourself. `restart S2` starts a member
-from its disk, `start S2` starts it with an empty disk, and `run 5 s` lets time pass.
+from its disk, `start S2` starts it with an empty disk, and `sleep 5` lets time pass.
+Afterward, `etcdctl get x` should print it.
 """,
     hints=Hints(
         question="Which disks contain x=1, and which of those can a member start from?",
