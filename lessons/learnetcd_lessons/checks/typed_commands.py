@@ -59,6 +59,8 @@ def is_shell_line(line: str) -> bool:
     line = without_markup(line.strip())
     if not line or line[0] in LINE_SYMBOLS or re.match(r"[\w-]+:", line) or is_scene_command(line):
         return False
+    if re.fullmatch(r"put S\d \S+", line):  # unlike at the prompt, a write without a value
+        return False
     return bool(TERMINAL.match(line) or line.startswith("etcdctl ") or can_run(line))
 
 
