@@ -7,10 +7,10 @@ import pytest
 from learnetcd.session.prompt import Prompt
 from learnetcd.session.stage import Stage
 from learnetcd.simulator.language.goal_line import Goal
-from learnetcd.simulator.language.scene_file import parse
 from learnetcd_book.playground_page import levels
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run
+from learnetcd_lessons.checks.typed_commands import type_line
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapters, exercise_by_id
 from learnetcd_lessons.grading import folder
@@ -33,8 +33,8 @@ def test_the_reference_solution_ticks_the_goal(chapter, exercise):
     stage = Stage(session)
     ticks = [stage.goals()[0].is_reached]
     solution = chapter.text(f"{exercise.name}/solution.txt")
-    for command in parse("solution", f"claim: Solved.\n\n{solution}").commands:
-        session.act(command.text)
+    for line in solution.splitlines():
+        type_line(session, Prompt(session), line)
         ticks.append(stage.goals()[0].is_reached)
     assert (ticks[0], ticks[-1]) == (False, True)
     assert pages.NO_FOLDER in stage.goals()[0].note

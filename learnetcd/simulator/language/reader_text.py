@@ -69,6 +69,8 @@ def reader_lines(text: str, api: str = "v3") -> str:
     """Translate the scene commands in a text. Phrases, which cannot be typed, get parentheses."""
 
     def translate(line: str) -> str:
+        if line.startswith(("#", "etcdctl ")):
+            return line
         try:
             command = scene_commands.parse(line)
         except UserError:
