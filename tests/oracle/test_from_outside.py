@@ -1,5 +1,7 @@
 """What learnetcd tells of a real etcd, which tells nothing by itself."""
 
+import os
+import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
@@ -45,6 +47,22 @@ def test_attached_session_shows_what_etcd_exposes(folder: Path, start_etcd: Call
         assert member.entries(1, 99) == ()
         with pytest.raises(UserError, match="Cannot hold"):
             session.hold_gate(member.id, "synced")
+    finally:
+        session.close()
+
+
+def test_attached_session_shows_the_v3_store_of_an_etcd_that_also_serves_v2(
+    folder: Path, start_etcd: Callable[..., Process]
+):
+    etcd = start_etcd(folder / "etcd")
+    session = AttachedSession([etcd.url])
+    try:
+        wait(session, lambda: session.view().members[0].v3_store(9).revision == 1)
+        command = ["etcdctl", f"--endpoints={etcd.url}", "put", "x", "1"]
+        subprocess.run(command, env=os.environ | {"ETCDCTL_API": "3"}, check=True)
+        wait(session, lambda: "put x=1 at revision 2" in narration_text(session))
+        wait(session, lambda: session.view().members[0].v3_store(9).keys != ())
+        assert session.view().members[0].v3_store(9).keys[0].versions[0].value == "1"
     finally:
         session.close()
 

@@ -8,7 +8,7 @@
     a real etcd         a watch of all keys, as it happens         --->  events
                         its status endpoints, twice a second       --->  WatchedServer.responses
 
-An etcd without the v2 API is observed through the v3 API instead (`v3_observer`).
+An etcd's v3 store, and without v2 also its status, is observed through its gateway (`v3_observer`).
 
 A server may require a certificate, or a user name and password. These are given as for etcdctl, in
 flags (`--ca-file`, `--username` ...) or variables (ETCDCTL_CA_FILE ...).
@@ -21,9 +21,10 @@ from __future__ import annotations
 
 import json
 from collections import deque
-from collections.abc import AsyncGenerator, Mapping
+from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping
 from contextlib import aclosing, closing
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 import trio
@@ -38,6 +39,8 @@ from learnetcd.server.observe.v3_observer import V3Observer
 RESPONSE_TIMEOUT_S = 3
 RETRY_S = 0.5
 """The delay before retrying an unreachable server."""
+V3_RETRY_S = 10
+"""The delay before asking again for a v3 store that could not be read."""
 MEMBER_POLL_S, ETCD_POLL_S = 0.2, 0.5
 """The status polling intervals for a learnetcd member and for a real etcd."""
 
@@ -76,6 +79,8 @@ class WatchedServer:
     wants_keys: bool = True
     """For an etcd: whether its keys may have changed since they were fetched."""
     has_many_keys: bool = False
+    v3_keys: Json | None = None
+    """For an etcd that also serves v2: its first v3 keys, if they can be read."""
 
     @property
     def has_responded(self) -> bool:
@@ -125,6 +130,8 @@ class Attachment:
     async def _observe(self, server: WatchedServer) -> None:
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._keep_polling, server)
+            if server.is_etcd:
+                nursery.start_soon(self._observe_v3_beside_v2, server)
             await self._listen(server)
             nursery.cancel_scope.cancel()
 
@@ -148,6 +155,7 @@ class Attachment:
             responses = {path: await self._fetch_json(server, path) for path in paths}
             if server.is_etcd:
                 responses[KEYS] = await self._keys(server)
+                responses[v3_observer.RANGE] = server.v3_keys
             server.responses = {
                 path: response for path, response in responses.items() if response is not None
             }
@@ -198,7 +206,7 @@ class Attachment:
         self.events.append((self._event_count, server, line))
         self.update_count += 1
 
-    # -- an etcd without the v2 API -----------------------------------------------------------
+    # -- the v3 API of an etcd ----------------------------------------------------------------
 
     async def _observe_v3(self, server: WatchedServer) -> None:
         observer = V3Observer(self._v3_client, server.url, self._credentials)
@@ -206,12 +214,39 @@ class Attachment:
         status = await observer.call(v3_observer.STATUS, {})
         if status.get("isLearner"):  # a learner serves no watches
             await self._keep_polling_v3(server, observer, status)
+        await self._watch_v3(
+            server, observer, partial(self._keep_polling_v3, server, observer, status)
+        )
+
+    async def _observe_v3_beside_v2(self, server: WatchedServer) -> None:
+        """Observe the v3 store if possible. A v2 account may be unable to, which is no error."""
+        observer = V3Observer(self._v3_client, server.url, self._credentials)
+
+        async def keep_fetching_keys() -> None:
+            seen = -1
+            while True:
+                if seen != self._event_count:
+                    seen = self._event_count
+                    server.v3_keys = await observer.keys()
+                await trio.sleep(ETCD_POLL_S)
+
+        while True:
+            try:
+                await observer.log_in()
+                await self._watch_v3(server, observer, keep_fetching_keys)
+            except* (NoResponseError, ValueError, TypeError, RecursionError):
+                server.v3_keys = None
+            await trio.sleep(V3_RETRY_S)
+
+    async def _watch_v3(
+        self, server: WatchedServer, observer: V3Observer, poll: Callable[[], Awaitable[None]]
+    ) -> None:
         await observer.keys()  # a read explains a missing permission better than a watch does
         with closing(await observer.watch()) as connection:
             async with aclosing(lines(connection)) as stream, trio.open_nursery() as nursery:
                 # The first line confirms the watch, so no change after the first poll is missed.
                 v3_observer.parse_watch_events(parse_json_object(await anext(stream, b"{}")))
-                nursery.start_soon(self._keep_polling_v3, server, observer, status)
+                nursery.start_soon(poll)
                 async for line in stream:
                     for event in v3_observer.parse_watch_events(parse_json_object(line)):
                         self._add_event(server, v3_observer.summarize(event))

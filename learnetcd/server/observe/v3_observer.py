@@ -1,4 +1,4 @@
-"""Observing an etcd that has no v2 API, through its JSON gateway.
+"""Observing an etcd through the JSON gateway of its v3 API.
 
     /v3/maintenance/status       the member's ID
     /v3/cluster/member/list      the names of the members

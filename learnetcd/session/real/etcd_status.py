@@ -7,7 +7,7 @@
     /v2/stats/store    the number of watchers
     a watch            each change, as soon as this member applies it
 
-Without the v2 API, the v3 gateway provides the name, the members, the keys and the watch.
+The v3 gateway provides the v3 keys and their watch, and without v2 also the name and the members.
 
 etcd exposes its commit index, but not its log entries, timers, disk or messages, so the view omits
 those.
