@@ -1,7 +1,7 @@
 """The cluster widget, which lets a notebook step a cluster, inject faults and ask questions.
 
     c = Cluster(3, api="v3", seed=7)            a new cluster
-    Cluster(scene="cut-leader")                 a scene; Next follows its script
+    Cluster(scene="cut-leader", api="v3")       a scene; Next follows its script
     Cluster(recording="run.recording")          a recorded run, at its end
 
     browser   key, click, pulse  ->  bridge  ->  controller  ->  session
@@ -24,6 +24,7 @@ import traitlets
 from learnetcd.errors import UserError
 from learnetcd.figures.stage.stage_still import film_strip
 from learnetcd.session.session import SCENE_API, Session
+from learnetcd.simulator.setup import V2
 from learnetcd.widgets.cluster_methods import (
     ClusterMethods,
     check_members_and_seed,
@@ -57,9 +58,10 @@ class Cluster(ClusterMethods, anywidget.AnyWidget):
         """Open a new cluster, a scene or a recording, or display an existing session.
 
         With `api="v3"`, the methods `put`, `get`, `delete` and `watch` use the store that etcdctl
-        reads, as keys and clicks do. In a new cluster without it, they use the v2 store.
+        reads, as keys and clicks do. Without it they use the v2 store, as do the commands of a
+        library scene; see `Session.open`.
         """
-        is_modified = (members, profile, seed, session, api) != (None, None, None, None, None)
+        is_modified = (members, profile, seed, session) != (None, None, None, None) or api == V2
         is_new = (scene, recording, session) == (None, None, None)
         if session is None:
             session = open_session(members, scene, recording, profile, seed, api)

@@ -9,7 +9,7 @@ def costs(session: Session, member: int) -> list[str]:
 
 
 def test_read_costs_at_the_leader_for_local_log_and_read_index_reads():
-    assert costs(Session.open("read-index"), 1) == ["nothing.", "4 messages."]
+    assert costs(Session.open("read-index", api="v3"), 1) == ["nothing.", "4 messages."]
     assert costs(Session.open("read-index", api="v2"), 1) == [
         "nothing.",
         "8 messages, 1 log entry, 3 disk writes.",
