@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from learnetcd.session.transcript_format import COMMAND
 from learnetcd_tui.canvas import Line, split_to_width, visible_lines, wrap
 from learnetcd_tui.guide import Page
 from learnetcd_tui.picture import Picture
@@ -92,10 +93,18 @@ def paragraph_lines(paragraph: str, room: int) -> list[Line]:
     """Wrap a paragraph, preserving the structure of code and lists."""
     rows = paragraph.split("\n")
     if all(row.startswith("    ") or not row for row in rows):
-        return [Line(f" {line}", "comment") for row in rows for line in code_lines(row[4:], room)]
+        return [code_line(line) for row in rows for line in code_lines(row[4:], room)]
     if any(map(ITEM.match, rows)):
         return [line for item in split_items(rows) for line in item_lines(item, room)]
     return [Line(f" {row}") for row in wrap(" ".join(rows), room)]
+
+
+def code_line(text: str) -> Line:
+    """A line of code, in which the name of a terminal stands out."""
+    found = COMMAND.match(text)
+    if found is None or not found[1]:
+        return Line(f" {text}", "comment")
+    return Line(f" {found[1]}$ ", "key").add(found[2], "comment")
 
 
 def code_lines(row: str, room: int) -> list[str]:
@@ -103,7 +112,7 @@ def code_lines(row: str, room: int) -> list[str]:
 
     Commands are continued with a backslash, so that they can still be copied.
     """
-    code, end = row.lstrip(), " \\" if row.startswith("$ ") else ""
+    code, end = row.lstrip(), " \\" if COMMAND.match(row) else ""
     words = (COMMAND_WORD if end else CODE_WORD).findall(code) or [""]
     longest = max(len(word.rstrip()) for word in words)
     margin = " " * min(len(row) - len(code), room // 2, max(0, room - longest))
