@@ -61,6 +61,8 @@ def is_shell_line(line: str) -> bool:
         return False
     if re.fullmatch(r"put S\d \S+", line):  # unlike at the prompt, a write without a value
         return False
+    if line.startswith("time ") and "etcdctl" not in line:  # a mistake in `time out S1`
+        return False
     return bool(TERMINAL.match(line) or line.startswith("etcdctl ") or can_run(line))
 
 
