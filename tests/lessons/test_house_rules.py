@@ -7,7 +7,7 @@ import pytest
 
 from learnetcd.simulator.language.library import scene_names
 from learnetcd_lessons.authoring.cheats import accepted_cheats
-from learnetcd_lessons.authoring.house_rules import style_violations
+from learnetcd_lessons.authoring.house_rules import scripting_in, style_violations
 from learnetcd_lessons.checks import goals
 from learnetcd_lessons.checks.exercise import Right
 from learnetcd_lessons.content import claims, lesson
@@ -38,6 +38,31 @@ def test_goal_that_accepts_a_cheat_is_detected():
         careless, goal=goals.with_guards(has_x, goals.forbid_write("x"), goals.forbid_wipe())
     )
     assert [*accepted_cheats(DISK, careful)] == []
+
+
+@pytest.mark.parametrize(
+    ("command", "found"),
+    [
+        ("until etcdctl get x; do sleep 1; done", "a loop or a condition"),
+        ("see() { etcdctl get x; }", "a function"),
+        ("etcdctl watch x &", "a background job"),
+        ("etcdctl get x || echo no", "several commands"),
+        ("kill -STOP $m2", "a signal or a process ID"),
+        ('etcdctl compaction "$(revision)"', "a substitution"),
+        ("etcdctl get x 2>&1", "a redirection"),
+        ("etcdctl put note 'wait; then <go> & kill'", ""),
+        ("etcdctl get x -w fields | grep Revision", ""),
+    ],
+)
+def test_scripting_in_a_transcript_is_recognized(command: str, found: str):
+    assert scripting_in(command) == found
+
+
+def test_a_transcript_with_scripting_is_reported_unless_it_is_for_v2(monkeypatch):
+    parts = [lesson.TerminalPart("alone", "Ann$ etcdctl watch x &", (api,)) for api in ("v2", "v3")]
+    monkeypatch.setattr(Chapter, "body", lambda _: parts)
+    (found,) = style_violations(VOTES)
+    assert "`etcdctl watch x &` has a background job" in found
 
 
 def test_a_second_solution_that_only_renames_the_first_is_reported(monkeypatch: pytest.MonkeyPatch):

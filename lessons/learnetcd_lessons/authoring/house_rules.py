@@ -3,6 +3,7 @@
 - **Explanations.** Every wrong answer gets a reason (`why`).
 - **Closing sections.** The text ends with "Key terms" and "Further reading".
 - **Self-contained text.** Only the appendix mentions the article that inspired the project.
+- **Transcripts for a person.** Outside the v2 sections, a transcript is not a shell script.
 - **Stable numbers.** Everything that the first edition had keeps its number, and newer exercises
   state theirs.
 - **Fairness.** No generic cheat passes a scripted exercise (`cheats`), and the second solution of a
@@ -15,12 +16,24 @@ import ast
 import re
 from collections.abc import Iterator
 
+from learnetcd.session.transcript_format import parse_steps
 from learnetcd_lessons.authoring.cheats import accepted_cheats
 from learnetcd_lessons.checks.exercise import BreakIt, Code, MakeIt, Predict, Right, Wrong
 from learnetcd_lessons.content.chapter import Chapter
+from learnetcd_lessons.content.lesson import TerminalPart
 
 CLOSING_SECTIONS = ["Key terms", "Further reading"]
 ARTICLE = re.compile(r"\b(?:the|an|this) article\b", re.I)
+QUOTED = re.compile(r"""'[^']*'|"[^"$]*\"""")
+SCRIPTING = {
+    "a loop or a condition": r"(^|[;|] *)(until|while|for|if) ",
+    "a function": r"\w\(\)",
+    "a background job": r"(?<![&>])&(?!&)",
+    "several commands": r";|&&|\|\|",
+    "a signal or a process ID": r"\bkill\b|\$(!|m\d|leader|followers)",
+    "a substitution": r"\$\(|`",
+    "a redirection": r"[<>]",
+}
 
 
 def violations(chapter: Chapter) -> Iterator[str]:
@@ -38,9 +51,25 @@ def style_violations(chapter: Chapter) -> Iterator[str]:
     for path in ("lesson.md", "exercises.py"):
         if ARTICLE.search(" ".join(chapter.text(path).split())):
             yield f"{path} mentions the article; state the claim in its own right"
+    yield from _check_transcripts(chapter)
     yield from _check_explanations(chapter)
     yield from _check_numbering(chapter)
     yield from _check_copied_solutions(chapter)
+
+
+def _check_transcripts(chapter: Chapter) -> Iterator[str]:
+    for part in chapter.body():
+        if isinstance(part, TerminalPart) and "v2" not in part.apis:
+            commands = (step.text for step in parse_steps(part.text) if step.kind == "command")
+            for command in commands:
+                if found := scripting_in(command):
+                    yield f"lesson.md: `{command}` has {found}; write what a person would type"
+
+
+def scripting_in(command: str) -> str:
+    """Name the first thing in a command that belongs in a script, or return ""."""
+    code = QUOTED.sub("''", command)
+    return next((name for name, pattern in SCRIPTING.items() if re.search(pattern, code)), "")
 
 
 def _check_explanations(chapter: Chapter) -> Iterator[str]:
