@@ -8,7 +8,6 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.session.transcript_format import MEMBER_TERMINAL, Step, match_output
-from learnetcd_lessons.content.chapter import chapter_by_number
 from tests.conformance.clusters import wait_until
 from tests.processes import OPENER, TIMEOUT_S, Process, environment, free_ports, url_of
 
@@ -17,6 +16,10 @@ KEYS = {"^C": signal.SIGTERM, "^\\": signal.SIGKILL, "^Z": signal.SIGSTOP, "fg":
 """A member treats SIGTERM like SIGINT, which a test in the background would ignore."""
 PORTS = range(2379, 2391)
 """Two for each member, as in the chapters. Free ones take their place."""
+COMMENTS = {
+    "# Ctrl+C in the first terminal.": "^C",
+    "# Start the member again in the first terminal.": "etcd",
+}
 DEFAULT_PEER_URL = "http://localhost:2380"
 
 
@@ -58,11 +61,8 @@ class Members:
 
     def process_ids(self, command: str) -> str:
         """Assignments to the variables for process IDs, if a command uses any."""
-        if not re.search(r"\$(m\d|leader|followers)\b", command):
-            return ""
-        pids = {name: process.process.pid for name, process in self._processes.items()}
-        roles = {"leader": pids["m1"], "followers": f"{pids['m2']} {pids['m3']}"}
-        return "".join(f"{name}='{pid}'; " for name, pid in (pids | roles).items())
+        names = re.findall(r"\$(m\d)\b", command)
+        return "".join(f"{name}={self._processes[name].process.pid}; " for name in names)
 
     def round_trip(self) -> None:
         """Wait until each running member has responded to a request."""
@@ -96,28 +96,7 @@ class Members:
 
     def follow_comment(self, comment: str) -> None:
         """Do what one of the comments in docs/writing-a-chapter.md tells the reader to do."""
-        stop, start = Step("command", "m1", "^C"), Step("command", "m1", "etcd")
-        again = r"# Ctrl\+C in the first terminal, and the same command (?:again|with (--\S+))\."
-        if found := re.fullmatch(again, comment):
-            steps = [stop, Step("command", "m1", f"etcd {found[1] or ''}")]
-        elif comment == "# Start the member again in the first terminal. It refuses to start.":
-            assert self._start("m1").exit_code() == 1
-            steps = []
-        elif comment == "# In a second terminal: the new member.":
-            text = chapter_by_number(14).text("lesson.md").replace("\\\n", "")
-            (command,) = re.findall(r"^learnetcd serve --name m2 .*$", text, re.M)
-            steps = [Step("command", "m2", command)]
-        else:
-            steps = {
-                "# Ctrl+C in the first terminal.": [stop],
-                "# Start the member again in the first terminal.": [start],
-                "# In two more terminals: the followers again, as the first terminal says.": [
-                    Step("command", name, "etcd") for name in ("m2", "m3")
-                ],
-                "# In a third one: the old leader again.": [start],
-            }[comment]
-        for step in steps:
-            self.type(step)
+        self.type(Step("command", "m1", COMMENTS[comment]))
 
     def _is_running(self, name: str) -> bool:
         return name in self._processes and self._processes[name].process.poll() is None
