@@ -1,7 +1,7 @@
 """The cluster widget, which lets a notebook step a cluster, inject faults and ask questions.
 
     c = Cluster(3, api="v3", seed=7)            a new cluster
-    Cluster(scene="cut-leader", api="v3")       a scene; Next follows its script
+    Cluster(scene="cut-leader")                 a scene; Next follows its script
     Cluster(recording="run.recording")          a recorded run, at its end
 
     browser   key, click, pulse  ->  bridge  ->  controller  ->  session
@@ -58,8 +58,7 @@ class Cluster(ClusterMethods, anywidget.AnyWidget):
         """Open a new cluster, a scene or a recording, or display an existing session.
 
         With `api="v3"`, the methods `put`, `get`, `delete` and `watch` use the store that etcdctl
-        reads, as keys and clicks do. Without it they use the v2 store, as do the commands of a
-        library scene; see `Session.open`.
+        reads, as keys and clicks do. Without it they use the scene's API, or v2 in a new cluster.
         """
         is_modified = (members, profile, seed, session) != (None, None, None, None) or api == V2
         is_new = (scene, recording, session) == (None, None, None)
