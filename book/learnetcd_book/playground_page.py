@@ -73,9 +73,10 @@ def task_html(task: str) -> str:
 
 
 def as_button_if_command(code: re.Match[str]) -> str:
-    """Make a scene command a button, which copies it to the prompt."""
+    """Make a command a button, which copies it to the prompt."""
     try:
-        scene_commands.parse(html.unescape(code[1]))
+        if not re.match(r"etcdctl \S+ |sleep \d", line := html.unescape(code[1])):
+            scene_commands.parse(line)
     except UserError:
         return code[0]
     return f'<button type="button" class="command" title="Copy to the prompt">{code[1]}</button>'

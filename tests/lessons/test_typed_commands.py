@@ -1,5 +1,7 @@
 """The file of a stage exercise takes the lines that a reader would type at the prompt."""
 
+import re
+
 import pytest
 
 from learnetcd_lessons.content.chapter import chapter_by_number
@@ -50,6 +52,14 @@ def test_a_failed_attempt_is_saved_as_a_recording_to_watch(grade, tmp_path):
     result = grade("etcdctl put a 1\n")
     assert not result.passed
     assert (tmp_path / result.sentence.rpartition("/")[2]).is_file()
+
+
+def test_a_file_whose_start_names_the_v3_api_keeps_its_meaning(tmp_path):
+    chapter = chapter_by_number(15)
+    exercise, path = chapter.exercise("delayed_write"), tmp_path / "delayed_write.txt"
+    header = chapter.stub_header(exercise).replace("api v3", "api v2")
+    path.write_text(re.sub(r"(?<!v3 )\bput S", "v3 put S", header))
+    assert grade_exercise(chapter, exercise, path).acts == 0
 
 
 def test_a_file_whose_start_wrote_to_the_v2_store_keeps_its_meaning(tmp_path):

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -185,10 +186,7 @@ def feedback_with_reasons(verdict: ExerciseResult, run: Run) -> str:
 
 def grade_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> ExerciseResult:
     """Grade a run from a file, the TUI or a notebook. It passes once it has reached the goal."""
-    try:
-        start_run = initial_run(chapter, exercise, run.setup.seed, run.setup.api)
-    except UserError:  # the start commands fail with the learner's seed
-        start_run = initial_run(chapter, exercise, api=run.setup.api)
+    start_run = matching_initial_run(chapter, exercise, run)
     if changed := describe_setup_change(run, start_run):
         return ExerciseResult(False, changed, run.command_count - start_run.command_count)
     result = grade_final_state(exercise, run, start_run)
@@ -242,15 +240,25 @@ def format_command_count(command_count: int) -> str:
 def initial_run(
     chapter: Chapter, exercise: MakeIt | BreakIt, seed: int | None = None, api: str = ""
 ) -> Run:
-    """Return the run up to where the learner takes over. Its commands are not counted.
-
-    `api` is that of the learner's run, because files from earlier versions start with v2 requests.
-    """
+    """Return the run up to where the learner takes over. Its commands are not counted."""
     stub = parse("stub", chapter.text(f"{exercise.name}/stub.txt"))
     stub = replace(stub, setup=replace(stub.setup, api=api or stub.setup.api))
     if seed is not None:
         stub = replace(stub, setup=replace(stub.setup, seed=seed))
     return Run.from_scene(stub, exercise.hidden_rule)
+
+
+def matching_initial_run(chapter: Chapter, exercise: MakeIt | BreakIt, run: Run) -> Run:
+    """Return the exercise's start as the learner's run has it, or else as the stub has it.
+
+    The learner may change the seed, and a file from an earlier version may start with v2 requests.
+    """
+    for api in ("", run.setup.api):
+        with suppress(UserError):  # the start commands fail with this seed or API
+            start_run = initial_run(chapter, exercise, run.setup.seed, api)
+            if run.decisions[: len(start_run.decisions)] == start_run.decisions:
+                return start_run
+    return initial_run(chapter, exercise)
 
 
 def describe_setup_change(actual: Run, expected: Run) -> str:
