@@ -86,8 +86,9 @@ def test_only_a_record_that_is_incomplete_in_the_file_is_shown_as_torn():
 def test_disk_that_fakes_fsync_marks_the_leader_and_then_the_client_as_wrong():
     stage = Stage(played(chapter_by_number(6).scene("lying-disk")))
     acknowledged = stage.beats()[2].board
-    assert (card_tone(acknowledged, "peer"), card_tone(acknowledged, "client")) == ("bad", "plain")
-    assert card_tone(decisive_board(stage), "client") == "bad"
+    assert card_tone(acknowledged, "peer") == "bad"
+    assert card_tone(acknowledged, "client Ann") == "plain"
+    assert card_tone(decisive_board(stage), "client Ann") == "bad"
 
 
 def test_recovery_loads_the_snapshot_and_the_entries_after_it():
@@ -138,7 +139,7 @@ def test_an_uncommitted_write_stops_before_the_store():
 
 
 def test_a_stale_read_turns_its_client_red():
-    assert card_tone(chapter_board(2, "two-reads"), "client") == "bad"
+    assert card_tone(chapter_board(2, "two-reads"), "client Bob") == "bad"
 
 
 def test_a_watcher_that_has_seen_revisions_beyond_a_restored_store_turns_red():
