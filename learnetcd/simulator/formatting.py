@@ -56,16 +56,21 @@ from learnetcd.core.wire.rpcpb.kv import DeleteRangeRequest, PutRequest, RangeRe
 from learnetcd.core.wire.rpcpb.watch import WatchResponse
 from learnetcd.simulator.clients import ClientRecord
 from learnetcd.simulator.disks.disk import Record
-from learnetcd.simulator.setup import WALL_MS
+from learnetcd.simulator.setup import V3, WALL_MS
 
 # --- entries and requests -------------------------------------------------------------------------
 
 
-def payload_text(payload: bytes | ConfigChange) -> str:
-    """The payload of an entry: `x=1`, `(empty)`, `+S4`."""
+def payload_text(payload: bytes | ConfigChange, api: str = V3) -> str:
+    """The payload of an entry: `x=1`, `(empty)`, `+S4`, or `v3 put x=1` if `api` is v2."""
     if isinstance(payload, ConfigChange):
         return change_text(payload)
-    return command_text(decode_command(payload)) if payload else "(empty)"
+    if not payload:
+        return "(empty)"
+    command = decode_command(payload)
+    return (
+        f"v3 {command}" if api != V3 and isinstance(command, V3Command) else command_text(command)
+    )
 
 
 def command_text(command: Command | Expiry | V3Command | UnknownCommand) -> str:
@@ -104,9 +109,9 @@ def time_text(wall_ns: int) -> str:
     return f"{(wall_ns // 1_000_000 - WALL_MS) / 1000:.3f}s"
 
 
-def entry_text(entry: Entry) -> str:
+def entry_text(entry: Entry, api: str = V3) -> str:
     """The payload of an entry, and its term: `x=1@1`."""
-    return f"{payload_text(entry.payload)}@{entry.term}"
+    return f"{payload_text(entry.payload, api)}@{entry.term}"
 
 
 def key_request_text(request: KeyRequest) -> str:

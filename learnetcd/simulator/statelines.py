@@ -14,12 +14,13 @@ Left out: timers, messages and disks, which the TUI shows separately.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 from learnetcd.core.raft.entry import NO_MEMBER, Entry
 from learnetcd.core.tracing import member_name
 from learnetcd.simulator import world_queries
 from learnetcd.simulator.formatting import entry_text
+from learnetcd.simulator.setup import V3
 from learnetcd.simulator.world import World
 
 ROLE_LETTERS = {
@@ -36,12 +37,7 @@ def state_lines(world: World, last: int | None = None) -> tuple[str, ...]:
     return tuple(state_line(world, member, last) for member in world_queries.members(world))
 
 
-def state_line(
-    world: World,
-    member: int,
-    last: int | None = None,
-    describe: Callable[[Entry], str] = entry_text,
-) -> str:
+def state_line(world: World, member: int, last: int | None = None, api: str = V3) -> str:
     """A member in one line."""
     if world.alive(member):
         raft = world.member(member).raft
@@ -62,18 +58,13 @@ def state_line(
     role = ROLE_LETTERS[world_queries.role_name(world, member)]
     voted_for = "." if vote == NO_MEMBER else str(vote)
     head = f"{member_name(member)} {role} t{term} v{voted_for} c{commit_index}"
-    return f"{head} {_format_log(entries, omitted_through, last, describe)}"
+    return f"{head} {_format_log(entries, omitted_through, last, api)}"
 
 
-def _format_log(
-    entries: Sequence[Entry],
-    omitted_through: int,
-    last: int | None,
-    describe: Callable[[Entry], str],
-) -> str:
+def _format_log(entries: Sequence[Entry], omitted_through: int, last: int | None, api: str) -> str:
     """Format the log, abbreviating omitted entries to their last index: `[..100 x=1@2]`."""
     if last is not None and len(entries) > last:
         omitted_through += len(entries) - last
         entries = entries[-last:]
     parts = [f"..{omitted_through}"] if omitted_through else []
-    return f"[{' '.join(parts + [describe(entry) for entry in entries])}]"
+    return f"[{' '.join(parts + [entry_text(entry, api) for entry in entries])}]"

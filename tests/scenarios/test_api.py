@@ -119,3 +119,12 @@ def test_a_program_opens_a_library_scene_on_v2_unless_it_asks_for_the_scenes_api
     session.act("put S1 x=2 prev_value:1")
     assert session.run_until("S1 applied v2 x=2").came_true
     assert Session.open("cut-leader", api="scene").evaluate("S1 applied v3 x=1") == "True"
+
+
+@pytest.mark.parametrize(("api", "text"), [("v2", "v3 put x=1"), ("v3", "x=1")])
+def test_a_view_marks_a_v3_entry_only_in_a_v2_cluster(api, text):
+    session = Session.open(members=1, api=api)
+    session.act("elect S1")
+    session.act("v3 put S1 x=1")
+    [member] = session.view().members
+    assert member.entries(member.last_index, member.last_index)[0].text == text

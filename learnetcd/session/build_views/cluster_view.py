@@ -143,7 +143,7 @@ class ClusterViewBuilder:
             changed=self._changed_fields(member),
             clock_rate=self.world.machine(member).rate,
             own_parts=self.world.config(member).parts.names,
-            entries=marks.stored_entry_views(stored, self._leader_log),
+            entries=marks.stored_entry_views(stored, self._leader_log, self.world.setup.api),
             records=marks.lazy_record_views(self.world.disk(member)),
             after_crash=marks.lazy_crash_description(self.world.machine(member).disk_after_crash),
             keyspace=lambda count: keyspace.EMPTY_KEYSPACE,
@@ -192,7 +192,9 @@ class ClusterViewBuilder:
         if before is not None and before.alive(member):
             log_before = before.member(member).raft.log
         shows_changes = before is not None
-        return marks.lazy_entry_views(raft.log, self._leader_log, log_before, shows_changes)
+        return marks.lazy_entry_views(
+            raft.log, self._leader_log, log_before, shows_changes, self.world.setup.api
+        )
 
     # -- messages and clients ------------------------------------------------------------------
 

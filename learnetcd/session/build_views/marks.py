@@ -42,7 +42,7 @@ def mark_of(log: RaftLog, index: int) -> Mark:
 
 
 def lazy_entry_views(
-    log: RaftLog, leader_log: RaftLog | None, before: RaftLog | None, shows_changes: bool
+    log: RaftLog, leader_log: RaftLog | None, before: RaftLog | None, shows_changes: bool, api: str
 ) -> Entries:
     """The entries of a living member, compared with its log `before` to mark what changed."""
 
@@ -54,7 +54,7 @@ def lazy_entry_views(
         mark = mark_of(log, entry.index)
         is_new = shows_changes and (before is None or entry_differs(before, entry, mark))
         return _build_entry_view(
-            entry, mark, _conflicts_with_leader(entry.index, log.term_at, leader_log), is_new
+            entry, mark, _conflicts_with_leader(entry.index, log.term_at, leader_log), is_new, api
         )
 
     return build_entry_views
@@ -65,7 +65,7 @@ def entry_differs(log: RaftLog, entry: Entry, mark: Mark) -> bool:
     return log.term_at(entry.index) != entry.term or mark_of(log, entry.index) is not mark
 
 
-def stored_entry_views(stored: StoredState, leader_log: RaftLog | None) -> Entries:
+def stored_entry_views(stored: StoredState, leader_log: RaftLog | None, api: str) -> Entries:
     """The entries on the disk of a member that is down."""
     terms = {entry.index: entry.term for entry in stored.entries}
     return lambda first, last: tuple(
@@ -74,17 +74,20 @@ def stored_entry_views(stored: StoredState, leader_log: RaftLog | None) -> Entri
             Mark.DURABLE,
             _conflicts_with_leader(entry.index, terms.get, leader_log),
             changed=False,
+            api=api,
         )
         for entry in stored.entries
         if first <= entry.index <= last
     )
 
 
-def _build_entry_view(entry: Entry, mark: Mark, conflicts: bool, changed: bool) -> EntryView:
+def _build_entry_view(
+    entry: Entry, mark: Mark, conflicts: bool, changed: bool, api: str
+) -> EntryView:
     return EntryView(
         index=entry.index,
         term=entry.term,
-        text=payload_text(entry.payload),
+        text=payload_text(entry.payload, api),
         mark=mark,
         conflicts=conflicts,
         changed=changed,

@@ -309,7 +309,7 @@ def client_from_record(record: ClientRecord) -> Client:
     elif read and isinstance(found, RangeResponse) and found.header is not None:
         revision = requested_revision(record) or found.header.revision
         response = f"{len(found.kvs)} found, resourceVersion {revision}"
-    text = read or request_text(request)
+    text = read or request_text(request).removesuffix(" (serializable)")  # it would not fit
     if text.startswith("change ") and text.count(" ") > 1:
         text = short_text(text.removeprefix("change "))  # the client's box has room for two words
     return Client(record.request_id, record.member, text, state, response)

@@ -12,12 +12,11 @@ from __future__ import annotations
 
 import re
 
-from learnetcd.core.member.api_v3.v3_request import V3Command, V3Request
-from learnetcd.core.member.command import decode_command
+from learnetcd.core.member.api_v3.v3_request import V3Request
 from learnetcd.core.member.request import Outcome
-from learnetcd.core.raft.entry import Entry
 from learnetcd.simulator.clients import ClientRecord
-from learnetcd.simulator.formatting import client_line, entry_text, request_text
+from learnetcd.simulator.formatting import client_line, request_text
+from learnetcd.simulator.setup import V2
 from learnetcd.simulator.statelines import state_line
 from learnetcd.simulator.world import World
 
@@ -56,14 +55,8 @@ TRACE_WORDS = {
 
 def state_line_spellings(world: World, member: int) -> tuple[str, ...]:
     """A member's state line, followed by its earlier spellings."""
-    marked = state_line(world, member, describe=_marked_entry_text)
+    marked = state_line(world, member, api=V2)
     return state_line(world, member), marked, to_old_wording(marked)
-
-
-def _marked_entry_text(entry: Entry) -> str:
-    payload = entry.payload
-    command = decode_command(payload) if isinstance(payload, bytes) and payload else None
-    return f"v3 {command}@{entry.term}" if isinstance(command, V3Command) else entry_text(entry)
 
 
 def result_spellings(record: ClientRecord) -> tuple[str, ...]:

@@ -31,7 +31,7 @@ def draw(situation: BeatContext) -> Board:
     parts = [ClientActivityDrawing(run, grid, client) for client in clients]
     rows += [part.row for part in parts]
     frames = {band.id: band for part in parts for band in part.bands}
-    axis, hidden = "etcd index" if grid.is_v2 else "revision", len(run.clients) - len(clients)
+    axis, hidden = "v2 etcd index" if grid.is_v2 else "revision", len(run.clients) - len(clients)
     if hidden:
         note = Text(count(hidden, "more client"), "muted")
         rows.append(Row("more clients", "…", notes=(note,)))
