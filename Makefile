@@ -146,6 +146,7 @@ long: $(VENV)/installed-dev
 	$(BIN)/learnetcd check mutants
 	LEARNETCD_FUZZ_EXAMPLES=100000 $(PYTEST) tests/server/test_bad_input.py
 	LEARNETCD_FUZZ_EXAMPLES=20000 $(PYTEST) tests/server/test_bad_input_layers.py
+	LEARNETCD_MIXED_SEEDS=20 $(PYTEST) tests/widgets/test_features_together.py
 
 # --- maintenance ---
 

@@ -60,6 +60,7 @@ SLOW = (
     "lessons/test_saved_work.py",
     "lessons/test_the_tiny_edition.py",
     "tui/test_play_everything.py",
+    "widgets/test_features_together.py",
     "widgets/test_play_everything.py",
     # These wait for real processes.
     "cluster/",

@@ -93,7 +93,7 @@ def test_a_run_with_objects_gets_the_picture_and_computed_captions():
 
 def test_a_key_under_registry_need_not_be_an_object():
     stage = stage_after("v3 put S1 /registry/pods/default/a=1", "settle")
-    assert stage.view().picture == "store"
+    assert stage.view().picture == "raft"
     assert tiles(stage.show("kubernetes").beat.board) == [("Pod a", "2", "1 B", "filled")]
 
 

@@ -50,6 +50,8 @@ BRIEF_MS = 400
 REMEMBERED_BEATS = 30
 """How many earlier worlds a picture can consult."""
 
+MAX_TYPED_REQUESTS = 20
+
 NEWS = frozenset({"crash", "restart", "partition", "heal", "elected", "action", "violation"})
 """These kinds of part end a beat in every picture."""
 
@@ -339,6 +341,8 @@ class Outline:
         world = parts[-1].span.after if parts else self.origin
         last_id = world.clients.last_id
         names = {id_: name for id_, name in self._client_names.items() if id_ <= last_id}
+        line = self._typed_line_at(world.step)
+        recent = world.clients.latest(MAX_TYPED_REQUESTS) if line else ()
         situation = BeatContext(
             world=world,
             before=parts[0].span.before if parts else self.origin,
@@ -348,6 +352,7 @@ class Outline:
             member=self._member,
             decision_at=self.history.timeline.decision,
             background_until=self._background_until,
+            typed_requests=frozenset(r.request_id for r in recent if line and r.asked_in in line),
         )
         previous = earlier[-1] if earlier and picture != RAFT else None
         return Passage(parts, situation, PICTURES.get(picture), previous, caption)

@@ -120,9 +120,10 @@ def current_request(situation: BeatContext, records: Sequence[ClientRecord]) -> 
     """The request that a beat is about: a new or newly answered one, or else a waiting one."""
     start = situation.before.step
 
-    def relevance(record: ClientRecord) -> tuple[bool, bool, int]:
+    def relevance(record: ClientRecord) -> tuple[bool, bool, bool, int]:
         step = max(record.asked_in, record.answered_in)
-        return step > start, step <= start and record.answer is None, step
+        is_typed = record.request_id in situation.typed_requests
+        return is_typed, step > start, step <= start and record.answer is None, step
 
     return max(reversed(records), key=relevance, default=None)
 

@@ -48,7 +48,9 @@ class Chart:
         # In a scene with named clients, the other requests only set the initial values.
         background = situation.background_until
         calls = [call for call in calls if call.id in self.names or call.id > background]
-        self.calls = sorted(calls, key=self._last_activity)[-MAX_COLUMNS * 2 :]
+        typed = situation.typed_requests
+        calls.sort(key=lambda call: (call.id in typed, self._last_activity(call)))
+        self.calls = calls[-MAX_COLUMNS * 2 :]
         while not self._lay_out():
             del self.calls[0]
         self.has_hidden_calls = len(self.calls) < len(calls)

@@ -30,6 +30,8 @@ class BeatContext:
     """The decision of any step up to the world's. Notes leave no trace in a world."""
     background_until: int = 0
     """Unnamed requests up to this ID only set the scene for its named clients."""
+    typed_requests: frozenset[int] = frozenset()
+    """The IDs of the requests of the typed line that this beat belongs to. They stay in view."""
 
 
 @fast_dataclass(frozen=True, slots=True)
