@@ -41,7 +41,7 @@ def notes(board: Board, row: str) -> list[str]:
 
 
 def card_tone(board: Board, row: str) -> str:
-    return next(other.card.tone for other in board.rows if other.id.split()[0] == row)
+    return next(other.card.tone for other in board.rows if other.id == row)
 
 
 def assert_well_formed(board: Board) -> None:
