@@ -7,7 +7,7 @@ from typing import Any
 
 from learnetcd.session.session import Session
 from learnetcd.session.stage.pictures.catalog import default_picture
-from learnetcd.simulator.language.goal_line import Goal
+from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd.simulator.language.storyboard import Caption, Storyboard
 from learnetcd.simulator.share import read_code
 

@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from learnetcd.simulator.language import conditions
-from learnetcd.simulator.language.goal_line import Goal
+from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd.simulator.timeline import Timeline
 
 

@@ -47,8 +47,8 @@ from learnetcd.errors import UserError, did_you_mean, unknown_name_error
 from learnetcd.session.controller.keys import key_of_label
 from learnetcd.session.controller.lists import LISTS
 from learnetcd.simulator.language import conditions, scene_commands, scene_file
-from learnetcd.simulator.language.caption_line import parse_caption
 from learnetcd.simulator.language.free_text import is_decoration, without_comment
+from learnetcd.simulator.language.stage_lines import parse_caption
 from learnetcd.simulator.setup import V2, V3
 from learnetcd.text import normalize_newlines, printable
 from learnetcd_lectures.room import Question

@@ -6,7 +6,7 @@ import pytest
 
 from learnetcd.session.prompt import Prompt
 from learnetcd.session.stage import Stage
-from learnetcd.simulator.language.goal_line import Goal
+from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd_book.playground_page import levels
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt
 from learnetcd_lessons.checks.run import Run

@@ -38,7 +38,7 @@ from learnetcd.session.stage.pictures.store import STORE
 from learnetcd.session.stage.spans import next_decisions, recorded_span
 from learnetcd.session.views import PacketView
 from learnetcd.simulator.decisions import Cut, Decision, Heal, Submit
-from learnetcd.simulator.language.goal_line import Goal
+from learnetcd.simulator.language.stage_lines import Goal
 from learnetcd.simulator.language.storyboard import Storyboard
 from learnetcd.simulator.timeline import Timeline
 from learnetcd.simulator.world import World

@@ -4,7 +4,7 @@ Modules, in reading order: `conditions`, `expressions`, `form`; the commands in 
 `v3_commands`, `plain_commands`,
 `account_commands`, `network_commands`, `member_commands`, `time_commands`,
 `maintenance_commands` and `kubernetes_commands`; `scene_commands`, `scene_file`, `scene_runner`,
-`caption_line`, `goal_line`, `storyboard`, `quotes`, `library`, `scene_index`, `reader_text`.
+`stage_lines`, `storyboard`, `quotes`, `library`, `scene_index`, `reader_text`.
 Input validation: `limits`, `free_text`,
 `corrections`, `setup_lines`. For stored files: `old_wording`.
 """

@@ -44,10 +44,9 @@ from learnetcd.errors import UserError, did_you_mean, unknown_name_error
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.old_names.scenes import HEADER_KEYS
 from learnetcd.simulator.language import conditions, scene_commands, setup_lines
-from learnetcd.simulator.language.caption_line import parse_caption
 from learnetcd.simulator.language.free_text import is_decoration, without_comment
-from learnetcd.simulator.language.goal_line import Goal, parse_goal
 from learnetcd.simulator.language.scene_commands import SceneCommand
+from learnetcd.simulator.language.stage_lines import Goal, parse_caption, parse_goal
 from learnetcd.simulator.setup import V2, Setup
 from learnetcd.simulator.step_sizes import StepSize
 from learnetcd.text import normalize_newlines, printable

@@ -25,11 +25,10 @@ from learnetcd.core.tracing import discard
 from learnetcd.fast_dataclass import fast_dataclass
 from learnetcd.simulator.decisions import Decision, Submit, Sync
 from learnetcd.simulator.invariants import InvariantChecker
-from learnetcd.simulator.language.caption_line import parse_caption
 from learnetcd.simulator.language.conditions import Condition
-from learnetcd.simulator.language.goal_line import Goal
 from learnetcd.simulator.language.scene_file import CAPTION, Scene, SceneLine
 from learnetcd.simulator.language.scene_runner import SceneRunner, play_unchecked
+from learnetcd.simulator.language.stage_lines import Goal, parse_caption
 from learnetcd.simulator.setup import Setup
 from learnetcd.simulator.world import World
 

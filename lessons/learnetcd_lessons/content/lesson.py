@@ -31,7 +31,7 @@ from itertools import takewhile
 from learnetcd.errors import UserError
 from learnetcd.session.sources import source_of
 from learnetcd.session.transcript_format import COMMAND
-from learnetcd.simulator.language.goal_line import Goal, parse_goal
+from learnetcd.simulator.language.stage_lines import Goal, parse_goal
 from learnetcd_lessons.content.tables import format_as_list, format_columns
 
 FENCE = re.compile(r"^```\{([\w-]+)\}[ \t]*(.*)$")

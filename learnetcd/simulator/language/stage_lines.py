@@ -1,10 +1,11 @@
-"""The syntax of a scene's caption lines. `storyboard` explains what they mean.
+"""The syntax of a scene's goals and captions. `storyboard` explains what they mean.
 
+    goal: Write web twice ? 2 requests put web=* done
     " Ann reads the list.
     "! Bob overwrites it.
     " until S2 leads: S2 wins the election.
 
-The text is optional in each form.
+A caption's text is optional in each form.
 """
 
 from __future__ import annotations
@@ -12,8 +13,10 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
+from learnetcd.errors import UserError
 from learnetcd.simulator.language import conditions
 
+SEPARATOR = " ? "
 UNTIL = re.compile(r"until (.*?)(?::(?: +|$)|$)")
 
 
@@ -33,3 +36,21 @@ def parse_caption(line: str) -> CaptionLine:
     if match := UNTIL.match(text):
         text, until = text[match.end() :], conditions.parse(match[1])
     return CaptionLine(text, line.startswith("!"), until)
+
+
+class Goal(NamedTuple):
+    """A goal of a scene or a transcript."""
+
+    text: str
+    condition: str
+
+
+def parse_goal(line: str) -> Goal:
+    """Parse what follows `goal:`, or raise `UserError`."""
+    text, separator, condition = line.strip().partition(SEPARATOR)
+    if not separator:
+        raise UserError(
+            "Expected a goal and its condition, as in 'goal: Make S2 the leader ? S2 leads', "
+            f"found {line.strip()!r}."
+        )
+    return Goal(text.strip(), conditions.parse(condition).text)
