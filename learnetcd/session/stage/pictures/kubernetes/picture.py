@@ -107,7 +107,8 @@ def describe(situation: BeatContext) -> str:
             if access.write:
                 return f"{actor} tries to {access.write.verb} {name}, and gets {access.error}."
             if access.found is not None and not name:
-                return f"{actor} lists the objects, and finds {len(access.found) or 'none'}."
+                kind = call.intent.kind if call.intent.verb == "list" else "object"
+                return f"{actor} lists the {kind}s, and finds {len(access.found) or 'none'}."
             if access.found:
                 return f"{actor} reads {name}, at resourceVersion {access.found[0].mod_revision}."
             if access.found is not None:
