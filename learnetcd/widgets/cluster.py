@@ -1,7 +1,7 @@
 """The cluster widget, which lets a notebook step a cluster, inject faults and ask questions.
 
     c = Cluster(3, api="v3", seed=7)            a new cluster
-    Cluster(scene="cut-leader")                 a scene; Next follows its script
+    Cluster(scene="cut-leader", api="v3")       a scene; Next follows its script
     Cluster(recording="run.recording")          a recorded run, at its end
 
     browser   key, click, pulse  ->  bridge  ->  controller  ->  session
@@ -23,7 +23,7 @@ import traitlets
 
 from learnetcd.errors import UserError
 from learnetcd.figures.stage.stage_still import film_strip
-from learnetcd.session.session import SCENE_API, Session
+from learnetcd.session.session import Session
 from learnetcd.simulator.setup import V2
 from learnetcd.widgets.cluster_methods import (
     ClusterMethods,
@@ -58,7 +58,8 @@ class Cluster(ClusterMethods, anywidget.AnyWidget):
         """Open a new cluster, a scene or a recording, or display an existing session.
 
         With `api="v3"`, the methods `put`, `get`, `delete` and `watch` use the store that etcdctl
-        reads, as keys and clicks do. Without it they use the scene's API, or v2 in a new cluster.
+        reads, as keys and clicks do. Without it they use v2, unless a scene of your own says
+        `api v3`.
         """
         is_modified = (members, profile, seed, session) != (None, None, None, None) or api == V2
         is_new = (scene, recording, session) == (None, None, None)
@@ -132,7 +133,6 @@ def open_session(
     """Open a session. Arguments can override a scene's settings, but not a recording's."""
     check_members_and_seed(members, seed)
     if recording is None:
-        api = api or (SCENE_API if scene else None)
         return Session.open(scene, members=members, profile=profile, seed=seed, api=api)
     if (members, scene, profile, seed, api) != (None, None, None, None, None):
         raise UserError(
