@@ -90,7 +90,7 @@ def test_while_a_question_is_open_its_letters_answer_it_as_in_the_terminal(c: Cl
 
 
 def test_the_v3_store_is_queried_shown_and_explained_as_in_the_terminal():
-    cluster = Cluster(scene="v3-history")
+    cluster = Cluster(scene="v3-history", api="v3")
     send_message(cluster, key="k")
     assert cluster.shown["opened"] == "v3"
     send_message(cluster, key="k")
